@@ -1,13 +1,26 @@
-import { mapGet } from "../kernel/index.ts";
+import { mapEntries, mapGet } from "../kernel/index.ts";
+import type { ResourceName } from "../machinery/api.ts";
 import { createRequest } from "../machinery/client/requests.ts";
 import type { KubeObject } from "../machinery/kinds/index.ts";
+import { keyOf, withMeta } from "../machinery/meta.ts";
+import { resourceOfKind } from "../machinery/resources.ts";
+import { timeOf } from "../machinery/time.ts";
+import { builtInPolicy, isBuiltIn } from "./authorization/policy.ts";
+import { defaultObjects, kubernetesService } from "./default-objects.ts";
 import { note } from "./notes.ts";
 import { beginFlight } from "./rest/handler.ts";
+import { callStore } from "./storage/calls.ts";
+import { storeKey } from "./storage/keys.ts";
+import { createIfAbsent } from "./storage/requests.ts";
 import { isReadyToWrite, type ServerTurn } from "./turn.ts";
 
 const SECOND_US = 1_000_000;
 /** How often the server checks (pkg/controlplane/controller/systemnamespaces). */
 const INTERVAL_US = 60 * SECOND_US;
+/** How soon it checks again after it has created a default object (controlplane, DefaultEndpointReconcilerInterval). */
+const RECHECK_US = 10 * SECOND_US;
+/** How long it waits for the system's namespaces, before it creates the objects in them. */
+const NAMESPACES_WAIT_US = 20_000;
 
 /** The namespaces that always exist (pkg/controlplane/instance.go, SystemNamespaces). */
 export const SYSTEM_NAMESPACES: readonly KubeObject[] = [
@@ -36,4 +49,59 @@ export function bootstrapWhenDue(turn: ServerTurn): void {
     turn.note(note.bootstrapped);
     beginFlight(turn, "", turn.newId(), "system:apiserver", request);
   }
+  const { defaultObjects: settings } = state.config;
+  if (settings !== undefined) createDefaultObjects(turn, settings.authority);
+}
+
+/** Creates what is missing of the objects that only clients from outside need. */
+function createDefaultObjects(turn: ServerTurn, authority: string): void {
+  const { state, now } = turn;
+  if (SYSTEM_NAMESPACES.some((namespace) => isMissing(turn, namespace))) {
+    // The wait grows with the time since the start, in case the store does not answer.
+    state.bootstrapAt = now + Math.min(RECHECK_US, NAMESPACES_WAIT_US + Math.floor((now - state.bootedAt) / 100));
+    return;
+  }
+  const range = state.config.serviceClusterIPRange;
+  const service = kubernetesService(range);
+  const batches = [
+    ...defaultObjects(range, authority).map((object) => [object]),
+    // Roles that somebody has deleted stay away, unless all of them are gone.
+    ...[...builtInPolicy()].flatMap(([resource, objects]) => (hasBuiltIn(turn, resource) ? [] : [objects])),
+  ]
+    .map((objects) => objects.filter((object) => isMissing(turn, object)))
+    .filter((objects) => objects.length > 0);
+  for (const objects of batches) putAll(turn, objects);
+  const isServiceMissing = isMissing(turn, service);
+  if (isServiceMissing) beginFlight(turn, "", turn.newId(), "system:apiserver", createRequest(service));
+  if (isServiceMissing || batches.length > 0) state.bootstrapAt = now + RECHECK_US;
+}
+
+function resourceOf({ apiVersion, kind }: KubeObject): ResourceName {
+  return resourceOfKind(apiVersion, kind).name;
+}
+
+function isMissing(turn: ServerTurn, object: KubeObject): boolean {
+  const cache = turn.cacheOf(resourceOf(object));
+  return cache === undefined || mapGet(cache.objects, keyOf(object)) === undefined;
+}
+
+function hasBuiltIn(turn: ServerTurn, resource: ResourceName): boolean {
+  const cache = turn.cacheOf(resource);
+  return cache !== undefined && mapEntries(cache.objects).some(([, object]) => isBuiltIn(object));
+}
+
+/**
+ * Stores complete objects by one transaction, unless one of them exists. The real server sends itself a request for
+ * each, which would take as long as the rest of the start.
+ */
+function putAll(turn: ServerTurn, objects: readonly KubeObject[]): void {
+  const creationTimestamp = timeOf(turn.wall);
+  const creates = objects.map((object) => {
+    const value = turn.encode(withMeta(object, { uid: turn.newUid(), creationTimestamp }));
+    return createIfAbsent(storeKey(resourceOf(object), keyOf(object)), value);
+  });
+  const compare = creates.flatMap((create) => create.compare);
+  const success = creates.flatMap((create) => create.success);
+  // No request waits for the answer. The next check shows the outcome.
+  callStore(turn, "flight", "", { kind: "txn", compare, success, failure: [] });
 }

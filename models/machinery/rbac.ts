@@ -1,5 +1,7 @@
-/** The kinds of rbac.authorization.k8s.io/v1. */
+/** The kinds of rbac.authorization.k8s.io/v1, and the aggregation of roles. */
+import { canonicalJson } from "./hash.ts";
 import type { KubeObject, LabelSelector } from "./kinds/index.ts";
+import { matchesLabels, selectorOf } from "./selectors.ts";
 
 export const RBAC_GROUP = "rbac.authorization.k8s.io";
 export const ROLES = `roles.${RBAC_GROUP}`;
@@ -39,4 +41,18 @@ export interface RoleRef {
 export interface RoleBinding extends KubeObject {
   readonly subjects?: readonly Subject[];
   readonly roleRef: RoleRef;
+}
+
+/**
+ * The rules that a role with an aggregation rule gets: for each selector, those of the selected roles in the order of
+ * their names, each rule once (kubernetes pkg/controller/clusterroleaggregation).
+ */
+export function aggregatedRules({ metadata, aggregationRule }: Role, roles: readonly Role[]): readonly PolicyRule[] {
+  const others = roles
+    .filter((role) => role.metadata.name !== metadata.name)
+    .toSorted((one, two) => (one.metadata.name < two.metadata.name ? -1 : 1));
+  const rules = (aggregationRule?.clusterRoleSelectors ?? [])
+    .flatMap((selector) => others.filter((role) => matchesLabels(selectorOf(selector), role.metadata.labels)))
+    .flatMap((role) => role.rules ?? []);
+  return [...new Map(rules.map((rule) => [canonicalJson(rule), rule])).values()];
 }

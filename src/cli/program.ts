@@ -209,9 +209,13 @@ function addServe(root: Command): Command {
     .command("serve")
     .summary("serve a whole Kubernetes cluster for tests, behind the real API")
     .description(
-      "Starts a simulated cluster (API server, controllers, scheduler, nodes) and serves its API on this machine, for kubectl, operators and their tests. Time passes as fast as the cluster has something to do. Ends with Ctrl-C, and records what clients did.",
+      "Starts a simulated cluster (API server, controllers, scheduler, nodes) and serves its API on this machine, for kubectl, operators and their tests. Its clock is the real one, but it skips the waits of rollouts and evictions. Ends with Ctrl-C, and records what clients did.",
     )
     .option("--kubeconfig <file>", "where to write the kubeconfig for clients", "kubeconfig")
+    .option(
+      "--service-account <namespace/name=file...>",
+      "also write a kubeconfig for this service account, which may do only what its roles allow",
+    )
     .option("--manifests <path...>", "its initial objects: files, or directories of files")
     .addOption(nodesOption())
     .addOption(
@@ -223,7 +227,7 @@ function addServe(root: Command): Command {
     .option("--port <n>", "the port to listen on (default: a free one)", integerOption(1, 65_535), 0)
     .option(
       "--speed <speed>",
-      "how fast its time passes: 1 for real time, 10 for ten times as fast, or ahead",
+      "how fast its time passes: 1 for real time, 10 for ten times as fast, or ahead: real time that skips the waits of rollouts and evictions",
       speedOption,
       "ahead",
     )

@@ -1,15 +1,27 @@
 import type { AdmissionPlugin } from "../strategy.ts";
+import {
+  certificateApproval,
+  certificateRequester,
+  certificateSigning,
+  certificateSubjectRestriction,
+} from "./certificates.ts";
+import { defaultIngressClass } from "./ingress-class.ts";
 import { limitRanger } from "./limit-ranger.ts";
 import { namespaceLifecycle } from "./namespace-lifecycle.ts";
 import { nodeRestriction, taintNodesByCondition } from "./nodes.ts";
+import { permissions } from "./permissions.ts";
+import { podResizeValidator, podTopologyLabels } from "./placed-pods.ts";
+import { podSecurity } from "./pod-security/index.ts";
 import { defaultTolerationSeconds, serviceAccount } from "./pods.ts";
 import { priority } from "./priority.ts";
 import { resourceQuota } from "./resource-quota.ts";
-import { defaultStorageClass, storageObjectInUseProtection } from "./storage.ts";
+import { runtimeClass } from "./runtime-class.ts";
+import { serviceAccountWithToken } from "./service-accounts.ts";
+import { defaultStorageClass, persistentVolumeClaimResize, storageObjectInUseProtection } from "./storage.ts";
 
 export { authorize, nodeOf } from "./authorize.ts";
 
-/** The plugins in the order in which they run (kubernetes pkg/kubeapiserver/options/plugins.go, AllOrderedPlugins). */
+/** The plugins that the built-in components need, in the order in which they run. */
 export const ADMISSION: readonly AdmissionPlugin[] = [
   namespaceLifecycle,
   limitRanger,
@@ -22,3 +34,34 @@ export const ADMISSION: readonly AdmissionPlugin[] = [
   defaultStorageClass,
   resourceQuota,
 ];
+
+/**
+ * The plugins that kube-apiserver runs by default, and NodeRestriction, in its order (kubernetes
+ * pkg/kubeapiserver/options/plugins.go).
+ */
+export const DEFAULT_ADMISSION: readonly AdmissionPlugin[] = [
+  namespaceLifecycle,
+  limitRanger,
+  serviceAccountWithToken,
+  nodeRestriction,
+  taintNodesByCondition,
+  podSecurity,
+  priority,
+  defaultTolerationSeconds,
+  defaultStorageClass,
+  storageObjectInUseProtection,
+  persistentVolumeClaimResize,
+  runtimeClass,
+  certificateApproval,
+  certificateSigning,
+  certificateSubjectRestriction,
+  defaultIngressClass,
+  podTopologyLabels,
+  podResizeValidator,
+  resourceQuota,
+];
+
+/** The default plugins that are not disabled, after the two that stand for parts of the registries. */
+export function defaultPluginsWithout(disabled: readonly string[]): readonly AdmissionPlugin[] {
+  return [permissions, certificateRequester, ...DEFAULT_ADMISSION.filter(({ name }) => !disabled.includes(name))];
+}

@@ -1,7 +1,9 @@
-/** Completes claims and volumes with a storage class and a finalizer. */
+/** Completes claims and volumes with a storage class and a finalizer, and limits the growth of claims. */
 import type { KubeObject, PersistentVolumeClaim, StorageClass } from "../../machinery/kinds/index.ts";
 import { annotationOf, hasFinalizer, withMeta } from "../../machinery/meta.ts";
-import { hasClass } from "../../machinery/storage-class.ts";
+import { compareQuantities } from "../../machinery/quantity.ts";
+import { forbidden } from "../../machinery/status.ts";
+import { classOfClaim, hasClass } from "../../machinery/storage-class.ts";
 import {
   CLAIM_PROTECTION_FINALIZER,
   DEFAULT_STORAGE_CLASS_ANNOTATION as IS_DEFAULT,
@@ -29,13 +31,18 @@ export const defaultStorageClass: AdmissionPlugin = {
  * The newest of the default classes. If two are equally old, the first by name counts (volume/util GetDefaultClass).
  */
 export function defaultClassOf(classes: readonly StorageClass[]): StorageClass | null {
-  let chosen: StorageClass | null = null;
+  return newestDefault(classes, IS_DEFAULT);
+}
+
+/** The same for any kind of class. `annotation` marks the default ones. */
+export function newestDefault<Class extends KubeObject>(classes: readonly Class[], annotation: string): Class | null {
+  let chosen: Class | null = null;
   for (const one of classes)
-    if (annotationOf(one, IS_DEFAULT) === "true" && (chosen === null || isBefore(one, chosen))) chosen = one;
+    if (annotationOf(one, annotation) === "true" && (chosen === null || isBefore(one, chosen))) chosen = one;
   return chosen;
 }
 
-function isBefore(one: StorageClass, other: StorageClass): boolean {
+function isBefore(one: KubeObject, other: KubeObject): boolean {
   const age = one.metadata.creationTimestamp ?? "";
   const otherAge = other.metadata.creationTimestamp ?? "";
   return age === otherAge ? one.metadata.name < other.metadata.name : age > otherAge;
@@ -57,5 +64,23 @@ export const storageObjectInUseProtection: AdmissionPlugin = {
     if (request.verb !== "create" || finalizer === undefined || object === null) return object;
     if (hasFinalizer(object, finalizer)) return object;
     return withMeta(object, { finalizers: [...(object.metadata.finalizers ?? []), finalizer] });
+  },
+};
+
+/** A claim can grow only if its class allows it (kubernetes plugin/pkg/admission/storage/persistentvolume/resize). */
+export const persistentVolumeClaimResize: AdmissionPlugin = {
+  name: "PersistentVolumeClaimResize",
+  validate(context, request, object, old) {
+    if (request.resource !== "persistentvolumeclaims" || object === null || old === null) return null;
+    const [claim, before] = [object, old] as [PersistentVolumeClaim, PersistentVolumeClaim];
+    const sizeOf = ({ spec }: PersistentVolumeClaim) => spec.resources?.requests?.["storage"] ?? "0";
+    // Validation has refused the growth of a claim that is not bound.
+    if (compareQuantities(sizeOf(claim), sizeOf(before)) <= 0) return null;
+    const storageClass: (KubeObject & { readonly allowVolumeExpansion?: boolean }) | null =
+      classOfClaim(claim) === classOfClaim(before) ? context.get("storageclasses", "", classOfClaim(claim)) : null;
+    if (storageClass?.allowVolumeExpansion === true) return null;
+    const why =
+      "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize";
+    return forbidden(request.resource, claim.metadata.name, why);
   },
 };

@@ -75,7 +75,7 @@ interface Grant {
 function grantsOf(objects: ObjectReader, user: UserInfo, namespace: string): readonly Grant[] {
   const local = namespace === "" ? [] : objects.list(ROLE_BINDINGS, namespace);
   const grants: Grant[] = [];
-  for (const binding of [...objects.list(CLUSTER_ROLE_BINDINGS, ""), ...local] as readonly RoleBinding[]) {
+  for (const binding of objects.list(CLUSTER_ROLE_BINDINGS, "").concat(local) as RoleBinding[]) {
     const home = binding.metadata.namespace ?? "";
     const subject = binding.subjects?.find((one) => isSubject(user, one, home));
     if (subject !== undefined) grants.push({ binding, subject, rules: rulesOfRole(objects, binding.roleRef, home) });

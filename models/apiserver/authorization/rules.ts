@@ -20,6 +20,12 @@ export interface PathAccess {
 
 export type Access = ResourceAccess | PathAccess;
 
+/** The rules that allow everything. */
+export const ALL_RULES: readonly PolicyRule[] = [
+  { verbs: ["*"], apiGroups: ["*"], resources: ["*"] },
+  { verbs: ["*"], nonResourceURLs: ["*"] },
+];
+
 export function ruleAllows(rule: PolicyRule, access: Access): boolean {
   if (!hasOrAll(rule.verbs, access.verb)) return false;
   if ("path" in access) return (rule.nonResourceURLs ?? []).some((pattern) => matchesPath(pattern, access.path));

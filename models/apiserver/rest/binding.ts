@@ -7,7 +7,7 @@ import { note } from "../notes.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 import { refusal } from "./answers.ts";
-import { admissionRefusal } from "./chain.ts";
+import { admissionRefusal, admit } from "./chain.ts";
 import type { Outcome } from "./outcome.ts";
 
 /**
@@ -16,7 +16,7 @@ import type { Outcome } from "./outcome.ts";
  */
 export function bindingOf(turn: ServerTurn, flight: Flight, existing: KubeObject | null): Outcome {
   const request = flight.request as CreateRequest;
-  const binding = request.object as Binding;
+  const binding = admit(turn, flight, request.object, null) as Binding;
   if (existing === null) return refusal(notFound("pods", request.name));
   const pod = existing as Pod;
   const { uid, resourceVersion } = binding.metadata;
@@ -49,7 +49,7 @@ function flawOf({ metadata, spec }: Pod): string | null {
 
 /** The pod on its node. Its nomination for a node is no longer needed (ClearingNominatedNodeNameAfterBinding). */
 function bound(turn: ServerTurn, pod: Pod, binding: Binding): Pod {
-  const annotations = binding.metadata.annotations;
+  const { annotations, labels } = binding.metadata;
   const condition = { type: "PodScheduled", status: "True" as const };
   const { nominatedNodeName: _, ...status } = pod.status ?? {};
   return {
@@ -57,6 +57,7 @@ function bound(turn: ServerTurn, pod: Pod, binding: Binding): Pod {
     metadata: {
       ...pod.metadata,
       ...(annotations === undefined ? {} : { annotations: { ...pod.metadata.annotations, ...annotations } }),
+      ...(labels === undefined ? {} : { labels: { ...pod.metadata.labels, ...labels } }),
     },
     spec: { ...pod.spec, nodeName: binding.target.name },
     status: { ...status, conditions: withCondition(status.conditions, condition, timeOf(turn.wall)) },

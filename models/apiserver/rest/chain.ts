@@ -4,9 +4,11 @@ import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { keyFor } from "../../machinery/meta.ts";
 import { resourceNamed } from "../../machinery/resources.ts";
 import { badRequest, invalid } from "../../machinery/status.ts";
+import { delegatedUserOf } from "../../machinery/users.ts";
+import { defaultPluginsWithout } from "../admission/index.ts";
 import { rangeInCache } from "../cacher/reading.ts";
 import { note } from "../notes.ts";
-import type { AdmissionContext, FieldError } from "../strategy.ts";
+import type { AdmissionContext, AdmissionPlugin, FieldError } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 import { warn } from "../warnings.ts";
@@ -14,7 +16,7 @@ import { warn } from "../warnings.ts";
 /** What admission sees: the caches, and the namespace that the store was asked for. */
 export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
   return {
-    user: flight.user,
+    user: delegatedUserOf(flight.request)?.username ?? flight.user,
     warn: (text) => warn(flight, text),
     get(resource, namespace, name) {
       const { live } = flight;
@@ -31,11 +33,16 @@ export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
   };
 }
 
+function pluginsOf({ state, rules }: ServerTurn): readonly AdmissionPlugin[] {
+  const { disableAdmissionPlugins } = state.config;
+  return disableAdmissionPlugins === undefined ? rules.admission : defaultPluginsWithout(disableAdmissionPlugins);
+}
+
 /** The object after all plugins have had the chance to change it (admission.MutationInterface). */
 export function admit(turn: ServerTurn, flight: Flight, object: KubeObject, old: KubeObject | null): KubeObject {
   const context = contextOf(turn, flight);
   let admitted = object;
-  for (const plugin of turn.rules.admission)
+  for (const plugin of pluginsOf(turn))
     if (plugin.admit !== undefined) admitted = plugin.admit(context, flight.request, admitted, old) ?? admitted;
   return admitted;
 }
@@ -48,7 +55,7 @@ export function admissionRefusal(
   old: KubeObject | null,
 ): Status | null {
   const context = contextOf(turn, flight);
-  for (const plugin of turn.rules.admission) {
+  for (const plugin of pluginsOf(turn)) {
     const refusal = plugin.validate?.(context, flight.request, object, old) ?? null;
     if (refusal === null) continue;
     turn.note(note.refusedByAdmission);

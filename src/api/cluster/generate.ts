@@ -1,6 +1,8 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
+import { withAllKinds } from "../../cluster/system/all-kinds.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
@@ -55,7 +57,8 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
     const { chaosMs, stayDown } = drawn.phases;
     // The generated workloads need the programs in their images.
     const images = [...spec.images, ...drawn.system.images];
-    const system = { ...drawn.system, ...givenFields(options, spec), images };
+    const stored = [...drawn.system.objects, ...drawn.workload.flatMap(objectsStoredBy)];
+    const system = withAllKinds({ ...drawn.system, ...givenFields(options, spec), images }, stored);
     const { apiServers, nodes } = topologyOf(system);
     const scenario: OperatorScenario = {
       ...drawn,

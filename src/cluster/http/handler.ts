@@ -1,7 +1,8 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ApiWatchRequest, Status, WatchEvent } from "../../../models/machinery/api.ts";
 import { internalError } from "../../../models/machinery/status.ts";
-import { isWatchErrorEvent, toHttpResponse, WATCH_HEADERS, watchErrorLine, watchLines } from "./answers.ts";
+import { isWatchErrorEvent, toHttpResponse, watchErrorLine, watchHeaders, watchLines } from "./answers.ts";
+import type { AuthContext } from "./auth/context.ts";
 import type { ServedResource } from "./discovery/resources.ts";
 import { type HttpRequest, type HttpResponse, headerOf, toStatusResponse } from "./http.ts";
 import { parseApiRequest } from "./requests.ts";
@@ -56,8 +57,13 @@ interface Outgoing {
  * The API of Kubernetes as a listener for `createServer` of node:http.
  *
  *     createServer(createApiListener(backend)).listen(8001);
+ *
+ * @param auth gives what is needed to authenticate and authorise a request. Left out: all clients are administrators
  */
-export function createApiListener(backend: ApiBackend): (request: Incoming, response: Outgoing) => void {
+export function createApiListener(
+  backend: ApiBackend,
+  auth?: () => AuthContext,
+): (request: Incoming, response: Outgoing) => void {
   return (request, response) => {
     let body = "";
     request.setEncoding("latin1");
@@ -66,7 +72,7 @@ export function createApiListener(backend: ApiBackend): (request: Incoming, resp
     });
     request.on("end", () => {
       const { method = "GET", url = "/", headers } = request;
-      answer(backend, { method, url, headers, body }, response);
+      answer(backend, { method, url, headers, body }, response, auth);
     });
   };
 }
@@ -80,14 +86,14 @@ function onClientsClock(http: HttpRequest, response: HttpResponse, backend: ApiB
   return { ...response, body: shiftTimestamps(response.body, backend.clientsWallUs() - backend.wallUs()) };
 }
 
-function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing): void {
+function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth?: () => AuthContext): void {
   const send = ({ status, headers, body }: HttpResponse) => {
     response.writeHead(status, { ...headers, "content-length": String(Buffer.byteLength(body)) });
     response.end(http.method === "HEAD" ? undefined : body);
   };
   const fail = (error: unknown) => toStatusResponse(internalErrorOf(error));
   const asked = attempt(
-    () => parseApiRequest(http, backend.custom?.()),
+    () => parseApiRequest(http, backend.custom?.(), auth?.()),
     (error) => ({ kind: "answered", response: fail(error) }) as const,
   );
   switch (asked.kind) {
@@ -106,7 +112,7 @@ function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing): voi
       const open = () => {
         if (isOpen) return;
         isOpen = true;
-        response.writeHead(200, WATCH_HEADERS);
+        response.writeHead(200, watchHeaders(asked));
         response.flushHeaders();
       };
       const stop = backend.watch(http, asked.request, {

@@ -1,17 +1,22 @@
 import type { ApiRequest, ApiWatchRequest, Subresource, UserName } from "../../../models/machinery/api.ts";
 import { getRequest, listRequest } from "../../../models/machinery/client/requests.ts";
+import { deepEqual } from "../../../models/machinery/equality.ts";
 import type { Json } from "../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, notFound } from "../../../models/machinery/status.ts";
+import { onBehalfOf, userNamed } from "../../../models/machinery/users.ts";
 import type { ApiCall, ApiWatch } from "./answers.ts";
+import { type AuthContext, type Caller, uncheckedCaller } from "./auth/context.ts";
+import { authorizedCaller } from "./auth/filters.ts";
+import { accessOf } from "./auth/request-info.ts";
 import { parseAccept, type ResponseFormat } from "./content-types.ts";
-import { toStoredFields } from "./conversions.ts";
+import { toStoredFields, versionOfRequest } from "./conversions.ts";
 import { parseDeleteOptions } from "./deletion.ts";
 import { discoveryDocumentAt } from "./discovery/documents.ts";
 import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.ts";
 import { type HttpRequest, type HttpResponse, headerOf, textResponse, toStatusResponse } from "./http.ts";
 import { podRequestForMetrics } from "./metrics.ts";
 import { parseResourcePath, type ResourcePath } from "./resource-paths.ts";
-import { answerAuthReview } from "./reviews.ts";
+import { answerAuthReview, type TokenFormat } from "./reviews.ts";
 import { integerParameter, invalidOption, isDryRun, isTrue, StatusError } from "./status-errors.ts";
 import { bodyOf, objectInBody, patchInBody, patchType } from "./write-requests.ts";
 
@@ -20,6 +25,9 @@ export type ParsedApiRequest =
   /** Something that needs no API server: a document, a review, or a request that is wrong in itself. */
   { readonly kind: "answered"; readonly response: HttpResponse } | ApiCall | ApiWatch;
 
+/** The user of the kubeconfig that a served cluster writes. */
+export const ADMINISTRATOR: UserName = "kubernetes-admin";
+
 const SUBRESOURCES: readonly string[] = [
   "",
   "status",
@@ -27,35 +35,51 @@ const SUBRESOURCES: readonly string[] = [
   "binding",
   "eviction",
   "finalize",
+  "approval",
+  "resize",
+  "ephemeralcontainers",
 ] satisfies Subresource[];
 
-/** Subresources that need a program in a container, or that no model has. */
-const REFUSED = ["exec", "attach", "portforward", "proxy", "ephemeralcontainers", "resize", "approval"];
+/** Subresources that need a program in a container. */
+const REFUSED = ["exec", "attach", "portforward", "proxy"];
 
 /**
  * The request of the API that a request over http stands for.
  *
  * @param custom the custom resources that are defined; see `customResources`
- * @param user who asks
+ * @param from the server that authenticates and authorises the request, or the name of a user who may do everything
  */
 export function parseApiRequest(
   http: HttpRequest,
   custom: readonly ServedResource[] = [],
-  user: UserName = "kubernetes-admin",
+  from: UserName | AuthContext = ADMINISTRATOR,
 ): ParsedApiRequest {
   try {
-    return route(http, custom, user);
+    const question = http.url.indexOf("?");
+    const query = new URLSearchParams(question < 0 ? "" : http.url.slice(question + 1));
+    const parts = partsOf(question < 0 ? http.url : http.url.slice(0, question));
+    if (typeof from === "string") return route(http, parts, query, custom, uncheckedCaller(from));
+    const caller = authorizedCaller(from, http, accessOf(http.method, parts, query, isTrue(query.get("watch"))));
+    return withCaller(route(http, parts, query, custom, caller), caller);
   } catch (error) {
     if (error instanceof StatusError) return answered(toStatusResponse(error.status));
     throw error;
   }
 }
 
-function route(http: HttpRequest, custom: readonly ServedResource[], user: UserName): ParsedApiRequest {
-  const question = http.url.indexOf("?");
-  const path = question < 0 ? http.url : http.url.slice(0, question);
-  const query = new URLSearchParams(question < 0 ? "" : http.url.slice(question + 1));
-  const parts = partsOf(path);
+/** Admission has to know who writes. The administrator is the sender of the message anyway. */
+function withCaller(asked: ParsedApiRequest, { user }: Caller): ParsedApiRequest {
+  if (asked.kind !== "call" || asked.request.verb === "get" || asked.request.verb === "list") return asked;
+  return deepEqual(user, userNamed(ADMINISTRATOR)) ? asked : { ...asked, request: onBehalfOf(user, asked.request) };
+}
+
+function route(
+  http: HttpRequest,
+  parts: readonly string[],
+  query: URLSearchParams,
+  custom: readonly ServedResource[],
+  caller: Caller,
+): ParsedApiRequest {
   const document = discoveryDocumentAt(http, parts, custom);
   if (document !== null) {
     if (http.method === "GET" || http.method === "HEAD") return answered(document);
@@ -73,7 +97,9 @@ function route(http: HttpRequest, custom: readonly ServedResource[], user: UserN
       failure("NotAcceptable", 406, "only the following media types are accepted: application/json"),
     );
   const review = resource.verbs.includes("create") && !resource.verbs.includes("get") && http.method === "POST";
-  const answer = review ? answerAuthReview(resource.kind, objectInBody(http, query, place).value, user) : null;
+  const answer = review
+    ? answerAuthReview(resource.kind, objectInBody(http, query, place).value, caller, place.namespace)
+    : null;
   if (answer !== null) return answered(answer);
   if (resource.group === "metrics.k8s.io") {
     if (http.method !== "GET") throw NOT_ALLOWED;
@@ -81,7 +107,7 @@ function route(http: HttpRequest, custom: readonly ServedResource[], user: UserN
     const request = podRequestForMetrics(place, query.get("labelSelector") ?? "");
     return { kind: "call", request, resource, form: usage, warnings: [] };
   }
-  if (subresource === "log" || subresource === "token") return derivedSubresource(http, place, query);
+  if (subresource === "log" || subresource === "token") return derivedSubresource(http, place, query, caller);
   const isKnown = subresource === "" || resource.subresources.some(({ name }) => name === subresource);
   if (!isKnown && resource.defined !== undefined) throw new StatusError(notFound(resource.name, place.name));
   if (!isKnown || !SUBRESOURCES.includes(subresource)) return answered(NOT_HERE);
@@ -114,12 +140,20 @@ function answered(response: HttpResponse): ParsedApiRequest {
 }
 
 /** Parts of an object whose answer follows from the object itself: the log of a pod, a token of a service account. */
-function derivedSubresource(http: HttpRequest, place: ResourcePath, query: URLSearchParams): ParsedApiRequest {
+function derivedSubresource(
+  http: HttpRequest,
+  place: ResourcePath,
+  query: URLSearchParams,
+  { auth }: Caller,
+): ParsedApiRequest {
   const { resource, namespace, name, subresource } = place;
+  if (!resource.subresources.some((one) => one.name === subresource)) return answered(NOT_HERE);
+  if ((http.method === "POST") !== (subresource === "token")) throw NOT_ALLOWED;
   const request = getRequest(resource.name, namespace, name);
   const call = (form: ResponseFormat): ParsedApiRequest => ({ kind: "call", request, resource, form, warnings: [] });
   if (subresource === "log") return call({ kind: "log", container: query.get("container") ?? "" });
-  return call({ kind: "token", request: objectInBody(http, query, place).value as unknown as Json });
+  const form: TokenFormat = { kind: "token", request: objectInBody(http, query, place).value as unknown as Json, auth };
+  return call(form);
 }
 
 function toApiRequest(
@@ -133,7 +167,7 @@ function toApiRequest(
   const at = { resource: resource.name, namespace, name };
   const call = (request: ApiRequest, warnings: readonly string[] = []): ParsedApiRequest => ({
     kind: "call",
-    request,
+    request: { ...request, ...versionOfRequest(resource) },
     resource,
     form,
     warnings,
@@ -234,5 +268,6 @@ function watchOf(
     allowWatchBookmarks: isTrue(query.get("allowWatchBookmarks")),
     timeoutSeconds: integerParameter(query.get("timeoutSeconds") ?? ""),
     ...(sendInitialEvents ? { sendInitialEvents } : {}),
+    ...versionOfRequest(resource),
   };
 }

@@ -1,97 +1,87 @@
-import { authorize } from "../../../models/apiserver/admission/authorize.ts";
-import type { Micros } from "../../../models/kernel/index.ts";
-import type { ApiRequest, UserName } from "../../../models/machinery/api.ts";
-import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { timeOf, UNIX_EPOCH_US } from "../../../models/machinery/time.ts";
-import type { ResponseFormat } from "./content-types.ts";
-import { type HttpResponse, jsonResponse } from "./http.ts";
-
 /** Questions about users and their rights. They are sent like objects, and answered at once; nothing is stored. */
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { UserName } from "../../../models/machinery/api.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { badRequest } from "../../../models/machinery/status.ts";
+import { timeOf } from "../../../models/machinery/time.ts";
+import { accessReviewStatus, rulesReviewStatus } from "./auth/access-reviews.ts";
+import { type AuthContext, type Caller, uncheckedCaller } from "./auth/context.ts";
+import { issueToken, type TokenRequest } from "./auth/token-requests.ts";
+import { API_AUDIENCE, authenticateToken } from "./auth/tokens.ts";
+import type { ResponseFormat } from "./content-types.ts";
+import { type HttpResponse, jsonResponse, toStatusResponse } from "./http.ts";
+import { StatusError } from "./status-errors.ts";
 
-type Loose = { readonly [key: string]: unknown };
-
-interface Attributes {
-  readonly namespace?: string;
-  readonly verb?: string;
-  readonly group?: string;
-  readonly resource?: string;
-  readonly subresource?: string;
-  readonly name?: string;
+interface Review extends KubeObject {
+  readonly spec?: { readonly namespace?: string; readonly token?: string; readonly audiences?: readonly string[] };
 }
 
-/** The answer to a review, or null if the kind is not one. `user` is whoever asks. */
-export function answerAuthReview(kind: string, object: KubeObject, user: UserName): HttpResponse | null {
-  const { spec = {} } = object as KubeObject & { readonly spec?: Loose };
-  const { name, ...metadata } = object.metadata;
-  const own = name === "" ? metadata : object.metadata;
-  const answer = (status: object) => jsonResponse(201, { ...object, metadata: own, status });
+/**
+ * The answer to a review, or null if the kind is not one.
+ *
+ * @param from whoever asks
+ * @param namespace the one in the path
+ * @throws StatusError if the review is not valid
+ */
+export function answerAuthReview(
+  kind: string,
+  object: KubeObject,
+  from: UserName | Caller,
+  namespace = "",
+): HttpResponse | null {
+  const caller = typeof from === "string" ? uncheckedCaller(from) : from;
+  const review: Review = JSON.parse(JSON.stringify(object), (_, value) => value ?? undefined);
+  const { name, namespace: given, ...others } = review.metadata;
+  if (namespace !== "" && given && given !== namespace)
+    throw new StatusError(
+      badRequest("the namespace of the provided object does not match the namespace sent on the request"),
+    );
+  const metadata = { ...(name === "" ? {} : { name }), ...(namespace === "" ? {} : { namespace }), ...others };
+  const asked = { ...review, metadata };
+  const { apiVersion } = review;
   switch (kind) {
     case "SelfSubjectAccessReview":
-      return answer(access(user, spec));
     case "SubjectAccessReview":
     case "LocalSubjectAccessReview":
-      return answer(access(String(spec["user"] ?? ""), spec));
+      return jsonResponse(201, { ...asked, status: accessReviewStatus(caller, asked as KubeObject) });
     case "SelfSubjectRulesReview": {
-      const mayAll = access(user, { resourceAttributes: { verb: "create", resource: "pods" } }).allowed;
-      const rules = mayAll ? [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }] : [];
-      const others = mayAll ? [{ verbs: ["*"], nonResourceURLs: ["*"] }] : [];
-      return answer({ resourceRules: rules, nonResourceRules: others, incomplete: !mayAll });
+      const status = rulesReviewStatus(caller, review.spec?.namespace ?? "");
+      return jsonResponse(201, { kind, apiVersion, metadata: {}, spec: {}, status });
     }
-    case "SelfSubjectReview":
-      return answer({ userInfo: infoOf(user) });
-    case "TokenReview": {
-      const subject = subjectOf(String(spec["token"] ?? ""));
-      return answer(
-        subject === null ? { error: "invalid bearer token" } : { authenticated: true, user: infoOf(subject) },
-      );
+    case "SelfSubjectReview": {
+      const creationTimestamp = timeOf(caller.auth.wallUs);
+      return jsonResponse(201, {
+        kind,
+        apiVersion,
+        metadata: { creationTimestamp },
+        status: { userInfo: caller.user },
+      });
     }
+    case "TokenReview":
+      return jsonResponse(201, { ...asked, status: tokenReviewStatus(caller.auth, review) });
     default:
       return null;
   }
 }
 
-function access(user: UserName, spec: Loose): { readonly allowed: boolean; readonly reason?: string } {
-  const { verb = "", group = "", resource = "", ...at } = (spec["resourceAttributes"] ?? {}) as Attributes;
-  const name = group === "" || !group.includes(".") ? resource : `${resource}.${group}`;
-  const asked = { verb, resource: name, subresource: "", namespace: "", name: "", ...at };
-  const refused = authorize(user, asked as unknown as ApiRequest);
-  return refused === null ? { allowed: true } : { allowed: false, reason: refused.message };
+/** kubernetes pkg/registry/authentication/tokenreview. */
+function tokenReviewStatus(auth: AuthContext, { spec: { token = "", audiences = [] } = {} }: Review): object {
+  if (token === "") throw new StatusError(badRequest("token is required for TokenReview in authentication"));
+  const found = authenticateToken(auth, token, audiences.length > 0 ? audiences : [API_AUDIENCE]);
+  if (found.kind === "accepted") return { authenticated: true, user: found.user, audiences: found.audiences };
+  return { user: {}, error: found.error === "" ? "invalid bearer token" : `[invalid bearer token, ${found.error}]` };
 }
 
-function infoOf(user: UserName): object {
-  const [, , namespace] = user.split(":");
-  const groups = user.startsWith("system:serviceaccount:")
-    ? ["system:serviceaccounts", `system:serviceaccounts:${namespace}`]
-    : ["system:masters"];
-  return { username: user, groups: [...groups, "system:authenticated"] };
-}
+/** A TokenRequest that waits for its service account to be read, and the server that signs the token. */
+export type TokenFormat = Extract<ResponseFormat, { readonly kind: "token" }> & { readonly auth?: AuthContext };
 
-// ---- Tokens of service accounts
-
-/** The answer to a TokenRequest. The token says whose it is, and is not signed. */
-export function answerTokenRequest(
-  { metadata }: KubeObject,
-  { request }: Extract<ResponseFormat, { readonly kind: "token" }>,
-  wallUs: Micros,
-): HttpResponse {
-  const object = request as unknown as KubeObject & { readonly spec?: { readonly expirationSeconds?: number } };
-  const seconds = object.spec?.expirationSeconds ?? 3600;
-  const payload = {
-    sub: `system:serviceaccount:${metadata.namespace}:${metadata.name}`,
-    iat: Math.floor((wallUs - UNIX_EPOCH_US) / 1e6),
-  };
-  const token = [{ alg: "none" }, payload]
-    .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
-    .join(".");
-  const status = { token: `${token}.`, expirationTimestamp: timeOf(wallUs + seconds * 1_000_000) };
-  return jsonResponse(201, { ...object, status });
-}
-
-function subjectOf(token: string): UserName | null {
+/** The answer to a TokenRequest for a service account. */
+export function answerTokenRequest(account: KubeObject, form: TokenFormat, wallUs: Micros): HttpResponse {
+  const { request, auth = uncheckedCaller("", wallUs).auth } = form;
   try {
-    const { sub } = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString()) as { sub?: Json };
-    return typeof sub === "string" ? sub : null;
-  } catch {
-    return null;
+    return jsonResponse(201, issueToken(auth, account, request as unknown as TokenRequest));
+  } catch (error) {
+    if (error instanceof StatusError) return toStatusResponse(error.status);
+    throw error;
   }
 }

@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { DEFAULT_ADMISSION } from "../../../models/apiserver/admission/index.ts";
 import { portRange } from "../../../models/apiserver/allocation/index.ts";
 import { apiServerConfig } from "../../../models/apiserver/index.ts";
 import { KUBELET_DEFAULTS } from "../../../models/kubelet/index.ts";
@@ -77,6 +78,14 @@ const apiServer = {
   ...counts(API_SERVER_DEFAULTS, ["readsInFlightMax", "writesInFlightMax", "ringEventsMin", "ringEventsMax"]),
   serviceClusterIPRange: withDefault(Schema.String.check(isCidr), API_SERVER_DEFAULTS.serviceClusterIPRange),
   serviceNodePortRange: withDefault(Schema.String.check(isPortRange), API_SERVER_DEFAULTS.serviceNodePortRange),
+  disableAdmissionPlugins: optional(
+    Schema.Array(Schema.Literals(DEFAULT_ADMISSION.map(({ name }) => name))),
+    "All default admission plugins of kube-apiserver run, except these. Left out: only those that the built-in controllers need.",
+  ),
+  defaultObjects: optional(
+    Schema.Struct({ authority: withDefault(Schema.String, "", "The certificate of the cluster's authority, in PEM.") }),
+    "The API servers create the built-in roles, the Service `kubernetes` and the like. Left out: they do not.",
+  ),
 } as const;
 
 /** All clients of the API: controllers, schedulers, kubelets, kubectl. */
@@ -133,6 +142,14 @@ const kubelet = {
   syncFrequencyMs: duration(60_000, 0.001),
   evictionMemoryMi: count(100, 0),
   systemMemoryMi: count(500, 0),
+  awaitsSecrets: optional(
+    Schema.Boolean,
+    "Whether pods wait for the Secrets and ConfigMaps that they need. Left out: they do not, except beside an operator.",
+  ),
+  checksHostPorts: optional(
+    Schema.Boolean,
+    "Whether a kubelet rejects a pod whose host port is taken. Left out: it does not, except beside an operator.",
+  ),
 } as const;
 
 const runtime = durations(RUNTIME_DEFAULTS, ["sandboxUs", "createUs", "startUs"], 0);

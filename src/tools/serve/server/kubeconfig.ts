@@ -11,7 +11,7 @@ const NAME = "seatrial";
  *
  * @throws UsageError if it has other clusters, which would be lost
  */
-export function assertOwnKubeconfig(file: string): void {
+export function assertOwnKubeconfig(file: string, flag = "--kubeconfig"): void {
   if (!existsSync(file)) return;
   let clusters: unknown;
   try {
@@ -20,11 +20,11 @@ export function assertOwnKubeconfig(file: string): void {
     clusters = null;
   }
   const isOurs = Array.isArray(clusters) && clusters.every((cluster) => cluster?.name === NAME);
-  if (!isOurs) throw new UsageError(`--kubeconfig ${file}: has other content, which would be lost: name a new file`);
+  if (!isOurs) throw new UsageError(`${flag} ${file}: has other content, which would be lost: name a new file`);
 }
 
 /** Writes a kubeconfig whose only cluster is the served one. Nobody else on this machine can read it. */
-export function writeKubeconfig(file: string, port: number, ca: string, token: string): void {
+export function writeKubeconfig(file: string, port: number, ca: string, token: string, namespace = "default"): void {
   const cluster = {
     server: `https://127.0.0.1:${port}`,
     "certificate-authority-data": Buffer.from(ca).toString("base64"),
@@ -34,7 +34,7 @@ export function writeKubeconfig(file: string, port: number, ca: string, token: s
     kind: "Config",
     clusters: [{ name: NAME, cluster }],
     users: [{ name: NAME, user: { token } }],
-    contexts: [{ name: NAME, context: { cluster: NAME, user: NAME, namespace: "default" } }],
+    contexts: [{ name: NAME, context: { cluster: NAME, user: NAME, namespace } }],
     "current-context": NAME,
   };
   writeAtomically(file, stringifyYaml(config));

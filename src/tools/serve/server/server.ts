@@ -3,6 +3,9 @@ import { createServer, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
 import { failure, unauthorized } from "../../../../models/machinery/status.ts";
+import type { AuthContext } from "../../../cluster/http/auth/context.ts";
+import { bearerTokenOf } from "../../../cluster/http/auth/filters.ts";
+import { isWebToken } from "../../../cluster/http/auth/tokens.ts";
 import { type ApiBackend, createApiListener, toStatusResponse } from "../../../cluster/http/index.ts";
 import { UsageError } from "../../../loader/usage-error.ts";
 import { CONNECTION_HEADER } from "../cluster.ts";
@@ -17,18 +20,25 @@ const KEEP_ALIVE_MS = 120_000;
  * Serves the API to clients with the token: in the header `Authorization` or, for browsers, first in the path.
  *
  * @param page answers what is asked of `/page`
+ * @param auth checks the tokens of service accounts and the roles of users. Left out: there are no such clients
  */
-export function apiListener(executor: ApiBackend, token: string, page: Listener): Listener {
-  const api = createApiListener(executor);
+export function apiListener(executor: ApiBackend, token: string, page: Listener, auth?: () => AuthContext): Listener {
+  const api = createApiListener(executor, auth);
   const ids = new WeakMap<Socket, string>();
   let connections = 0;
   return (request, response) => {
     const { url = "/", headers, socket } = request;
     const prefix = `/${token}`;
     const isInPath = url === prefix || url.startsWith(`${prefix}/`) || url.startsWith(`${prefix}?`);
-    if (!isInPath && headers.authorization !== `Bearer ${token}`) return refuse(response, unauthorized());
-    if (isInPath) request.url = url.slice(prefix.length) || "/";
-    if (/^\/page(\?|$)/.test(request.url ?? "")) return page(request, response);
+    if (isInPath) {
+      request.url = url.slice(prefix.length) || "/";
+      headers.authorization = `Bearer ${token}`;
+    }
+    const bearer = bearerTokenOf(request);
+    if (bearer !== token && (auth === undefined || !isWebToken(bearer))) return refuse(response, unauthorized());
+    if (bearer === token && /^\/page(\?|$)/.test(request.url ?? "")) return page(request, response);
+    // Node joins repeated headers with commas, which the name of a group may have, too.
+    for (const name in headers) if (name.startsWith("impersonate-")) headers[name] = request.headersDistinct[name];
     if (Number(headers["content-length"] ?? 0) > BODY_BYTES_MAX) return refuse(response, TOO_LARGE);
     let bytes = 0;
     request.on("data", (part: Buffer | string) => {

@@ -1,0 +1,100 @@
+/** The fields of a pod that the Pod Security Standards are about. */
+import type { StringMap } from "../../../machinery/kinds/index.ts";
+
+/** The fields that both pods and containers have. */
+export interface SecurityContext {
+  readonly appArmorProfile?: { readonly type?: string };
+  readonly runAsNonRoot?: boolean;
+  readonly runAsUser?: number;
+  readonly seLinuxOptions?: { readonly type?: string; readonly user?: string; readonly role?: string };
+  readonly seccompProfile?: { readonly type?: string };
+  readonly windowsOptions?: { readonly hostProcess?: boolean };
+}
+
+interface Action {
+  readonly httpGet?: { readonly host?: string };
+  readonly tcpSocket?: { readonly host?: string };
+}
+
+export interface CheckedContainer {
+  readonly name: string;
+  readonly image?: string;
+  readonly ports?: readonly { readonly hostPort?: number }[];
+  readonly livenessProbe?: Action;
+  readonly readinessProbe?: Action;
+  readonly startupProbe?: Action;
+  readonly lifecycle?: { readonly postStart?: Action; readonly preStop?: Action };
+  readonly securityContext?: SecurityContext & {
+    readonly allowPrivilegeEscalation?: boolean;
+    readonly capabilities?: { readonly add?: readonly string[]; readonly drop?: readonly string[] };
+    readonly privileged?: boolean;
+    readonly procMount?: string;
+  };
+}
+
+/** A pod, or the template of one. */
+export interface CheckedPod {
+  readonly metadata?: { readonly annotations?: StringMap };
+  readonly spec?: {
+    readonly initContainers?: readonly CheckedContainer[];
+    readonly containers?: readonly CheckedContainer[];
+    readonly ephemeralContainers?: readonly CheckedContainer[];
+    readonly hostIPC?: boolean;
+    readonly hostNetwork?: boolean;
+    readonly hostPID?: boolean;
+    readonly hostUsers?: boolean;
+    readonly os?: { readonly name?: string };
+    readonly securityContext?: SecurityContext & { readonly sysctls?: readonly { readonly name: string }[] };
+    readonly volumes?: readonly { readonly name: string; readonly [source: string]: unknown }[];
+  };
+}
+
+/** A control that a pod breaks: its short name, and the fields that break it. */
+export interface Violation {
+  readonly reason: string;
+  readonly detail: string;
+}
+
+/** One control. `minor` is that of the standard's version; the latest one is infinite. */
+export type Check = (pod: CheckedPod, minor: number) => Violation | null;
+
+export function containersOf({ spec = {} }: CheckedPod): readonly CheckedContainer[] {
+  return [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])];
+}
+
+/** Since 1.35, a pod in a user namespace may be root in it. */
+export function isRelaxedByUserNamespace({ spec }: CheckedPod, minor: number): boolean {
+  return minor >= 35 && spec?.hostUsers === false;
+}
+
+export function sortedSet(values: readonly string[]): readonly string[] {
+  return [...new Set(values)].sort();
+}
+
+export function quoted(values: readonly string[]): string {
+  return values.map((value) => `"${value}"`).join(", ");
+}
+
+export function plural(noun: string, values: readonly unknown[]): string {
+  return values.length === 1 ? noun : `${noun}s`;
+}
+
+/** `container "a"`, `volumes "a", "b"`. */
+export function named(noun: string, items: readonly { readonly name: string }[]): string {
+  return `${plural(noun, items)} ${quoted(items.map(({ name }) => name))}`;
+}
+
+/** The containers for which `find` returns anything, and all that it returns. */
+export function findInContainers(pod: CheckedPod, find: (container: CheckedContainer) => readonly string[]) {
+  const containers = containersOf(pod).filter((container) => find(container).length > 0);
+  return { containers, values: sortedSet(containers.flatMap(find)) };
+}
+
+/** The security contexts of the pod and its containers that are bad. `setters` has `pod` and `container "a"`. */
+export function findInContexts(pod: CheckedPod, isBad: (context: SecurityContext) => boolean) {
+  const own = isBad(pod.spec?.securityContext ?? {}) ? [pod.spec!.securityContext!] : [];
+  const containers = containersOf(pod).filter(({ securityContext = {} }) => isBad(securityContext));
+  const contexts: readonly SecurityContext[] = [...own, ...containers.map(({ securityContext }) => securityContext!)];
+  const setters = [...own.map(() => "pod"), ...(containers.length === 0 ? [] : [named("container", containers)])];
+  return { contexts, setters };
+}

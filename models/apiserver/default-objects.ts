@@ -1,0 +1,79 @@
+/** The objects by which an API server tells clients about itself (kubernetes pkg/controlplane/controller). */
+import type { KubeObject } from "../machinery/kinds/index.ts";
+import { cidrOf, formatAddress, indexedAddress } from "../machinery/net/index.ts";
+import {
+  IP_FAMILY_LABEL,
+  IP_MANAGED_BY_LABEL,
+  SERVICE_NAME_LABEL,
+  SKIP_MIRROR_LABEL,
+} from "../machinery/well-known.ts";
+
+const NAME = "kubernetes";
+const PLACE = { name: NAME, namespace: "default" };
+const PORT = { name: "https", port: 6443, protocol: "TCP" };
+/** Masters have no addresses in the simulation. This one is beside those of the nodes, and stands for all of them. */
+const ADDRESS = "192.168.254.1";
+/** The objects say that they have been ready since the calendar of the models began. */
+const READY_SINCE = "2026-01-01T00:00:00Z";
+
+/** The API has the first address of the services' range. */
+function apiAddress(range: string): string {
+  return formatAddress(indexedAddress(cidrOf(range), 1)!);
+}
+
+/** The Service of the API, as it is requested (kubernetesservice/controller.go). */
+export function kubernetesService(range: string): KubeObject {
+  const metadata = { ...PLACE, labels: { component: "apiserver", provider: NAME } };
+  const ports = [{ ...PORT, port: 443, targetPort: PORT.port }];
+  return object("v1", "Service", { metadata, spec: { clusterIP: apiAddress(range), ports } });
+}
+
+/**
+ * The other objects, as they are stored.
+ *
+ * @param range the addresses of services
+ * @param authority the certificate of the cluster's authority, in PEM
+ */
+export function defaultObjects(range: string, authority: string): readonly KubeObject[] {
+  const ready = { type: "Ready", status: "True", lastTransitionTime: READY_SINCE, reason: "" };
+  return [
+    object("v1", "Endpoints", {
+      metadata: { ...PLACE, labels: { [SKIP_MIRROR_LABEL]: "true" } },
+      subsets: [{ addresses: [{ ip: ADDRESS }], ports: [PORT] }],
+    }),
+    object("discovery.k8s.io/v1", "EndpointSlice", {
+      metadata: { ...PLACE, generation: 1, labels: { [SERVICE_NAME_LABEL]: NAME } },
+      addressType: "IPv4",
+      endpoints: [{ addresses: [ADDRESS], conditions: { ready: true } }],
+      ports: [PORT],
+    }),
+    object("networking.k8s.io/v1", "ServiceCIDR", {
+      metadata: { name: NAME },
+      spec: { cidrs: [range] },
+      status: { conditions: [{ ...ready, message: "Kubernetes default Service CIDR is ready" }] },
+    }),
+    object("networking.k8s.io/v1", "IPAddress", {
+      metadata: {
+        name: apiAddress(range),
+        labels: { [IP_FAMILY_LABEL]: `IPv${cidrOf(range).family}`, [IP_MANAGED_BY_LABEL]: "ipallocator.k8s.io" },
+      },
+      spec: { parentRef: { resource: "services", ...PLACE } },
+    }),
+    object("v1", "ConfigMap", {
+      metadata: { name: "extension-apiserver-authentication", namespace: "kube-system" },
+      // The headers are those that kubeadm configures.
+      data: {
+        "client-ca-file": authority,
+        "requestheader-allowed-names": '["front-proxy-client"]',
+        "requestheader-client-ca-file": authority,
+        "requestheader-extra-headers-prefix": '["X-Remote-Extra-"]',
+        "requestheader-group-headers": '["X-Remote-Group"]',
+        "requestheader-username-headers": '["X-Remote-User"]',
+      },
+    }),
+  ];
+}
+
+function object<Content extends Pick<KubeObject, "metadata">>(apiVersion: string, kind: string, content: Content) {
+  return { apiVersion, kind, ...content };
+}

@@ -1,0 +1,59 @@
+/** The tokens of service accounts, which are JSON Web Tokens (RFC 7519; kubernetes pkg/serviceaccount). */
+import { base64 } from "./base64.ts";
+import { uidFrom } from "./hash.ts";
+import { type AccountName, accountUserName } from "./users.ts";
+import { SECRET_TOKEN_CLAIM_PREFIX as CLAIM } from "./well-known.ts";
+
+/** Signs tokens. */
+export interface TokenKey {
+  /** The name of the algorithm in the header of a token. */
+  readonly algorithm: string;
+  /** The signature of a text, in characters that a URL may have. */
+  sign(text: string): string;
+}
+
+/** A key for pure code. Its hash is not a cryptographic one, so the header says that the token is unsigned. */
+export function hashKey(secret: string): TokenKey {
+  return { algorithm: "none", sign: (text) => uidFrom(`${secret} ${text}`).replaceAll("-", "") };
+}
+
+export function signedToken(claims: object, key: TokenKey): string {
+  const text = [{ alg: key.algorithm }, claims].map((part) => base64Url(JSON.stringify(part))).join(".");
+  return `${text}.${key.sign(text)}`;
+}
+
+function base64Url(text: string): string {
+  return base64(text).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+/** The issuer of the tokens in Secrets. */
+const SECRET_ISSUER = "kubernetes/serviceaccount";
+
+/** What the token in a Secret says (pkg/serviceaccount/legacy.go). It does not expire. */
+export interface SecretToken extends AccountName {
+  readonly uid: string;
+  readonly secret: string;
+}
+
+export function claimsOfSecretToken(token: SecretToken): object {
+  return {
+    iss: SECRET_ISSUER,
+    [`${CLAIM}namespace`]: token.namespace,
+    [`${CLAIM}secret.name`]: token.secret,
+    [`${CLAIM}service-account.name`]: token.name,
+    [`${CLAIM}service-account.uid`]: token.uid,
+    sub: accountUserName(token),
+  };
+}
+
+/** The inverse of {@link claimsOfSecretToken}. Null: the claims are of another issuer. */
+export function secretTokenOf(claims: Readonly<Record<string, unknown>>): SecretToken | null {
+  if (claims["iss"] !== SECRET_ISSUER) return null;
+  const claim = (name: string) => String(claims[`${CLAIM}${name}`]);
+  return {
+    namespace: claim("namespace"),
+    name: claim("service-account.name"),
+    uid: claim("service-account.uid"),
+    secret: claim("secret.name"),
+  };
+}
