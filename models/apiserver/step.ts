@@ -3,6 +3,7 @@ import {
   emptyOrderedMap,
   type Input,
   mapEach,
+  mapGet,
   NO_EFFECTS,
   type ProcessId,
   type Step,
@@ -15,8 +16,11 @@ import { emptyCache } from "./cacher/cache.ts";
 import { isAnyoneWaiting, waitsDue } from "./cacher/fresh.ts";
 import { pageRead, startListing, takeStream } from "./cacher/listing.ts";
 import { nextWatchDue, ping, stopWatch, watchesDue } from "./cacher/watches.ts";
+import { dueForDefinitions } from "./definitions.ts";
 import { note } from "./notes.ts";
-import { apiCall, apiWatch, flightAnswered, flightsDue, reviewReceived } from "./rest/handler.ts";
+import { conversionAnswered } from "./rest/conversion-outcomes.ts";
+import { convertAnswer, storeAnswered } from "./rest/converted-answers.ts";
+import { apiCall, apiWatch, beginFlight, flightsDue, reviewReceived } from "./rest/handler.ts";
 import {
   type CallOutcome,
   callAnswered,
@@ -77,6 +81,7 @@ export function step(rules: ApiRules, state: ApiServerState, input: Input<ApiSer
   const turn = new ServerTurn(rules, state, input);
   if (input.kind === "receive") receive(turn, input.from, input.message);
   else if (input.name === TICK) tick(turn);
+  for (const [flight, response] of turn.unconverted) convertAnswer(turn, flight, response);
   return turn.end();
 }
 
@@ -109,7 +114,7 @@ function receive(turn: ServerTurn, from: ProcessId, message: ApiServerTypes["mes
       stopWatch(turn, message.watchId);
       return;
     case "apiReviewed":
-      reviewReceived(turn, message);
+      if (!conversionAnswered(turn, message.id, message.outcome)) reviewReceived(turn, message);
       return;
     case "apiPing":
       ping(turn, from, message.watchId);
@@ -128,7 +133,7 @@ function answered(turn: ServerTurn, id: string, response: StoreResponse): void {
 function deliver(turn: ServerTurn, call: StoreCall, response: CallOutcome): void {
   switch (call.kind) {
     case "flight":
-      flightAnswered(turn, call.owner, response);
+      storeAnswered(turn, call.owner, response);
       return;
     case "list":
       pageRead(turn, response);
@@ -152,7 +157,18 @@ function tick(turn: ServerTurn): void {
   compactWhenDue(turn);
   repairsDue(turn);
   bootstrapWhenDue(turn);
+  definitionsDue(turn);
   turn.wakeBy(nextDue(turn));
+}
+
+/** A request that succeeds changes the caches, which wakes the server. After any other, it looks again this much later. */
+const DEFINITION_RETRY_US = 1_000_000;
+
+function definitionsDue(turn: ServerTurn): void {
+  for (const [id, request] of dueForDefinitions(turn)) {
+    if (mapGet(turn.state.flights, id) === undefined) beginFlight(turn, "", id, "system:apiserver", request);
+    turn.wakeBy(turn.now + DEFINITION_RETRY_US);
+  }
 }
 
 function lateFlights(turn: ServerTurn): readonly Flight[] {

@@ -5,6 +5,7 @@ import type { Json, KubeObject, Uid } from "../machinery/kinds/index.ts";
 import { RESOURCES, type ResourceInfo, resourceNamed } from "../machinery/resources.ts";
 import { statusResponse } from "../machinery/status.ts";
 import type { KeyValue } from "../store/types.ts";
+import { isOfBuiltIn } from "./kinds/custom/schema.ts";
 import { DEFINITIONS } from "./kinds/index.ts";
 import type { AdmissionPlugin, Authorize, Strategy } from "./strategy.ts";
 import type { ApiServerState, ApiServerTypes, Cache, Flight, Reflector } from "./types.ts";
@@ -41,9 +42,13 @@ export type FlightDraft = Draft<Flight>;
 /** A cache in the middle of a step. */
 export type CacheDraft = Draft<Cache>;
 
+const NO_ANSWERS: readonly never[] = [];
+
 /** One step of an API server. */
 export class ServerTurn extends Turn<ApiServerTypes> {
   declare readonly rules: ApiRules;
+  /** The answers of this step to requests that name a version. They are converted and sent at its end. */
+  unconverted: readonly (readonly [Flight, ApiResponse])[] = NO_ANSWERS;
   readonly #cachesBefore: readonly Cache[];
 
   constructor(rules: ApiRules, state: ApiServerState, clock: ClockReading) {
@@ -85,9 +90,10 @@ export class ServerTurn extends Turn<ApiServerTypes> {
 
   /** The definition of a custom resource, as this server knows it. */
   definitionOf(resource: ResourceName): KubeObject | undefined {
-    if (!resource.includes(".") || resource.endsWith(".k8s.io")) return undefined;
+    if (!resource.includes(".")) return undefined;
     const definitions = this.cacheOf(DEFINITIONS);
-    return definitions === undefined ? undefined : mapGet(definitions.objects, resource);
+    const definition = definitions === undefined ? undefined : mapGet(definitions.objects, resource);
+    return definition === undefined || isOfBuiltIn(definition) ? undefined : definition;
   }
 
   /** The object that the store has under a key. */
@@ -144,7 +150,10 @@ export class ServerTurn extends Turn<ApiServerTypes> {
     if (flights === state.flights) return;
     state.flights = flights;
     if (isWriting(request.verb)) state.writesInFlight--;
-    if (client !== "") this.send(client, { kind: "apiAnswer", id, response: withWarnings(flight, response) });
+    if (client === "") return;
+    const told = withWarnings(flight, response);
+    if (request.apiVersion === undefined) this.send(client, { kind: "apiAnswer", id, response: told });
+    else this.unconverted = [...this.unconverted, [flight, told]];
   }
 
   refuse(flight: Flight, status: Status): void {
@@ -153,7 +162,7 @@ export class ServerTurn extends Turn<ApiServerTypes> {
 }
 
 function copyOf(state: ApiServerState): ApiServerState {
-  return {
+  const copy: Draft<ApiServerState> = {
     kind: "apiServer",
     config: state.config,
     bootedAt: state.bootedAt,
@@ -172,6 +181,9 @@ function copyOf(state: ApiServerState): ApiServerState {
     bootstrapAt: state.bootstrapAt,
     wakeAt: state.wakeAt,
   };
+  // Few servers have any.
+  if (state.conversions !== undefined) copy.conversions = state.conversions;
+  return copy;
 }
 
 function copyOfReflector(reflector: Reflector): Reflector {

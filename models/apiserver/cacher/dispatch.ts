@@ -1,4 +1,4 @@
-import { mapGet, mapSet } from "../../kernel/index.ts";
+import { mapGet } from "../../kernel/index.ts";
 import type { WatchEvent } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
@@ -6,6 +6,7 @@ import { note } from "../notes.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { ApiWatcher, CacheEvent } from "../types.ts";
 import { eventFor, hasTrigger, passes, triggersOf, watchEvent } from "./matching.ts";
+import { sendEvents } from "./sending.ts";
 
 /**
  * Sends an event to the watches that select its object. The triggers find them without a look at all watches: an event
@@ -39,20 +40,4 @@ function passesWatch(turn: ServerTurn, info: ResourceInfo, watcher: ApiWatcher, 
   return hasTrigger(watcher.trigger, object) && passes(turn, info, watcher, object);
 }
 
-/** Sends events to a watch. The messages are numbered, so that the client notices a gap. */
-export function sendEvents(turn: ServerTurn, watcher: ApiWatcher, events: readonly WatchEvent[]): void {
-  const { watchId, client, sequence } = watcher;
-  turn.send(client, { kind: "apiWatchEvents", watchId, sequence, events });
-  turn.state.watchers = mapSet(turn.state.watchers, watchId, {
-    watchId,
-    client,
-    request: watcher.request,
-    namespace: watcher.namespace,
-    labels: watcher.labels,
-    fields: watcher.fields,
-    trigger: watcher.trigger,
-    fromRevision: watcher.fromRevision,
-    sequence: sequence + 1,
-    endsAt: watcher.endsAt,
-  });
-}
+export { sendEvents };

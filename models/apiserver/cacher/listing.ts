@@ -1,16 +1,21 @@
 import { emptyOrderedMap, mapSet } from "../../kernel/index.ts";
 import type { ResourceName } from "../../machinery/api.ts";
+import { RESOURCES } from "../../machinery/resources.ts";
 import type { StoreEvent, WatchResponse } from "../../store/types.ts";
+import { dueForDefinitions } from "../definitions.ts";
+import { specChanged } from "../kinds/base.ts";
+import { DEFINITIONS } from "../kinds/index.ts";
 import { note } from "../notes.ts";
 import { type CallOutcome, callStore } from "../storage/calls.ts";
 import { after, isOfCache, placeOf, REGISTRY } from "../storage/keys.ts";
 import { readRange } from "../storage/requests.ts";
 import { dropStream, openStream, streamClosed } from "../storage/streams.ts";
 import type { ServerTurn } from "../turn.ts";
+import type { Cache, CacheEvent } from "../types.ts";
 import { addEvent, deleteEvent, emptyCache, putEvent } from "./cache.ts";
 import { dispatch } from "./dispatch.ts";
 import { cacheAdvanced, endWaits } from "./fresh.ts";
-import { terminateWatches } from "./watches.ts";
+import { endVersionedWatches, terminateWatches } from "./watches.ts";
 
 /** Lists all objects of the store, page by page, before they are watched (client-go reflector.go, list). */
 export function startListing(turn: ServerTurn): void {
@@ -67,6 +72,7 @@ export function pageRead(turn: ServerTurn, response: CallOutcome): void {
   reflector.phase = "ready";
   reflector.revision = reflector.listRevision;
   openStream(turn);
+  wakeForDefinitions(turn);
   cacheAdvanced(turn);
 }
 
@@ -90,7 +96,9 @@ export function takeStream(
     return;
   }
   if (events.length > 0) {
+    const before = turn.state.caches;
     for (const event of events) takeEvent(turn, event);
+    if (concernsDefinitions(turn, before)) wakeForDefinitions(turn);
     turn.reflector.revision = events[events.length - 1]!.kv.modRevision;
     cacheAdvanced(turn);
   } else if (!created) progressed(turn, revision);
@@ -108,6 +116,27 @@ function takeEvent(turn: ServerTurn, { type, kv }: StoreEvent): void {
   if (event === null) return;
   addEvent(turn, turn.cacheDraft(position), event);
   dispatch(turn, position, event);
+  if (resource === DEFINITIONS && isRedefined(event)) endVersionedWatches(turn, key);
+}
+
+/** The real server then sets up the storage of the resource again (customresource_handler.go, tearDown). */
+function isRedefined({ type, object, old }: CacheEvent): boolean {
+  return type === "deleted" || (old !== null && specChanged(object, old));
+}
+
+/** Whether a definition has changed, or an object of one that is being deleted. */
+function concernsDefinitions(turn: ServerTurn, before: readonly Cache[]): boolean {
+  const { caches } = turn.state;
+  for (let position = RESOURCES.length; position < caches.length; position++) {
+    const { resource, objects } = caches[position]!;
+    if (objects === before[position]?.objects) continue;
+    if (resource === DEFINITIONS || turn.definitionOf(resource)?.metadata.deletionTimestamp !== undefined) return true;
+  }
+  return false;
+}
+
+function wakeForDefinitions(turn: ServerTurn): void {
+  if (dueForDefinitions(turn).length > 0) turn.wakeBy(turn.now);
 }
 
 /** The store has sent all events up to a revision (etcd's progress notification). */

@@ -12,6 +12,7 @@ import {
 import { atRevision } from "../storage/codec.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { CacheEvent } from "../types.ts";
+import { maySelect } from "./selection.ts";
 
 /** Which objects of a resource a request selects. */
 export interface Filter {
@@ -19,15 +20,16 @@ export interface Filter {
   readonly namespace: NamespaceName;
   readonly labels: Selector;
   readonly fields: FieldSelector;
+  /** The fields of a custom resource are those of the request's version. */
+  readonly request?: { readonly apiVersion?: string };
 }
 
 /** The filter of a request whose selectors are valid (see `selectionFlaw`). */
-export function filterOf({
-  namespace,
-  labelSelector,
-  fieldSelector,
-}: Selection & { readonly namespace: NamespaceName }): Filter {
-  return { namespace, labels: parseLabelSelector(labelSelector)!, fields: parseFieldSelector(fieldSelector)! };
+export function filterOf(
+  request: Selection & { readonly namespace: NamespaceName; readonly apiVersion?: string },
+): Filter {
+  const { namespace, labelSelector, fieldSelector } = request;
+  return { namespace, labels: parseLabelSelector(labelSelector)!, fields: parseFieldSelector(fieldSelector)!, request };
 }
 
 /** Whether an object is in the namespace and passes both selectors (apiserver storage/selection_predicate.go). */
@@ -35,7 +37,11 @@ export function passes(turn: ServerTurn, resource: ResourceInfo, filter: Filter,
   const { namespace, labels, fields } = filter;
   if (namespace !== "" && resource.namespaced && object.metadata.namespace !== namespace) return false;
   if (!matchesLabels(labels, object.metadata.labels)) return false;
-  return fields.length === 0 || matchesFields(fields, turn.rules.strategyFor(resource, object).fields(object));
+  if (fields.length === 0) return true;
+  const definition = turn.definitionOf(resource.name);
+  const apiVersion = filter.request?.apiVersion;
+  if (definition !== undefined && apiVersion !== undefined) return maySelect(definition, apiVersion, fields, object);
+  return matchesFields(fields, turn.rules.strategyFor(resource, object, definition).fields(object));
 }
 
 /** Whether both selectors are empty. */

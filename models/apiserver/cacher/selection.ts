@@ -1,5 +1,13 @@
 import type { ResourceName, Selection } from "../../machinery/api.ts";
-import { parseFieldSelector, parseLabelSelector } from "../../machinery/selectors.ts";
+import type { KubeObject } from "../../machinery/kinds/index.ts";
+import {
+  type FieldSelector,
+  matchesFields,
+  parseFieldSelector,
+  parseLabelSelector,
+} from "../../machinery/selectors.ts";
+import { convertedAtOnce, fromStorage, hasWebhook } from "../kinds/custom/conversion.ts";
+import { selectableFields, selectableValues } from "../kinds/custom/selectable.ts";
 
 const NAMES = ["metadata.name", "metadata.namespace"];
 
@@ -41,8 +49,16 @@ const FIELDS: Readonly<Record<ResourceName, readonly string[]>> = {
   ],
 };
 
-/** Why the selectors of a request are not valid, in the API's words, or null. */
-export function selectionFlaw(resource: ResourceName, { labelSelector, fieldSelector }: Selection): string | null {
+/**
+ * Why the selectors of a request are not valid, in the API's words, or null.
+ *
+ * @param definition that of a custom resource
+ */
+export function selectionFlaw(
+  resource: ResourceName,
+  { labelSelector, fieldSelector, apiVersion }: Selection & { readonly apiVersion?: string },
+  definition?: KubeObject,
+): string | null {
   if (parseLabelSelector(labelSelector) === null) return `unable to parse requirement: ${labelSelector}`;
   if (fieldSelector === "") return null;
   const fields = parseFieldSelector(fieldSelector);
@@ -50,7 +66,7 @@ export function selectionFlaw(resource: ResourceName, { labelSelector, fieldSele
     const term = fieldSelector.split(",").find((one) => parseFieldSelector(one) === null);
     return `invalid selector: '${fieldSelector}'; can't understand '${term}'`;
   }
-  const known = FIELDS[resource] ?? NAMES;
+  const known = definition === undefined ? (FIELDS[resource] ?? NAMES) : selectableFields(definition, apiVersion);
   const unknown = fields.find(({ field }) => !known.includes(field));
   return unknown === undefined ? null : unknownField(resource, unknown.field);
 }
@@ -60,4 +76,35 @@ function unknownField(resource: ResourceName, field: string): string {
   // For custom resources, the message is that of apiextensions-apiserver (pkg/apiserver/conversion, ConvertFieldLabel).
   if (FIELDS[resource] !== undefined || resource.includes(".")) return `field label not supported: ${field}`;
   return `"${field}" is not a known field selector: only "metadata.name", "metadata.namespace"`;
+}
+
+// ---- Custom resources. A field selector is about the version of its request.
+
+/** Whether only the converted objects show which of them a request selects. */
+export function needsConversionToSelect(definition: KubeObject, { fieldSelector }: Selection): boolean {
+  return hasWebhook(definition) && parseFieldSelector(fieldSelector)!.some(({ field }) => !NAMES.includes(field));
+}
+
+/** Whether a stored object passes a field selector, as far as that can be told without a webhook. */
+export function maySelect(
+  definition: KubeObject,
+  apiVersion: string,
+  fields: FieldSelector,
+  object: KubeObject,
+): boolean {
+  if (hasWebhook(definition))
+    return matchesFields(
+      fields.filter(({ field }) => NAMES.includes(field)),
+      selectableValues(definition, object),
+    );
+  const [converted] = convertedAtOnce(definition, [fromStorage(definition, object)], apiVersion)!;
+  return matchesFields(fields, selectableValues(definition, converted!));
+}
+
+export function isSelectedAfterConversion(
+  definition: KubeObject,
+  { fieldSelector }: Selection,
+  object: KubeObject,
+): boolean {
+  return matchesFields(parseFieldSelector(fieldSelector)!, selectableValues(definition, object));
 }

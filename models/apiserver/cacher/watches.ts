@@ -1,5 +1,15 @@
-import { at, type Micros, mapDelete, mapEach, mapFirst, mapGet, mapSet, type ProcessId } from "../../kernel/index.ts";
-import type { ApiWatchRequest, Status, WatchEvent, WatchId } from "../../machinery/api.ts";
+import {
+  at,
+  type Micros,
+  mapDelete,
+  mapEach,
+  mapEntries,
+  mapFirst,
+  mapGet,
+  mapSet,
+  type ProcessId,
+} from "../../kernel/index.ts";
+import type { ApiWatchRequest, ResourceName, Status, WatchEvent, WatchId } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
 import { badRequest, tooManyRequests, tooOldResourceVersion } from "../../machinery/status.ts";
@@ -8,10 +18,10 @@ import { note } from "../notes.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { ApiWatcher, Cache } from "../types.ts";
 import { oldestVersion, ringPositionAfter } from "./cache.ts";
-import { sendEvents } from "./dispatch.ts";
 import { beyondTrigger, eventFor, type Filter, filterOf, passes, triggerOf, watchEvent } from "./matching.ts";
 import { rangeInCache } from "./reading.ts";
 import { selectionFlaw } from "./selection.ts";
+import { sendEvents, unregister } from "./sending.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -26,7 +36,7 @@ export function openWatch(turn: ServerTurn, client: ProcessId, watchId: WatchId,
   const position = turn.positionOf(request.resource);
   const cache = turn.state.caches[position]!;
   const refuse = (status: Status) => endOf(turn, client, watchId, 0, status);
-  const flaw = selectionFlaw(request.resource, request);
+  const flaw = selectionFlaw(request.resource, request, turn.definitionOf(request.resource));
   if (flaw !== null) {
     refuse(badRequest(flaw));
     return;
@@ -113,13 +123,6 @@ function register(turn: ServerTurn, position: number, watcher: ApiWatcher): void
   cache.byTrigger = mapSet(cache.byTrigger, trigger, [...ids, watchId]);
 }
 
-function unregister(turn: ServerTurn, { watchId, trigger, request }: ApiWatcher): void {
-  turn.state.watchers = mapDelete(turn.state.watchers, watchId);
-  const cache = turn.cacheDraft(turn.positionOf(request.resource));
-  const left = (mapGet(cache.byTrigger, trigger) ?? []).filter((id) => id !== watchId);
-  cache.byTrigger = left.length === 0 ? mapDelete(cache.byTrigger, trigger) : mapSet(cache.byTrigger, trigger, left);
-}
-
 /** A client closes its watch. */
 export function stopWatch(turn: ServerTurn, watchId: WatchId): void {
   const watcher = mapGet(turn.state.watchers, watchId);
@@ -160,6 +163,16 @@ export function terminateWatches(turn: ServerTurn, position: number): void {
   for (const id of ids) endWatch(turn, mapGet(turn.state.watchers, id)!);
 }
 
+/** Ends the watches of a custom resource in one of its versions, because its definition has changed or is gone. */
+export function endVersionedWatches(turn: ServerTurn, resource: ResourceName): void {
+  const cache = turn.cacheOf(resource);
+  for (const [, ids] of cache === undefined ? [] : mapEntries(cache.byTrigger))
+    for (const id of ids) {
+      const watcher = mapGet(turn.state.watchers, id)!;
+      if (watcher.request.apiVersion !== undefined) endWatch(turn, watcher);
+    }
+}
+
 // ---- Bookmarks and ends. One agenda has them for all watches, by second (cacher.go, watcherBookmarkTimeBuckets)
 
 function schedule(turn: ServerTurn, watcher: ApiWatcher): void {
@@ -193,7 +206,7 @@ export function watchesDue(turn: ServerTurn): void {
         continue;
       }
       sendBookmark(turn, watcher);
-      schedule(turn, mapGet(turn.state.watchers, id)!);
+      schedule(turn, watcher);
     }
   }
 }

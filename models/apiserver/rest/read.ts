@@ -7,6 +7,7 @@ import { expired, notFound, objectResponse, statusResponse, tooLargeResourceVers
 import type { Revision } from "../../store/types.ts";
 import { filterOf, isEverything, passes } from "../cacher/matching.ts";
 import { rangeInCache } from "../cacher/reading.ts";
+import { definitionFor } from "../conversion-calls.ts";
 import { note } from "../notes.ts";
 import { askStore, type CallOutcome } from "../storage/calls.ts";
 import { after, rangeOf, requestKey, storeKey } from "../storage/keys.ts";
@@ -51,13 +52,12 @@ export function answerFromCache(turn: ServerTurn, { request, stage }: Flight): A
   };
 }
 
-function answerOfGet(
-  turn: ServerTurn,
-  { resource, name, subresource }: GetRequest,
-  object: KubeObject | null,
-): ApiResponse {
+function answerOfGet(turn: ServerTurn, request: GetRequest, object: KubeObject | null): ApiResponse {
+  const { resource, name, subresource } = request;
   if (object === null) return statusResponse(notFound(resource, name));
-  return objectResponse(subresource === "scale" ? scaleOf(object, turn.strategyFor(resource).scale) : object);
+  // The scale of a custom resource is taken from the converted object.
+  const isScale = subresource === "scale" && definitionFor(turn, request) === undefined;
+  return objectResponse(isScale ? scaleOf(object, turn.strategyFor(resource).scale) : object);
 }
 
 /** Asks the store for the object of a get, or for the first page of a list. */

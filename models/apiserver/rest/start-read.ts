@@ -33,7 +33,7 @@ export function startGet(turn: ServerTurn, flight: FlightDraft, request: GetRequ
 export function startList(turn: ServerTurn, flight: FlightDraft, request: ListRequest): Next | null {
   const { resource, resourceVersion, resourceVersionMatch, limit } = request;
   const version = versionOf(resourceVersion);
-  const flaw = listFlaw(request, version);
+  const flaw = listFlaw(turn, request, version);
   if (flaw !== null || version === null)
     return refusal(badRequest(flaw ?? `Invalid value: "${resourceVersion}": resourceVersion`));
   const isExact = resourceVersionMatch === "Exact";
@@ -49,8 +49,8 @@ export function startList(turn: ServerTurn, flight: FlightDraft, request: ListRe
   return awaitFresh(turn, flight, version, false);
 }
 
-function listFlaw(request: ListRequest, version: number | null): string | null {
-  const flaw = selectionFlaw(request.resource, request);
+function listFlaw(turn: ServerTurn, request: ListRequest, version: number | null): string | null {
+  const flaw = selectionFlaw(request.resource, request, turn.definitionOf(request.resource));
   if (flaw !== null) return flaw;
   if (request.continue !== "" && decodeContinue(request.continue) === null) return "continue key is not valid";
   if (request.continue !== "" && request.resourceVersion !== "" && request.resourceVersion !== "0")

@@ -95,8 +95,10 @@ function bytesIn(value: Part["value"]): Uint8Array {
   return value;
 }
 
+const UTF8 = new TextDecoder();
+
 function textIn(value: Part["value"]): string {
-  return new TextDecoder().decode(bytesIn(value));
+  return UTF8.decode(bytesIn(value));
 }
 
 // ---- Structs
@@ -108,9 +110,34 @@ function structIn(struct: Struct, bytes: Uint8Array): Loose {
     // A later version of Kubernetes may have more fields.
     if (field === undefined) continue;
     if ("fields" in field) Object.assign(result, structIn(field, bytesIn(value)));
+    else if (struct.name === "JSONSchemaProps" && EITHER.includes(field.name))
+      addEither(result, struct, field.name, value);
     else addTo(result, field, value);
   }
   return result;
+}
+
+/** Keywords of a schema that have one of two types. In protobuf, each type has a field of its own. */
+const EITHER: readonly string[] = ["items", "additionalProperties", "additionalItems", "dependencies"];
+
+function addEither(result: Loose, schema: Struct, name: string, value: Part["value"]): void {
+  const parts = [...partsOf(bytesIn(value))];
+  const all = (number: number, within = parts) =>
+    within.filter((part) => part.number === number).map((part) => part.value);
+  const schemas = (number: number, within = parts) => all(number, within).map((one) => structIn(schema, bytesIn(one)));
+  if (name === "items") result[name] = schemas(1)[0] ?? schemas(2);
+  else if (name !== "dependencies") result[name] = schemas(2)[0] ?? all(1)[0] === 1n;
+  else {
+    const [key = new Uint8Array()] = all(1);
+    const entry = all(2).flatMap((one) => [...partsOf(bytesIn(one))]);
+    setEntry(result, name, textIn(key), schemas(1, entry)[0] ?? all(2, entry).map(textIn));
+  }
+}
+
+/** A key may be `__proto__`. */
+function setEntry(result: Loose, name: string, key: string, value: unknown): void {
+  result[name] ??= {};
+  Object.defineProperty(result[name], key, { value, enumerable: true, writable: true, configurable: true });
 }
 
 function addTo(result: Loose, { name, type, isPointer, isRequired }: Field, value: Part["value"]): void {
@@ -121,7 +148,7 @@ function addTo(result: Loose, { name, type, isPointer, isRequired }: Field, valu
     if (type.of.kind === "basic" && INTEGERS.includes(type.of.name) && typeof value !== "bigint") {
       const reader = new Reader(value);
       while (reader.at < value.length) list.push(signed(reader.varint()));
-    } else list.push(valueIn(type.of, value));
+    } else list.push(valueIn(type.of, value) ?? null);
     return;
   }
   if (type.kind === "map") {
@@ -130,7 +157,7 @@ function addTo(result: Loose, { name, type, isPointer, isRequired }: Field, valu
     for (const part of partsOf(bytesIn(value)))
       if (part.number === 1) key = textIn(part.value);
       else inner = type.of.kind === "list" ? itemsIn(type.of.of, bytesIn(part.value)) : valueIn(type.of, part.value);
-    result[name] = { ...(result[name] as Loose | undefined), [key]: inner };
+    setEntry(result, name, key, inner);
     return;
   }
   const decoded = valueIn(type, value);
@@ -203,6 +230,6 @@ function messageIn(name: string, parts: ReadonlyMap<number, Part["value"]>): unk
       return `${integer(1) / 1e9}s`;
     default:
       // A raw object.
-      return parts.has(1) ? JSON.parse(text(1)) : undefined;
+      return text(1) === "" ? undefined : JSON.parse(text(1));
   }
 }

@@ -2,9 +2,11 @@ import { Environment } from "@marcbachmann/cel-js";
 import { API_RULES, type ApiRules } from "../../../models/apiserver/index.ts";
 import type { Definition, Schema } from "../../../models/apiserver/kinds/custom/schema.ts";
 import { schemaOfOthers, storedVersionOf } from "../../../models/apiserver/kinds/custom/schema.ts";
+import { withSchemaLibraries } from "../../../models/apiserver/kinds/custom/strategy.ts";
 import type { FieldError } from "../../../models/apiserver/strategy.ts";
 import { deepEqual } from "../../../models/machinery/equality.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { compileRe2 } from "../re2.ts";
 
 /**
  * The CEL rules of a CustomResourceDefinition (`x-kubernetes-validations`; apiextensions-apiserver
@@ -79,9 +81,11 @@ function schemaWithRules(definition: KubeObject): Ruled | null {
   return found;
 }
 
+const strategyWithPatterns = withSchemaLibraries(API_RULES.strategyFor, { compilePattern: compileRe2 });
+
 /** The strategies of all kinds. Those of custom resources also check the rules of their definition. */
 export const strategyWithRules: ApiRules["strategyFor"] = (resource, object, definition) => {
-  const strategy = API_RULES.strategyFor(resource, object, definition);
+  const strategy = strategyWithPatterns(resource, object, definition);
   const schema = definition === undefined ? null : schemaWithRules(definition);
   if (schema === null) return strategy;
   const check = (errors: readonly FieldError[], next: KubeObject, old: KubeObject | null): readonly FieldError[] => {

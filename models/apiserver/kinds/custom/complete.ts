@@ -1,79 +1,128 @@
 import type { Json } from "../../../machinery/kinds/index.ts";
-import { keepsUnknown, META_FIELDS, type Schema, schemaOfOthers } from "./schema.ts";
+import { type FieldType, structNamed } from "../../../machinery/types/index.ts";
+import { decoded } from "../decoding.ts";
+import { isObject, type JsonObject, keepsUnknown, META_FIELDS, type Schema, schemaOfField } from "./schema.ts";
 
-type JsonObject = { readonly [key: string]: Json };
-
-function isObject(value: Json): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
+const NO_FIELDS: Schema = {};
 
 /**
- * The value without the fields that its schema does not name (apiextensions-apiserver schema/pruning). Parts without such fields stay the
- * same.
+ * The value without the fields that its schema does not name (apiextensions-apiserver schema/pruning), or that metadata
+ * does not have (schema/objectmeta). Parts without such fields stay the same.
  *
  * @param unknown gets the paths of the fields that are removed
  */
 export function pruned(schema: Schema, value: Json, isResource: boolean, unknown: string[] = [], path = ""): Json {
+  return prunedIn(schema, value, isResource, false, unknown, path);
+}
+
+/** `isKept`: the value is an item of a list that keeps unknown fields. */
+function prunedIn(
+  schema: Schema,
+  value: Json,
+  isResource: boolean,
+  isKept: boolean,
+  unknown: string[],
+  path: string,
+): Json {
+  const keeps = isKept || keepsUnknown(schema);
   if (Array.isArray(value)) {
-    const items = schema.items ?? {};
-    return mapped(value, (item, i) => pruned(items, item, false, unknown, `${path}[${i}]`));
+    const items = schema.items ?? NO_FIELDS;
+    return withItems(value, (item, i) => prunedIn(items, item, false, keeps, unknown, `${path}[${i}]`));
   }
   if (!isObject(value)) return value;
   const isEmbedded = isResource || schema["x-kubernetes-embedded-resource"] === true;
-  const others = schemaOfOthers(schema);
-  let result: Record<string, Json> | null = null;
-  for (const name of Object.keys(value)) {
-    if (isEmbedded && META_FIELDS.includes(name)) continue;
+  return withFields(value, (inner, name) => {
+    const isMeta = isEmbedded && META_FIELDS.includes(name);
+    const field = schemaOfField(schema, name) ?? (schema.additionalProperties === undefined ? undefined : NO_FIELDS);
+    const isKnown = isMeta || field !== undefined || keeps;
+    if (isKnown && typeof inner !== "object") return inner;
     const at = path === "" ? name : `${path}.${name}`;
-    const property = schema.properties?.[name] ?? others;
-    if (property === undefined && (keepsUnknown(schema) || schema.additionalProperties === true)) continue;
-    const before = value[name]!;
-    const after = property === undefined ? undefined : pruned(property, before, false, unknown, at);
-    if (after === before) continue;
-    result ??= { ...value };
-    if (after === undefined) {
-      unknown.push(at);
-      delete result[name];
-    } else result[name] = after;
-  }
-  return result ?? value;
+    if (isMeta) return name === "metadata" ? knownIn(metadataType(), inner, unknown, at) : inner;
+    if (field !== undefined) return prunedIn(field, inner, false, false, unknown, at);
+    if (keeps) return inner;
+    unknown.push(at);
+    return undefined;
+  });
+}
+
+function metadataType(): FieldType {
+  return { kind: "struct", of: structNamed("meta.v1.ObjectMeta") };
+}
+
+function knownIn(type: FieldType, value: Json, unknown: string[], path: string): Json {
+  if (type.kind === "list" && Array.isArray(value))
+    return withItems(value, (item, i) => knownIn(type.of, item, unknown, `${path}[${i}]`));
+  if (type.kind !== "struct" || !isObject(value)) return value;
+  return withFields(value, (inner, name) => {
+    const field = type.of.fields.get(name);
+    if (field !== undefined)
+      return field.type.kind === "list" ? knownIn(field.type, inner, unknown, `${path}.${name}`) : inner;
+    unknown.push(`${path}.${name}`);
+    return undefined;
+  });
 }
 
 /** The value with the defaults of its schema (schema/defaulting). A null that is not allowed counts as missing. */
 export function defaulted(schema: Schema, value: Json): Json {
   if (Array.isArray(value)) {
     const { items } = schema;
-    return items === undefined ? value : mapped(value, (item) => defaulted(items, presentOr(items, item)));
+    return items === undefined ? value : withItems(value, (item) => defaulted(items, presentOr(items, item) ?? null));
   }
   if (!isObject(value)) return value;
-  const others = schemaOfOthers(schema);
-  const { properties = {} } = schema;
-  let result: Record<string, Json> | null = null;
-  const set = (name: string, next: Json | undefined) => {
-    result ??= { ...value };
-    if (next === undefined) delete result[name];
-    else result[name] = next;
-  };
-  for (const name of Object.keys(properties)) {
-    const property = properties[name]!;
-    if (value[name] === undefined && property.default !== undefined) set(name, defaulted(property, property.default));
-  }
-  for (const name of Object.keys(value)) {
-    const property = properties[name] ?? others;
-    if (property === undefined) continue;
-    const before = value[name]!;
-    const present = before === null && property.nullable !== true ? property.default : before;
-    const after = present === undefined ? undefined : defaulted(property, present);
-    if (after !== before) set(name, after);
-  }
-  return result ?? value;
+  const isEmbedded = schema["x-kubernetes-embedded-resource"] === true;
+  const missing = defaultsOf(schema).filter(([name]) => !Object.hasOwn(value, name));
+  return withFields(missing.length === 0 ? value : { ...value, ...Object.fromEntries(missing) }, (inner, name) => {
+    const field = schemaOfField(schema, name);
+    const given = isEmbedded && name === "metadata" ? decodedMetadata(inner) : inner;
+    if (field === undefined) return given;
+    const present = presentOr(field, given);
+    return present === undefined ? undefined : defaulted(field, present);
+  });
 }
 
-function presentOr({ nullable, default: preset }: Schema, item: Json): Json {
-  return item === null && nullable !== true ? (preset ?? null) : item;
+/** The metadata of an embedded resource as Go writes it again: without nulls and empty values. */
+function decodedMetadata(metadata: Json): Json {
+  const struct = structNamed("meta.v1.ObjectMeta");
+  const present = decoded(struct, metadata ?? {});
+  if (!isObject(present)) return metadata;
+  const isEmpty = (value: Json) => !value || (typeof value === "object" && Object.keys(value).length === 0);
+  return withFields(present, (value, name) =>
+    isEmpty(value) && !struct.fields.get(name)?.isPointer ? undefined : value,
+  );
 }
 
-function mapped(list: readonly Json[], change: (item: Json, index: number) => Json): readonly Json[] {
+/** Schemas never change. Most have many fields and few defaults. */
+const DEFAULTS = new WeakMap<Schema, readonly (readonly [name: string, value: Json])[]>();
+
+function defaultsOf(schema: Schema): readonly (readonly [name: string, value: Json])[] {
+  let known = DEFAULTS.get(schema);
+  if (known === undefined) {
+    const all = Object.entries(schema.properties ?? {}).map(([name, field]) => [name, field.default ?? null] as const);
+    known = all.filter(([, value]) => value !== null);
+    DEFAULTS.set(schema, known);
+  }
+  return known;
+}
+
+function presentOr({ nullable, default: preset }: Schema, value: Json): Json | undefined {
+  return value === null && nullable !== true ? (preset ?? undefined) : value;
+}
+
+/** The list with changed items; the same list if none changes. */
+export function withItems<T>(list: readonly T[], change: (item: T, index: number) => T): readonly T[] {
   const changed = list.map(change);
   return changed.some((item, i) => item !== list[i]) ? changed : list;
+}
+
+/** The object with changed fields, and without those that become undefined; the same object if none changes. */
+export function withFields(object: JsonObject, change: (value: Json, name: string) => Json | undefined): JsonObject {
+  let result: Record<string, Json> | null = null;
+  for (const name of Object.keys(object)) {
+    const after = change(object[name]!, name);
+    if (after === object[name]) continue;
+    result ??= { ...object };
+    if (after === undefined) delete result[name];
+    else result[name] = after;
+  }
+  return result ?? object;
 }

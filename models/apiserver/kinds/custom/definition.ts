@@ -1,115 +1,129 @@
-import type { Condition } from "../../../machinery/kinds/index.ts";
+import type { Json } from "../../../machinery/kinds/index.ts";
+import { structNamed } from "../../../machinery/types/index.ts";
+import type { FieldError } from "../../strategy.ts";
 import { type KindRules, specChanged } from "../base.ts";
-import { type Errors, invalid, required } from "../fields.ts";
-import { dnsLabel, dnsSubdomain } from "../names.ts";
-import { type Definition, type Schema, schemaOfOthers, storedVersionOf } from "./schema.ts";
+import { decoded, typeErrorsOf } from "../decoding.ts";
+import { typeInvalid } from "../fields.ts";
+import { withFields, withItems } from "./complete.ts";
+import { validateDefinition, validateDefinitionChange } from "./definition-validation.ts";
+import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
+import { validateNames } from "./name-checks.ts";
+import { ESTABLISHED, NAMES_ACCEPTED } from "./names.ts";
+import { type Definition, isObject, type JsonObject, type Schema, someSchema } from "./schema.ts";
+import { knownFormat } from "./validate.ts";
 
-interface DefinitionStatus {
-  readonly conditions?: readonly Condition[];
-  readonly acceptedNames?: object;
-  readonly storedVersions?: readonly string[];
+export type Defined = Definition;
+
+/** The rules for CustomResourceDefinitions. */
+export function definitionRules(libraries: SchemaLibraries): KindRules<Definition> {
+  return {
+    generation: specChanged,
+    needsVersion: true,
+    defaults,
+    create,
+    update: withStoredVersion,
+    validate(definition, errors) {
+      const wrong = mistyped(definition);
+      if (wrong.length > 0) errors.push(...wrong);
+      else validateDefinition(definition, libraries, errors);
+    },
+    validateUpdate: validateDefinitionChange,
+    validateStatus: ({ status }, _old, errors) =>
+      validateNames(status?.acceptedNames ?? {}, "status.acceptedNames", errors),
+    warnings(definition, old) {
+      const before = old === null ? [] : unknownFormats(old);
+      const added = unknownFormats(definition).filter((format) => !before.includes(format));
+      return added.map((format) => `unrecognized format ${JSON.stringify(format)}`);
+    },
+  };
 }
 
-export type Defined = Definition & { readonly status?: DefinitionStatus };
+export const CUSTOM_RESOURCE_DEFINITION: KindRules<Definition> = definitionRules(NO_LIBRARIES);
 
 /** apis/apiextensions/v1/defaults.go */
-function defaults(definition: Defined): Defined {
+function defaults(definition: Definition): Definition {
   const { spec } = definition;
-  const { names } = spec;
+  const { names, conversion } = spec;
   if (names?.kind === undefined) return definition;
-  const complete = { singular: names.kind.toLowerCase(), listKind: `${names.kind}List`, ...names };
-  return { ...definition, spec: { conversion: { strategy: "None" }, ...spec, names: complete } as Defined["spec"] };
+  const [singular, listKind] = [names.singular || names.kind.toLowerCase(), names.listKind || `${names.kind}List`];
+  const complete = Object.assign({ singular, listKind }, names, { singular, listKind });
+  const versions = withItems(spec.versions ?? [], (version) => {
+    const schema = version.schema?.openAPIV3Schema;
+    const read = schema === undefined ? schema : (decodedSchema(schema as Json, []) as Schema);
+    return read === schema ? version : { ...version, schema: { openAPIV3Schema: read! } };
+  });
+  const next = { conversion: { strategy: "None" }, ...spec, names: complete, versions };
+  const client = conversion?.webhook?.clientConfig;
+  if (client?.service === undefined || client.service.port !== undefined) return { ...definition, spec: next };
+  const webhook = { ...conversion!.webhook, clientConfig: { ...client, service: { ...client.service, port: 443 } } };
+  return { ...definition, spec: { ...next, conversion: { ...conversion, webhook } } };
+}
+
+/** A definition is accepted and established at once; `withAcceptedNames` corrects that if its names are in use. */
+function create(definition: Definition): Definition {
+  if (!isDecodable(definition)) return definition;
+  const { creationTimestamp: since } = definition.metadata;
+  const conditions = [NAMES_ACCEPTED, ESTABLISHED].map(({ type, status, ...why }) => ({
+    type,
+    status,
+    ...(since === undefined ? {} : { lastTransitionTime: since }),
+    ...why,
+  }));
+  return withStoredVersion({ ...definition, status: { conditions, acceptedNames: definition.spec.names } });
+}
+
+/** Objects with fields of the wrong type are prepared before they are refused. */
+function isDecodable(definition: Definition): boolean {
+  return decoded(structNamed("apiextensions.v1.CustomResourceDefinition"), definition) !== null;
+}
+
+function withStoredVersion(definition: Definition): Definition {
+  const { spec, status } = definition;
+  const before = status?.storedVersions ?? [];
+  const stored = Array.isArray(spec?.versions) ? spec.versions.find((one) => one?.storage === true)?.name : undefined;
+  if (stored === undefined || before.includes(stored)) return definition;
+  return { ...definition, status: { ...status, storedVersions: [...before, stored] } };
+}
+
+function schemasOf({ spec }: Definition): readonly Schema[] {
+  return (spec.versions ?? []).flatMap(({ schema }) => schema?.openAPIV3Schema ?? []);
+}
+
+function mistyped(definition: Definition): readonly FieldError[] {
+  const errors: FieldError[] = [];
+  for (const schema of schemasOf(definition)) decodedSchema(schema as Json, errors);
+  return errors;
 }
 
 /**
- * A definition is accepted and established at once. In the real server, two controllers say so a moment later
- * (controller/status/naming_controller.go, controller/establish).
+ * `items` and `additionalProperties` have one of two types, so the table of types leaves them open. Go decodes them by
+ * themselves, and drops their unknown fields without a word.
  */
-function create(definition: Defined): Defined {
-  const since = definition.metadata.creationTimestamp;
-  const condition = (type: string, reason: string, message: string) => ({
-    type,
-    status: "True",
-    ...(since === undefined ? {} : { lastTransitionTime: since }),
-    reason,
-    message,
-  });
-  const conditions = [
-    condition("NamesAccepted", "NoConflicts", "no conflicts found"),
-    condition("Established", "InitialNamesAccepted", "the initial names have been accepted"),
-  ] as readonly Condition[];
-  return withNames({ ...definition, status: { conditions } });
-}
-
-function withNames(definition: Defined): Defined {
-  const { spec, status } = definition;
-  const before = status?.storedVersions ?? [];
-  const stored = storedVersionOf(definition)?.name;
-  const storedVersions = stored === undefined || before.includes(stored) ? before : [...before, stored];
-  return { ...definition, status: { ...status, acceptedNames: spec.names, storedVersions } };
-}
-
-/** apis/apiextensions/validation/validation.go */
-function validate({ metadata, spec }: Defined, errors: Errors): void {
-  const { group, names, versions = [] } = spec;
-  if (!group) errors.push(required("spec.group"));
-  else if (!group.includes(".")) errors.push(invalid("spec.group", group, "should be a domain with at least one dot"));
-  else for (const message of dnsSubdomain(group)) errors.push(invalid("spec.group", group, message));
-  const wanted = `${names?.plural}.${group}`;
-  if (metadata.name !== wanted)
-    errors.push(invalid("metadata.name", metadata.name, `must be spec.names.plural+"."+spec.group`));
-  if (spec.scope !== "Cluster" && spec.scope !== "Namespaced") {
-    if (spec.scope === undefined) errors.push(required("spec.scope"));
-    else
-      errors.push({
-        field: "spec.scope",
-        reason: "FieldValueNotSupported",
-        message: `Unsupported value: ${JSON.stringify(spec.scope)}: supported values: "Cluster", "Namespaced"`,
-      });
-  }
-  for (const name of ["plural", "singular", "kind", "listKind"] as const) {
-    const value = names?.[name];
-    if (!value) errors.push(required(`spec.names.${name}`));
-    else
-      for (const message of dnsLabel(value.toLowerCase())) errors.push(invalid(`spec.names.${name}`, value, message));
-  }
-  if (new Set(versions.map(({ name }) => name)).size !== versions.length)
-    errors.push(invalid("spec.versions", versions, "must contain unique version names"));
-  if (versions.filter(({ storage }) => storage).length !== 1)
-    errors.push(invalid("spec.versions", versions, "must have exactly one version marked as storage version"));
-  versions.forEach(({ schema }, i) => {
-    const own = `spec.versions[${i}].schema.openAPIV3Schema`;
-    // The schema of the only version counts as that of all.
-    const at = versions.length === 1 ? "spec.validation.openAPIV3Schema" : own;
-    if (schema?.openAPIV3Schema === undefined) errors.push(required(own));
-    else validateSchema(schema.openAPIV3Schema, at, "at the root", errors);
+function decodedSchema(schema: Json, errors: FieldError[]): Json {
+  const inner = (one: Json) => decodedSchema(one, errors);
+  return withFields(schema as JsonObject, (value, name) => {
+    if (name === "properties") return withFields(value as JsonObject, inner);
+    if (name === "allOf" || name === "anyOf" || name === "oneOf") return withItems(value as readonly Json[], inner);
+    if (name === "not") return inner(value);
+    if (name !== "items" && name !== "additionalProperties") return value;
+    if (name === "items" ? Array.isArray(value) : typeof value === "boolean") return value;
+    const struct = structNamed("apiextensions.v1.JSONSchemaProps");
+    const present = isObject(value) ? decoded(struct, value) : null;
+    if (present !== null) return inner(withFields(present, (one, key) => (struct.fields.has(key) ? one : undefined)));
+    if (name === "items" && !isObject(value)) return undefined;
+    errors.push(
+      isObject(value) ? typeErrorsOf(struct, value)[0]! : typeInvalid(name, "boolean or JSON schema expected"),
+    );
+    return value;
   });
 }
 
-/** A schema has to say the type of each field (apiserver/schema/validation.go, validateStructuralInvariants). */
-function validateSchema(schema: Schema, at: string, place: string, errors: Errors): void {
-  const { type = "", items, properties = {} } = schema;
-  const isFree =
-    schema["x-kubernetes-int-or-string"] === true || schema["x-kubernetes-preserve-unknown-fields"] === true;
-  if (type === "" && !isFree) errors.push(required(`${at}.type`, `must not be empty ${place}`));
-  if (place === "at the root" && type !== "" && type !== "object")
-    errors.push(invalid(`${at}.type`, type, "must be object at the root"));
-  if (type === "array" && items === undefined) errors.push(required(`${at}.items`, "must be specified"));
-  if (items !== undefined) validateSchema(items, `${at}.items`, "for specified array items", errors);
-  const others = schemaOfOthers(schema);
-  if (others !== undefined) validateSchema(others, `${at}.additionalProperties`, FIELDS, errors);
-  for (const [name, property] of Object.entries(properties))
-    if (place !== "at the root" || name !== "metadata")
-      validateSchema(property, `${at}.properties[${name}]`, FIELDS, errors);
+function unknownFormats(definition: Definition): readonly string[] {
+  const found = new Set<string>();
+  const note = (schema: Schema) => {
+    if (schema.format && knownFormat(schema) === "") found.add(schema.format);
+    return false;
+  };
+  for (const schema of schemasOf(definition)) someSchema(schema, note);
+  return [...found];
 }
-
-const FIELDS = "for specified object fields";
-
-/** The rules for CustomResourceDefinitions. */
-export const CUSTOM_RESOURCE_DEFINITION: KindRules<Defined> = {
-  generation: (definition, old) => specChanged(definition, old),
-  defaults,
-  create,
-  update: withNames,
-  validate,
-};

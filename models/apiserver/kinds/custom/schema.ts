@@ -1,11 +1,20 @@
 import { DEDUCED } from "../../../machinery/apply/index.ts";
-import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
-import { basic, type Field, type FieldType, type Struct, structNamed } from "../../../machinery/types/index.ts";
+import type { Condition, Json, KubeObject } from "../../../machinery/kinds/index.ts";
+import {
+  basic,
+  type Field,
+  type FieldType,
+  type Struct,
+  structNamed,
+  structOfKind,
+} from "../../../machinery/types/index.ts";
 
 /** The schema of a custom resource, as its definition has it (apiextensions/v1 JSONSchemaProps). */
 export interface Schema {
   readonly type?: string;
   readonly format?: string;
+  readonly title?: string;
+  readonly description?: string;
   readonly nullable?: boolean;
   readonly default?: Json;
   readonly enum?: readonly Json[];
@@ -23,6 +32,7 @@ export interface Schema {
   readonly pattern?: string;
   readonly minItems?: number;
   readonly maxItems?: number;
+  readonly uniqueItems?: boolean;
   readonly minProperties?: number;
   readonly maxProperties?: number;
   readonly allOf?: readonly Schema[];
@@ -35,6 +45,17 @@ export interface Schema {
   readonly "x-kubernetes-list-type"?: "atomic" | "set" | "map";
   readonly "x-kubernetes-list-map-keys"?: readonly string[];
   readonly "x-kubernetes-map-type"?: "atomic" | "granular";
+  readonly "x-kubernetes-validations"?: readonly ValidationRule[];
+}
+
+/** A rule in CEL. */
+export interface ValidationRule {
+  readonly rule: string;
+  readonly message?: string;
+  readonly messageExpression?: string;
+  readonly reason?: string;
+  readonly fieldPath?: string;
+  readonly optionalOldSelf?: boolean;
 }
 
 /** One version in a definition. */
@@ -44,6 +65,15 @@ export interface DefinedVersion {
   readonly storage?: boolean;
   readonly schema?: { readonly openAPIV3Schema?: Schema };
   readonly subresources?: { readonly status?: object; readonly scale?: ScalePaths };
+  readonly deprecated?: boolean;
+  readonly deprecationWarning?: string;
+  readonly additionalPrinterColumns?: readonly {
+    readonly name?: string;
+    readonly type?: string;
+    readonly format?: string;
+    readonly jsonPath?: string;
+  }[];
+  readonly selectableFields?: readonly { readonly jsonPath?: string }[];
 }
 
 /** Where a custom resource has what its scale shows. */
@@ -53,19 +83,49 @@ export interface ScalePaths {
   readonly labelSelectorPath?: string;
 }
 
+export interface ServiceReference {
+  readonly namespace?: string;
+  readonly name?: string;
+  readonly path?: string;
+  readonly port?: number;
+}
+
+/** How a webhook is reached. */
+interface ClientConfig {
+  readonly url?: string;
+  readonly service?: ServiceReference;
+  /** Certificates in PEM and base64. */
+  readonly caBundle?: string;
+}
+
+export interface Names {
+  readonly plural: string;
+  readonly singular?: string;
+  readonly kind: string;
+  readonly listKind?: string;
+  readonly shortNames?: readonly string[];
+  readonly categories?: readonly string[];
+}
+
 export interface Definition extends KubeObject {
   readonly spec: {
     readonly group: string;
     readonly scope?: string;
-    readonly names: {
-      readonly plural: string;
-      readonly singular?: string;
-      readonly kind: string;
-      readonly listKind?: string;
-      readonly shortNames?: readonly string[];
-      readonly categories?: readonly string[];
-    };
+    readonly names: Names;
     readonly versions: readonly DefinedVersion[];
+    readonly preserveUnknownFields?: boolean;
+    readonly conversion?: {
+      readonly strategy?: string;
+      readonly webhook?: {
+        readonly clientConfig?: ClientConfig;
+        readonly conversionReviewVersions?: readonly string[];
+      };
+    };
+  };
+  readonly status?: {
+    readonly conditions?: readonly Condition[];
+    readonly acceptedNames?: Names;
+    readonly storedVersions?: readonly string[];
   };
 }
 
@@ -81,6 +141,12 @@ export function storedVersionOf({ spec }: Definition): DefinedVersion | undefine
   return versions.find(({ storage }) => storage === true) ?? versions[0];
 }
 
+/** Whether a definition names a built-in resource, which then stays as it is. */
+export function isOfBuiltIn(definition: KubeObject): boolean {
+  const { group, names } = (definition as Definition).spec;
+  return group.endsWith(".k8s.io") && structOfKind(`${group}/v1`, names.kind) !== undefined;
+}
+
 /** Fields that every object has, whatever its schema says. */
 export const META_FIELDS: readonly string[] = ["apiVersion", "kind", "metadata"];
 
@@ -94,14 +160,66 @@ export function schemaOfOthers({ additionalProperties }: Schema): Schema | undef
   return typeof additionalProperties === "object" ? additionalProperties : undefined;
 }
 
+export type JsonObject = { readonly [key: string]: Json };
+
+export function isObject(value: unknown): value is JsonObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** A field of an object, or undefined. Names are the user's, and may be `constructor`. */
+export function ownField<T>(object: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
+  return object !== undefined && Object.hasOwn(object, name) ? object[name] : undefined;
+}
+
+/** The schema of a field of an object, or undefined. */
+export function schemaOfField(schema: Schema, name: string): Schema | undefined {
+  return ownField(schema.properties, name) ?? schemaOfOthers(schema);
+}
+
+/** The value at a path such as `.spec.replicas`, or undefined. */
+export function valueAt(object: object, path: string): Json | undefined {
+  const step = (value: Json | undefined, name: string) => (isObject(value) ? ownField(value, name) : undefined);
+  return path
+    .split(".")
+    .slice(1)
+    .reduce(step, object as Json);
+}
+
+/** The schemas of `allOf`, `anyOf`, `oneOf` and `not`, each with its path below the schema. */
+export function combinedSchemas(schema: Schema): readonly (readonly [path: string, schema: Schema])[] {
+  const found: (readonly [string, Schema])[] = schema.not === undefined ? [] : [["not", schema.not]];
+  for (const name of ["allOf", "anyOf", "oneOf"] as const)
+    schema[name]?.forEach((one, i) => void found.push([`${name}[${i}]`, one]));
+  return found;
+}
+
+/** The schemas of the items and the fields, each with its path below the schema. */
+export function innerSchemas(schema: Schema): readonly (readonly [path: string, schema: Schema])[] {
+  const found: (readonly [string, Schema])[] = [];
+  const others = schemaOfOthers(schema);
+  if (others !== undefined) found.push(["additionalProperties", others]);
+  for (const [name, property] of Object.entries(schema.properties ?? {})) found.push([`properties[${name}]`, property]);
+  if (isObject(schema.items)) found.push(["items", schema.items]);
+  return found;
+}
+
+/** Whether the schema or any schema in it has a quality. */
+export function someSchema(schema: Schema, has: (schema: Schema) => boolean): boolean {
+  const inner = ([, one]: readonly [string, Schema]) => someSchema(one, has);
+  return has(schema) || innerSchemas(schema).some(inner) || combinedSchemas(schema).some(inner);
+}
+
 /** The type of a whole custom resource, by which it is merged (kube-openapi schemaconv/openapi.go). */
 export function typeOfResource(schema: Schema | undefined): FieldType {
+  return withMetaFields(schema === undefined ? undefined : typeOfValue(schema, false), false);
+}
+
+function withMetaFields(inner: FieldType | undefined, isAtomic: boolean): FieldType {
   const object = structNamed("meta.v1.PartialObjectMetadata");
-  const inner = schema === undefined ? undefined : typeOf(schema, false);
   const fields = new Map(inner?.kind === "struct" ? inner.of.fields : []);
   for (const [name, field] of object.fields) fields.set(name, field);
   const others = inner?.kind === "struct" ? inner.of.others : DEDUCED;
-  return { kind: "struct", of: structWith(fields, false, others) };
+  return { kind: "struct", of: structWith(fields, isAtomic, others) };
 }
 
 function structWith(fields: ReadonlyMap<string, Field>, isAtomic: boolean, others: FieldType | undefined): Struct {
@@ -110,6 +228,12 @@ function structWith(fields: ReadonlyMap<string, Field>, isAtomic: boolean, other
 }
 
 function typeOf(schema: Schema, isLoose: boolean): FieldType {
+  const type = typeOfValue(schema, isLoose);
+  if (schema["x-kubernetes-embedded-resource"] !== true) return type;
+  return withMetaFields(type, schema["x-kubernetes-map-type"] === "atomic");
+}
+
+function typeOfValue(schema: Schema, isLoose: boolean): FieldType {
   const loose = isLoose || keepsUnknown(schema);
   const isAtomic = schema["x-kubernetes-map-type"] === "atomic";
   if (schema.type === "array") {

@@ -1,69 +1,192 @@
-import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
+/** The rules of a custom resource that is defined (apiextensions-apiserver pkg/registry/customresource). */
+import { deepEqual } from "../../../machinery/equality.ts";
+import type { Json, KubeObject, UnstructuredObject } from "../../../machinery/kinds/index.ts";
+import { withMeta, withoutMeta } from "../../../machinery/meta.ts";
 import type { ResourceInfo } from "../../../machinery/resources.ts";
-import type { FieldType } from "../../../machinery/types/index.ts";
 import type { FieldError, Strategy } from "../../strategy.ts";
-import { customStrategy } from "../base.ts";
-import { required } from "../fields.ts";
+import { customStrategy, kindStrategy } from "../base.ts";
+import { type Errors, invalid, required } from "../fields.ts";
 import { defaulted, pruned } from "./complete.ts";
-import { type Definition, type ScalePaths, type Schema, storedVersionOf, typeOfResource } from "./schema.ts";
+import { definitionRules } from "./definition.ts";
+import { validateEmbedded } from "./embedded.ts";
+import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
+import {
+  type DefinedVersion,
+  type Definition,
+  type ScalePaths,
+  type Schema,
+  someSchema,
+  typeOfResource,
+  valueAt,
+  versionOf,
+} from "./schema.ts";
+import { selectableValues } from "./selectable.ts";
 import { validate, validateLists } from "./validate.ts";
 
-/** What follows from a definition alone. */
-interface Rules {
-  readonly schema: Schema | undefined;
-  readonly type: FieldType;
-  readonly hasStatus: boolean;
-  readonly scale: ScalePaths | null;
-  readonly namespaced: boolean;
-}
+type StrategyFor = (resource: ResourceInfo, object?: KubeObject, definition?: KubeObject) => Strategy;
 
-/** The rules of definitions, which never change: another version is another object. */
-const KNOWN = new WeakMap<KubeObject, Rules>();
-
-function rulesOf(definition: Definition): Rules {
-  const known = KNOWN.get(definition);
-  if (known !== undefined) return known;
-  const version = storedVersionOf(definition);
-  const schema = version?.schema?.openAPIV3Schema;
-  const rules = {
-    schema,
-    type: typeOfResource(schema),
-    hasStatus: version?.subresources?.status !== undefined,
-    scale: version?.subresources?.scale ?? null,
-    namespaced: definition.spec.scope !== "Cluster",
+/** The strategies of `plain`, with these libraries in those of definitions and custom resources. */
+export function withSchemaLibraries(plain: StrategyFor, libraries: SchemaLibraries): StrategyFor {
+  const known = new Map<Strategy, Strategy>();
+  return (resource, object, definition) => {
+    if (definition !== undefined) return definedStrategy(resource, definition, object?.apiVersion, libraries);
+    const strategy = plain(resource, object);
+    if (strategy.resource.kind !== "CustomResourceDefinition") return strategy;
+    if (!known.has(strategy)) known.set(strategy, kindStrategy(strategy.resource, definitionRules(libraries)));
+    return known.get(strategy)!;
   };
-  KNOWN.set(definition, rules);
-  return rules;
 }
+
+/** Definitions never change: after an update, there is another object. */
+const KNOWN = new WeakMap<KubeObject, Map<DefinedVersion | undefined, readonly [SchemaLibraries, Strategy]>>();
 
 /**
- * The strategy of a custom resource that is defined: it has the defaults of its schema, loses fields that the schema does not name, and is
- * checked (apiextensions-apiserver pkg/registry/customresource). Rules in CEL are not checked.
+ * The strategy of one version of a custom resource: an object gets the defaults of the schema, loses fields that the
+ * schema does not name, and is checked.
+ *
+ * @param apiVersion left out: the version in which objects are stored
  */
-export function definedStrategy(resource: ResourceInfo, definition: KubeObject, _apiVersion?: string): Strategy {
-  const { schema, type, hasStatus, scale, namespaced } = rulesOf(definition as Definition);
+export function definedStrategy(
+  resource: ResourceInfo,
+  definition: KubeObject,
+  apiVersion?: string,
+  libraries: SchemaLibraries = NO_LIBRARIES,
+): Strategy {
+  const version = versionOf(definition as Definition, apiVersion);
+  if (!KNOWN.has(definition)) KNOWN.set(definition, new Map());
+  const strategies = KNOWN.get(definition)!;
+  if (strategies.get(version)?.[0] !== libraries)
+    strategies.set(version, [libraries, strategyOf(resource, definition as Definition, version, libraries)]);
+  return strategies.get(version)![1];
+}
+
+function strategyOf(
+  resource: ResourceInfo,
+  definition: Definition,
+  version: DefinedVersion | undefined,
+  libraries: SchemaLibraries,
+): Strategy {
+  const schema = version?.schema?.openAPIV3Schema ?? { "x-kubernetes-preserve-unknown-fields": true };
+  const hasStatus = version?.subresources?.status !== undefined;
+  const scale = version?.subresources?.scale ?? null;
+  const namespaced = definition.spec.scope !== "Cluster";
   const plain = customStrategy({ ...resource, hasStatus, namespaced });
-  const own = { ...plain, type, scale };
-  if (schema === undefined) return own;
-  const value = (object: KubeObject) => object as unknown as Json;
-  const check = (object: KubeObject, old: KubeObject | null): readonly FieldError[] => {
-    const errors: FieldError[] = [];
-    validate(schema, value(object), "", errors, old === null ? undefined : value(old));
-    if (errors.length === 0) validateLists(schema, value(object), "", errors);
-    return errors;
+  const validator = new Validator(schema, scale, libraries);
+  const mistaken = ({ kind }: KubeObject) => {
+    const wanted = definition.spec.names.kind;
+    return kind === wanted ? null : [invalid("kind", kind, `must be ${wanted}`)];
   };
   return {
-    ...own,
+    ...plain,
+    type: typeOfResource(schema),
+    scale,
     defaults(object) {
-      const complete = defaulted(schema, pruned(schema, value(plain.defaults(object)), true));
-      return complete as unknown as KubeObject;
+      const placed = namespaced || object.metadata.namespace === undefined ? object : withoutMeta(object, "namespace");
+      return defaulted(schema, pruned(schema, json(plain.defaults(placed)), true)) as unknown as KubeObject;
+    },
+    prepareForUpdate(object, old) {
+      const next = plain.prepareForUpdate(object, old);
+      // Without the subresource, the status counts as spec.
+      const isSame = hasStatus || deepEqual((next as UnstructuredObject).status, (old as UnstructuredObject).status);
+      return isSame ? next : withMeta(next, { generation: (old.metadata.generation ?? 0) + 1 });
     },
     validate(object) {
-      const isPlaced = object.metadata.namespace !== undefined;
-      const misplaced = namespaced && !isPlaced ? [required("metadata.namespace")] : [];
-      return [...misplaced, ...plain.validate(object), ...check(object, null)];
+      const misplaced = namespaced && object.metadata.namespace === undefined ? [required("metadata.namespace")] : [];
+      return mistaken(object) ?? validator.errors(object, null, [...misplaced, ...plain.validate(object)]);
     },
-    validateUpdate: (object, old) => [...plain.validateUpdate(object, old), ...check(object, old)],
-    validateStatusUpdate: (object, old) => check(object, old),
+    validateUpdate: (object, old) =>
+      mistaken(object) ?? validator.errors(object, old, [...plain.validateUpdate(object, old)]),
+    validateStatusUpdate: (object, old) => validator.statusErrors(object, old),
+    warnings: (object, old) => [...validator.warnings(object), ...finalizerWarnings(object, old)],
+    fields: (object) => selectableValues(definition, object),
   };
+}
+
+const json = (object: KubeObject) => object as unknown as Json;
+
+/** Errors after which a rule might see something that it does not expect (hasBlockingErr). */
+const BLOCKING = /^FieldValue(NotSupported|Required|TooLong|TooMany|TypeInvalid)$/;
+const UNCHECKED = invalid(
+  "<nil>",
+  null,
+  "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation",
+);
+
+/** Checks objects against one schema. */
+class Validator {
+  readonly #schema: Schema;
+  readonly #scale: ScalePaths | null;
+  readonly #libraries: SchemaLibraries;
+  readonly #hasRules: boolean;
+  readonly #hasEmbedded: boolean;
+  readonly #warnings = new WeakMap<KubeObject, readonly string[]>();
+
+  constructor(schema: Schema, scale: ScalePaths | null, libraries: SchemaLibraries) {
+    this.#schema = schema;
+    this.#scale = scale;
+    this.#libraries = libraries;
+    this.#hasRules = someSchema(schema, (one) => (one["x-kubernetes-validations"] ?? []).length > 0);
+    this.#hasEmbedded = someSchema(schema, (one) => one["x-kubernetes-embedded-resource"] === true);
+  }
+
+  /** `errors` has those of the metadata. */
+  errors(object: KubeObject, old: KubeObject | null, errors: Errors): readonly FieldError[] {
+    // The metadata could not even be decoded.
+    if (errors.some(({ reason }) => reason === "FieldValueTypeInvalid")) return errors;
+    validate(this.#schema, json(object), "", errors, old === null ? undefined : json(old), this.#libraries);
+    validateReplicas(object, this.#scale?.specReplicasPath, errors);
+    validateReplicas(object, this.#scale?.statusReplicasPath, errors);
+    if (this.#hasEmbedded) validateEmbedded(this.#schema, json(object), "", errors);
+    return this.#withListsAndRules(object, old, errors);
+  }
+
+  statusErrors(object: KubeObject, old: KubeObject): readonly FieldError[] {
+    const errors: Errors = [];
+    const schema = this.#schema.properties?.["status"];
+    const status = valueAt(object, ".status");
+    if (schema !== undefined && status !== undefined)
+      validate(schema, status, "status", errors, valueAt(old, ".status"), this.#libraries);
+    validateReplicas(object, this.#scale?.statusReplicasPath, errors);
+    return this.#withListsAndRules(object, old, errors);
+  }
+
+  /** The rules that a checked object breaks in parts that have not changed. */
+  warnings(object: KubeObject): readonly string[] {
+    return this.#warnings.get(object) ?? [];
+  }
+
+  #withListsAndRules(object: KubeObject, old: KubeObject | null, errors: Errors): readonly FieldError[] {
+    const [twice, twiceBefore]: [Errors, Errors] = [[], []];
+    validateLists(this.#schema, json(object), "", twice);
+    if (old !== null && twice.length > 0) validateLists(this.#schema, json(old), "", twiceBefore);
+    const found = twiceBefore.length > 0 ? errors : errors.concat(twice);
+    const { rules } = this.#libraries;
+    if (rules === undefined || !this.#hasRules) return found;
+    if (found.some(({ reason }) => BLOCKING.test(reason))) return [...found, UNCHECKED];
+    const result = rules.validate(this.#schema, json(object), old === null ? undefined : json(old));
+    if (result.warnings.length > 0) this.#warnings.set(object, result.warnings);
+    return found.concat(result.errors);
+  }
+}
+
+/** A scale has 32 bits for a number of replicas. */
+function validateReplicas(object: KubeObject, path: string | undefined, errors: Errors): void {
+  const value = path === undefined ? undefined : valueAt(object, path);
+  if (path === undefined || value === undefined) return;
+  if (typeof value !== "number" || !Number.isInteger(value)) {
+    const type = { string: "string", number: "float64", boolean: "bool" }[typeof value as string] ?? "<nil>";
+    errors.push(invalid(path, 0, `${path} accessor error: ${value ?? "<nil>"} is of the type ${type}, expected int64`));
+  } else if (value < 0) errors.push(invalid(path, value, "should be a non-negative integer"));
+  else if (value >= 2 ** 31) errors.push(invalid(path, value, `should be less than or equal to ${2 ** 31 - 1}`));
+}
+
+const STANDARD_FINALIZERS = ["orphan", "foregroundDeletion", "kubernetes"];
+
+function finalizerWarnings({ metadata }: KubeObject, old: KubeObject | null): readonly string[] {
+  const known = [...STANDARD_FINALIZERS, ...(old?.metadata.finalizers ?? [])];
+  const added = (metadata.finalizers ?? []).filter((name) => !name.includes("/") && !known.includes(name));
+  return added.toSorted().map((name) => {
+    const form = `a domain-qualified finalizer name${name.includes(".") ? " including a path (/)" : ""}`;
+    return `metadata.finalizers: ${JSON.stringify(name)}: prefer ${form} to avoid accidental conflicts with other finalizer writers`;
+  });
 }

@@ -1,193 +1,236 @@
+/** Checks values against schemas (kube-openapi pkg/validation/validate, apiextensions-apiserver apiserver/validation). */
 import { deepEqual } from "../../../machinery/equality.ts";
+import { formatCheck } from "../../../machinery/formats.ts";
+import { canonicalJson } from "../../../machinery/hash.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
-import { duplicate, type Errors, invalid, notSupported, rendered, required, tooLong, tooMany } from "../fields.ts";
-import { type Schema, schemaOfOthers } from "./schema.ts";
+import type { FieldError } from "../../strategy.ts";
+import { duplicate, type Errors, invalid, notSupported, required, tooLong, tooMany } from "../fields.ts";
+import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
+import { numberFlaws } from "./numbers.ts";
+import { isObject, type JsonObject, ownField, type Schema, schemaOfField } from "./schema.ts";
 
-type JsonObject = { readonly [key: string]: Json };
+/** The check of one value. */
+interface Check {
+  readonly libraries: SchemaLibraries;
+  /** Where the value is. The fields of errors begin with it, but the paths in their messages do not. */
+  readonly root: string;
+  readonly errors: Errors;
+  /** How many parts were checked. Of several alternatives that fail, the one that got furthest is reported. */
+  parts: number;
+}
 
 /**
- * Checks a value against its schema (kube-openapi pkg/validation/validate, apiextensions-apiserver apiserver/validation). A part that is as
- * it was before is not checked again (CRDValidationRatcheting).
+ * Checks a value that is at `path` against its schema. A part that is as it was in `old` is not checked again
+ * (CRDValidationRatcheting).
  */
-export function validate(schema: Schema, value: Json, path: string, errors: Errors, old?: Json): void {
-  if (old !== undefined && path !== "" && deepEqual(value, old)) return;
-  const wrong = typeFlaw(schema, value);
-  if (wrong !== null) {
-    // A text with the wrong format is shown itself.
-    const found = typeof value === "string" && wrong === schema.format ? value : goKind(value);
-    const message = `${path} in body must be of type ${wrong}: ${JSON.stringify(found)}`;
-    errors.push({
-      field: path,
-      reason: "FieldValueTypeInvalid",
-      message: `Invalid value: ${rendered(found)}: ${message}`,
-    });
+export function validate(
+  schema: Schema,
+  value: Json,
+  path: string,
+  errors: Errors,
+  old?: Json,
+  libraries: SchemaLibraries = NO_LIBRARIES,
+): void {
+  const check: Check = { libraries, root: path, errors: [], parts: 0 };
+  validatePart(check, schema, value, "", old);
+  const unique = new Map(check.errors.map((error) => [`${error.field} ${error.message}`, error]));
+  for (const error of unique.values()) errors.push(error);
+}
+
+function fieldAt({ root }: Check, path: string): string {
+  return (root !== "" && path !== "" ? `${root}.${path}` : root + path) || "<nil>";
+}
+
+function wrong(check: Check, path: string, value: Json, detail: string): void {
+  check.errors.push(invalid(fieldAt(check, path), value, `${path} in body ${detail}`));
+}
+
+function mistyped(check: Check, path: string, wanted: string, found: string): void {
+  const error = invalid(
+    fieldAt(check, path),
+    found,
+    `${path} in body must be of type ${wanted}: ${JSON.stringify(found)}`,
+  );
+  check.errors.push({ ...error, reason: "FieldValueTypeInvalid" });
+}
+
+function validatePart(check: Check, schema: Schema, value: Json, path: string, old: Json | undefined): void {
+  if (old === undefined || !deepEqual(value, old)) validateValue(check, schema, value, path, old);
+}
+
+function validateValue(check: Check, schema: Schema, value: Json, path: string, old: Json | undefined): void {
+  check.parts++;
+  validateType(check, schema, value, path);
+  if (value !== null) validateCombined(check, schema, value, path, old);
+  if (typeof value === "string") validateText(check, schema, value, path);
+  else if (typeof value === "number") validateNumber(check, schema, value, path);
+  else if (Array.isArray(value)) validateList(check, schema, value, path, old);
+  const { enum: allowed = [] } = schema;
+  // Null is never one of them, not even in a field that is nullable.
+  if (allowed.length > 0 && (value === null || !allowed.some((one) => deepEqual(one, value)))) {
+    const texts = allowed.map((one) => (typeof one === "string" ? one : JSON.stringify(one)));
+    check.errors.push(notSupported(fieldAt(check, path), value, texts));
+  }
+  if (isObject(value)) validateObject(check, schema, value, path, old);
+}
+
+/** The format of a schema, or empty if Kubernetes does not know it for that type. */
+export function knownFormat({ type = "", format = "", "x-kubernetes-int-or-string": isEither }: Schema): string {
+  if (format === "") return "";
+  if (isEither === true || type === "" || type === "string") return formatCheck(format) === undefined ? "" : format;
+  return `${type} ${format}`.match(/^(integer int(32|64)|number (float|double))$/) === null ? "" : format;
+}
+
+function validateType(check: Check, schema: Schema, value: Json, path: string): void {
+  const wanted = schema["x-kubernetes-int-or-string"] === true ? "integer,string" : (schema.type ?? "");
+  const found = jsonType(value);
+  if (wanted === found) return;
+  if (value === null) {
+    if (wanted !== "" && schema.nullable !== true) mistyped(check, path, wanted, found);
     return;
   }
-  if (value === null) return;
-  if (schema.enum !== undefined && !schema.enum.some((one) => deepEqual(one, value))) {
-    const texts = schema.enum.map((one) => (typeof one === "string" ? one : JSON.stringify(one)));
-    errors.push(notSupported(path, value, texts));
-  }
-  if (typeof value === "string") validateText(schema, value, path, errors);
-  else if (typeof value === "number") validateNumber(schema, value, path, errors);
-  else if (Array.isArray(value)) validateList(schema, value, path, errors, old);
-  else if (typeof value === "object") validateObject(schema, value as JsonObject, path, errors, old);
-  validateCombined(schema, value, path, errors);
+  if (wanted.split(",").includes(found) || (wanted === "number" && found === "integer")) return;
+  const format = knownFormat(schema);
+  if (format !== "" && found !== "string" && found !== "array")
+    mistyped(check, path, format, found === "integer" ? "int64" : found === "number" ? "float64" : "");
+  // As upstream, a list passes where a string with a format is wanted.
+  else if (wanted !== "" && (format === "" || wanted !== "string")) mistyped(check, path, wanted, found);
 }
 
-/** The type or format that the value should have, or null if it has it. */
-function typeFlaw(schema: Schema, value: Json): string | null {
-  const { type = "", format = "", nullable } = schema;
-  if (value === null) return nullable === true || type === "" ? null : type;
-  if (schema["x-kubernetes-int-or-string"] === true)
-    return typeof value === "string" || Number.isInteger(value) ? null : "integer,string";
-  if (type !== "" && !isOfType(type, value)) return type;
-  return typeof value === "string" && FORMATS[format]?.test(value) === false ? format : null;
-}
-
-function isOfType(type: string, value: Json): boolean {
-  switch (type) {
-    case "integer":
-      return Number.isInteger(value);
-    case "array":
-      return Array.isArray(value);
-    case "object":
-      return typeof value === "object" && !Array.isArray(value);
-    default:
-      return typeof value === type;
-  }
-}
-
-/** The formats that are checked; others are accepted. */
-const FORMATS: Readonly<Record<string, RegExp>> = {
-  "date-time": /^\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d(:\d\d)?(\.\d+)?([Zz]|[+-]\d\d:?\d\d)?$/,
-  date: /^\d{4}-\d\d-\d\d$/,
-  ipv4: /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?!$)|$)){4}$/,
-  ipv6: /^[\da-fA-F:.]*:[\da-fA-F:.]*$/,
-  uuid: /^[\da-f]{8}-?[\da-f]{4}-?[\da-f]{4}-?[\da-f]{4}-?[\da-f]{12}$/i,
-  byte: /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/,
-};
-
-function goKind(value: Json): string {
+function jsonType(value: Json): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return "array";
-  return typeof value === "number" ? (Number.isInteger(value) ? "integer" : "number") : typeof value;
+  if (typeof value !== "number") return typeof value;
+  return Number.isInteger(value) && Math.abs(value) <= 2 ** 63 ? "integer" : "number";
 }
 
-function validateText({ minLength, maxLength, pattern }: Schema, value: string, path: string, errors: Errors): void {
-  const length = [...value].length;
-  // Only the first flaw of a text is told.
-  if (maxLength !== undefined && length > maxLength) errors.push(tooLong(path, maxLength));
+function validateText(check: Check, schema: Schema, value: string, path: string): void {
+  const { minLength, maxLength, pattern = "" } = schema;
+  const length = minLength === undefined && maxLength === undefined ? 0 : [...value].length;
+  // Only the first of these flaws is told.
+  if (maxLength !== undefined && length > maxLength) check.errors.push(tooLong(fieldAt(check, path), maxLength));
   else if (minLength !== undefined && length < minLength)
-    errors.push(invalid(path, value, `${path} in body should be at least ${minLength} chars long`));
-  else if (pattern !== undefined && !matches(pattern, value))
-    errors.push(invalid(path, value, `${path} in body should match '${pattern}'`));
-}
-
-/** Patterns are those of Go, which are nearly the same. One that has another meaning here accepts everything. */
-function matches(pattern: string, value: string): boolean {
-  try {
-    return new RegExp(pattern, "u").test(value);
-  } catch {
-    return true;
+    wrong(check, path, value, `should be at least ${minLength} chars long`);
+  else if (pattern !== "") {
+    const compiled = check.libraries.compilePattern(pattern);
+    if (typeof compiled === "string")
+      wrong(check, path, value, `should match '${pattern}, but pattern is invalid: ${compiled}'`);
+    else if (!compiled.test(value)) wrong(check, path, value, `should match '${pattern}'`);
   }
+  const format = knownFormat(schema);
+  if (format !== "" && formatCheck(format)?.(value) === false) mistyped(check, path, format, value);
 }
 
-function validateNumber(schema: Schema, value: number, path: string, errors: Errors): void {
-  const { minimum, maximum, multipleOf, exclusiveMinimum = false, exclusiveMaximum = false } = schema;
-  const wrong = (bound: string) => errors.push(invalid(path, value, `${path} in body should be ${bound}`));
-  if (maximum !== undefined && (value > maximum || (exclusiveMaximum && value === maximum)))
-    wrong(`less than ${exclusiveMaximum ? "" : "or equal to "}${maximum}`);
-  if (minimum !== undefined && (value < minimum || (exclusiveMinimum && value === minimum)))
-    wrong(`greater than ${exclusiveMinimum ? "" : "or equal to "}${minimum}`);
-  if (multipleOf !== undefined && !Number.isInteger(value / multipleOf)) wrong(`a multiple of ${multipleOf}`);
+function validateNumber(check: Check, schema: Schema, value: number, path: string): void {
+  for (const { isOfField, shown, detail } of numberFlaws(schema, knownFormat(schema), value, path))
+    check.errors.push(invalid(fieldAt(check, isOfField ? path : ""), shown, detail));
 }
 
-function validateList(schema: Schema, value: readonly Json[], path: string, errors: Errors, old?: Json): void {
-  const { items = {}, minItems, maxItems } = schema;
-  const keys = schema["x-kubernetes-list-map-keys"] ?? [];
-  const before = Array.isArray(old) && keys.length > 0 ? (old as readonly JsonObject[]) : [];
-  value.forEach((item, i) => {
-    const same = before.find((one) => keys.every((key) => deepEqual(one[key], (item as JsonObject | null)?.[key])));
-    validate(items, item, `${path}[${i}]`, errors, same);
-  });
+function validateList(check: Check, schema: Schema, value: readonly Json[], path: string, old: Json | undefined): void {
+  const { items, minItems, maxItems } = schema;
+  if (items !== undefined) {
+    // Only the items of a list with keys can be told from one another.
+    const hasKeys = schema["x-kubernetes-list-type"] === "map" && Array.isArray(old);
+    const keyOf = (item: Json) => canonicalJson(keysOf(schema, item));
+    const before = hasKeys ? new Map((old as readonly Json[]).toReversed().map((item) => [keyOf(item), item])) : null;
+    value.forEach((item, i) => void validatePart(check, items, item, `${path}[${i}]`, before?.get(keyOf(item))));
+  }
   if (minItems !== undefined && value.length < minItems)
-    errors.push(invalid(path, value.length, `${path} in body should have at least ${minItems} items`));
-  if (maxItems !== undefined && value.length > maxItems) errors.push(tooMany(path, value.length, maxItems));
+    wrong(check, path, value.length, `should have at least ${minItems} items`);
+  if (maxItems !== undefined && value.length > maxItems)
+    check.errors.push(tooMany(fieldAt(check, path), value.length, maxItems));
 }
 
-function validateObject(schema: Schema, value: JsonObject, path: string, errors: Errors, old?: Json): void {
-  const { properties = {}, minProperties, maxProperties } = schema;
-  const others = schemaOfOthers(schema);
+/** The keys of an item in a list of the type `map`. */
+function keysOf(list: Schema, item: Json): Json {
+  const names = list["x-kubernetes-list-map-keys"] ?? [];
+  const present = isObject(item) ? names.toSorted().filter((name) => Object.hasOwn(item, name)) : [];
+  return Object.fromEntries(present.map((name) => [name, (item as JsonObject)[name]!]));
+}
+
+function validateObject(check: Check, schema: Schema, value: JsonObject, path: string, old: Json | undefined): void {
+  const { minProperties, maxProperties } = schema;
   const at = (name: string) => (path === "" ? name : `${path}.${name}`);
   const names = Object.keys(value);
   if (minProperties !== undefined && names.length < minProperties)
-    errors.push(invalid(path, names.length, `${path} in body should have at least ${minProperties} properties`));
+    wrong(check, path, names.length, `should have at least ${minProperties} properties`);
   if (maxProperties !== undefined && names.length > maxProperties)
-    errors.push(tooMany(path, names.length, maxProperties));
-  for (const name of schema.required ?? []) if (value[name] === undefined) errors.push(required(at(name)));
+    check.errors.push(tooMany(fieldAt(check, path), names.length, maxProperties));
+  const before = isObject(old) ? old : undefined;
   for (const name of names) {
-    const property = properties[name] ?? others;
-    if (property !== undefined)
-      validate(property, value[name]!, at(name), errors, (old as JsonObject | undefined)?.[name]);
+    const field = schemaOfField(schema, name);
+    if (field !== undefined) validatePart(check, field, value[name]!, at(name), ownField(before, name));
+    else if (schema.additionalProperties === false)
+      check.errors.push(invalid(fieldAt(check, path), name, `${path}.${name} in body is a forbidden property`));
   }
+  for (const name of schema.required ?? [])
+    if (!Object.hasOwn(value, name)) check.errors.push(required(fieldAt(check, at(name))));
 }
 
-function errorsOf(schema: Schema, value: Json, path: string): Errors {
-  const errors: Errors = [];
-  validate(schema, value, path, errors);
-  return errors;
+/** The schemas of `anyOf`, `oneOf`, `allOf` and `not` (schema_props.go). */
+function validateCombined(check: Check, schema: Schema, value: Json, path: string, old: Json | undefined): void {
+  const { allOf, anyOf, oneOf, not } = schema;
+  if (allOf === undefined && anyOf === undefined && oneOf === undefined && not === undefined) return;
+  const tried = (alternative: Schema): Check => {
+    const own: Check = { ...check, errors: [], parts: 0 };
+    validateValue(own, alternative, value, path, old);
+    return own;
+  };
+  const passed = (results: readonly Check[]) => results.filter(({ errors }) => errors.length === 0).length;
+  const furthest = (results: readonly Check[]) => results.reduce((best, one) => (one.parts > best.parts ? one : best));
+  const must = (what: string): FieldError => invalid(fieldAt(check, ""), "", `${JSON.stringify(path)} must ${what}`);
+  const [any = [], one = [], all = []] = [anyOf, oneOf, allOf].map((list) => list?.map(tried));
+  if (any.length > 0 && passed(any) === 0)
+    check.errors.push(must("validate at least one schema (anyOf)"), ...furthest(any).errors);
+  if (one.length > 0 && passed(one) === 0)
+    check.errors.push(must("validate one and only one schema (oneOf). Found none valid"), ...furthest(one).errors);
+  if (passed(one) > 1)
+    check.errors.push(must(`validate one and only one schema (oneOf). Found ${passed(one)} valid alternatives`));
+  if (passed(all) < all.length) {
+    const last = must(`validate all the schemas (allOf)${passed(all) === 0 ? ". None validated" : ""}`);
+    check.errors.push(...all.flatMap(({ errors }) => errors), last);
+  }
+  if (not !== undefined && tried(not).errors.length === 0) check.errors.push(must("not validate the schema (not)"));
 }
 
-/** The schemas of `allOf`, `anyOf`, `oneOf` and `not` (schema_props.go). */
-function validateCombined(schema: Schema, value: Json, path: string, errors: Errors): void {
-  const { allOf = [], anyOf = [], oneOf = [], not } = schema;
-  const name = JSON.stringify(path);
-  const wrong = (message: string) => errors.push({ ...invalid("<nil>", "", `${name} must ${message}`) });
-  const closest = (alternatives: readonly Errors[]) =>
-    alternatives.reduce((best, one) => (one.length < best.length ? one : best));
-  if (anyOf.length > 0) {
-    const found = anyOf.map((one) => errorsOf(one, value, path));
-    if (found.every((one) => one.length > 0)) {
-      wrong("validate at least one schema (anyOf)");
-      errors.push(...closest(found));
-    }
+/** Calls `visit` for each list and object in a value that has a schema. Keys of maps are in brackets. */
+export function visitValues(
+  schema: Schema,
+  value: Json,
+  path: string,
+  visit: (schema: Schema, value: Json, path: string) => void,
+): void {
+  if (typeof value !== "object" || value === null) return;
+  visit(schema, value, path);
+  if (Array.isArray(value)) {
+    const { items } = schema;
+    if (items !== undefined) value.forEach((item, i) => void visitValues(items, item, `${path}[${i}]`, visit));
+    return;
   }
-  if (oneOf.length > 0) {
-    const found = oneOf.map((one) => errorsOf(one, value, path));
-    const valid = found.filter((one) => one.length === 0).length;
-    if (valid === 0) {
-      wrong("validate one and only one schema (oneOf). Found none valid");
-      errors.push(...closest(found));
-    } else if (valid > 1) wrong(`validate one and only one schema (oneOf). Found ${valid} valid alternatives`);
+  for (const [name, inner] of Object.entries(value as JsonObject)) {
+    const field = typeof inner === "object" ? schemaOfField(schema, name) : undefined;
+    if (field === undefined) continue;
+    const isKey = field === schema.additionalProperties;
+    visitValues(field, inner, isKey ? `${path}[${name}]` : path === "" ? name : `${path}.${name}`, visit);
   }
-  const failed = allOf.map((one) => errorsOf(one, value, path)).filter((one) => one.length > 0);
-  if (failed.length > 0) {
-    errors.push(...failed.flat());
-    wrong(`validate all the schemas (allOf)${failed.length === allOf.length ? ". None validated" : ""}`);
-  }
-  if (not !== undefined && errorsOf(not, value, path).length === 0) wrong("not validate the schema (not)");
 }
 
 /** Elements of sets, and keys of other lists with keys, must not come twice (apiserver/schema/listtype). */
 export function validateLists(schema: Schema, value: Json, path: string, errors: Errors): void {
-  if (Array.isArray(value)) {
-    const kind = schema["x-kubernetes-list-type"];
-    const keys = schema["x-kubernetes-list-map-keys"] ?? [];
-    const keysOf = (item: Json) =>
-      kind === "set" ? item : Object.fromEntries(keys.map((key) => [key, (item as JsonObject)[key]]));
-    const seen: unknown[] = [];
-    value.forEach((item, i) => {
-      const own = kind === "set" || kind === "map" ? keysOf(item) : undefined;
-      if (own !== undefined && seen.some((one) => deepEqual(one, own))) errors.push(duplicate(`${path}[${i}]`, own));
-      seen.push(own);
-      if (schema.items !== undefined) validateLists(schema.items, item, `${path}[${i}]`, errors);
+  visitValues(schema, value, path, (list, items, at) => {
+    const kind = list["x-kubernetes-list-type"];
+    if (!Array.isArray(items) || (kind !== "set" && kind !== "map")) return;
+    const other = kind === "map" ? items.findIndex((item) => item !== null && !isObject(item)) : -1;
+    if (other >= 0) {
+      errors.push(invalid(`${at}[${other}]`, items[other], "must be an object for an array of list-type map"));
+      return;
+    }
+    const counts = new Map<string, number>();
+    items.forEach((item, i) => {
+      const identity = kind === "set" ? item : keysOf(list, item);
+      const key = canonicalJson(identity);
+      counts.set(key, (counts.get(key) ?? 0) + 1);
+      if (counts.get(key) === 2) errors.push(duplicate(`${at}[${i}]`, identity));
     });
-    return;
-  }
-  if (typeof value !== "object" || value === null) return;
-  for (const [name, inner] of Object.entries(value as JsonObject)) {
-    const property = schema.properties?.[name] ?? schemaOfOthers(schema);
-    if (property !== undefined) validateLists(property, inner, path === "" ? name : `${path}.${name}`, errors);
-  }
+  });
 }

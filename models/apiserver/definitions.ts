@@ -1,0 +1,66 @@
+/**
+ * The controllers of definitions, which run in each API server (apiextensions-apiserver pkg/controller: status,
+ * establish, apiapproval, finalizer). They keep no state: what is due follows from the caches.
+ */
+import { mapEach, mapEntries } from "../kernel/index.ts";
+import type { ApiRequest } from "../machinery/api.ts";
+import { findCondition, withCondition } from "../machinery/conditions.ts";
+import { hasFinalizer, isDeleting, withoutFinalizer } from "../machinery/meta.ts";
+import { timeOf } from "../machinery/time.ts";
+import { CLEANUP_FINALIZER, condition, withSettledStatus } from "./kinds/custom/names.ts";
+import type { Definition } from "./kinds/custom/schema.ts";
+import { DEFINITIONS } from "./kinds/index.ts";
+import type { ServerTurn } from "./turn.ts";
+
+const NOTHING: readonly never[] = [];
+
+/** The requests that are due, at most one for each definition, with ids by which one that is in flight is known. */
+export function dueForDefinitions(turn: ServerTurn): readonly (readonly [id: string, request: ApiRequest])[] {
+  const cache = turn.cacheOf(DEFINITIONS);
+  if (cache === undefined || turn.reflector.phase !== "ready") return NOTHING;
+  const all = mapEntries(cache.objects).map(([, definition]) => definition as Definition);
+  return all.flatMap((definition) => {
+    const request =
+      isDeleting(definition) && hasFinalizer(definition, CLEANUP_FINALIZER)
+        ? cleanup(turn, definition)
+        : settling(turn, definition, all);
+    return request === null ? [] : [[`definition ${definition.metadata.name}`, request] as const];
+  });
+}
+
+function settling(turn: ServerTurn, definition: Definition, all: readonly Definition[]): ApiRequest | null {
+  const settled = withSettledStatus(definition, all, timeOf(turn.wall));
+  return settled === definition ? null : statusUpdate(settled);
+}
+
+/** A deleted definition stays until all of its objects are gone. Those with finalizers are only marked. */
+function cleanup(turn: ServerTurn, definition: Definition): ApiRequest | null {
+  const { metadata, status } = definition;
+  const withTerminating = (isTrue: boolean, reason: string, message: string): Definition => {
+    const conditions = withCondition(
+      status?.conditions,
+      condition("Terminating", isTrue, reason, message),
+      timeOf(turn.wall),
+    );
+    return { ...definition, status: { ...status, conditions } };
+  };
+  // The objects of a built-in resource with the same name stay.
+  const objects = turn.definitionOf(metadata.name) === undefined ? undefined : turn.cacheOf(metadata.name)?.objects;
+  if (objects === undefined || objects.size === 0) {
+    const done = withTerminating(false, "InstanceDeletionCompleted", "removed all instances");
+    return statusUpdate(withoutFinalizer(done, CLEANUP_FINALIZER));
+  }
+  if (findCondition(status?.conditions, "Terminating")?.reason === "InstanceDeletionPending")
+    return statusUpdate(withTerminating(true, "InstanceDeletionInProgress", "CustomResource deletion is in progress"));
+  let isAnyLeft = false;
+  mapEach(objects, "", null, (object) => {
+    isAnyLeft ||= !isDeleting(object);
+  });
+  const everything = { namespace: "", labelSelector: "", fieldSelector: "", options: {} };
+  return isAnyLeft ? { verb: "deletecollection", resource: metadata.name, ...everything } : null;
+}
+
+function statusUpdate(object: Definition): ApiRequest {
+  const at = { resource: DEFINITIONS, namespace: "", name: object.metadata.name };
+  return { verb: "update", ...at, subresource: "status", object, dryRun: false, fieldManager: "kube-apiserver" };
+}

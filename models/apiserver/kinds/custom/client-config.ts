@@ -1,0 +1,42 @@
+/** How a webhook is reached (apiserver pkg/util/webhook/validation.go). */
+import { parseUrl } from "../../../machinery/net/url.ts";
+import { type Errors, invalid, required } from "../fields.ts";
+import { dnsSubdomain, portNumber } from "../names.ts";
+import type { ServiceReference } from "./schema.ts";
+
+const FORM = "; desired format: https://host[/path]";
+
+export function validateClientUrl(text: string, path: string, errors: Errors): void {
+  const url = parseUrl(text);
+  if (typeof url === "string") {
+    errors.push(required(path, `url must be a valid URL: ${url}${FORM}`));
+    return;
+  }
+  const { scheme, host, user, fragment, query } = url;
+  if (scheme !== "https") errors.push(invalid(path, scheme, `'https' is the only allowed URL scheme${FORM}`));
+  if (host === "") errors.push(invalid(path, host, `host must be specified${FORM}`));
+  if (user !== null) errors.push(invalid(path, user, "user information is not permitted in the URL"));
+  if (fragment !== "") errors.push(invalid(path, fragment, "fragments are not permitted in the URL"));
+  if (query !== "") errors.push(invalid(path, query, "query parameters are not permitted in the URL"));
+}
+
+export function validateClientService(service: ServiceReference, at: string, errors: Errors): void {
+  const { name, namespace, path = "", port = 443 } = service;
+  if (!name) errors.push(required(`${at}.name`));
+  if (!namespace) errors.push(required(`${at}.namespace`));
+  for (const flaw of portNumber(port)) errors.push(invalid(`${at}.port`, port, `port is not valid: ${flaw}`));
+  if (path === "" || path === "/") return;
+  const wrong = (detail: string) => errors.push(invalid(`${at}.path`, path, detail));
+  if (!path.startsWith("/")) wrong("must start with a '/'");
+  const segments = path.slice(1).replace(/\/$/, "").split("/");
+  segments.forEach((segment, i) => {
+    if (segment === "") wrong(`segment[${i}] may not be empty`);
+    else for (const flaw of dnsSubdomain(segment)) wrong(`segment[${i}]: ${flaw}`);
+  });
+}
+
+/** Whether a bundle is empty or has a certificate. Only the PEM around the certificate is looked at. */
+export function isValidCaBundle(bundle = ""): boolean {
+  if (bundle === "") return true;
+  return /^-----BEGIN CERTIFICATE-----\s+M[\w+/=\s]+^-----END CERTIFICATE-----/m.test(atob(bundle));
+}

@@ -1,0 +1,48 @@
+/** Objects of the API inside a custom resource (apiextensions-apiserver apiserver/schema/objectmeta). */
+import type { Json, ObjectMeta } from "../../../machinery/kinds/index.ts";
+import { structNamed } from "../../../machinery/types/index.ts";
+import { decoded, typeErrorsOf } from "../decoding.ts";
+import { type Errors, invalid, required } from "../fields.ts";
+import { validateCustomFinalizerName, validateObjectMeta } from "../meta.ts";
+import { pathSegment } from "../names.ts";
+import { kindFlaw } from "./name-checks.ts";
+import { isObject, type JsonObject, type Schema } from "./schema.ts";
+import { visitValues } from "./validate.ts";
+
+/** Checks `apiVersion`, `kind` and `metadata` of all embedded resources in a value. */
+export function validateEmbedded(schema: Schema, value: Json, path: string, errors: Errors): void {
+  visitValues(schema, value, path, (inner, object, at) => {
+    if (inner["x-kubernetes-embedded-resource"] === true && isObject(object)) validateResource(object, at, errors);
+  });
+}
+
+export function validateResource(object: JsonObject, path: string, errors: Errors): void {
+  const at = (name: string) => (path === "" ? name : `${path}.${name}`);
+  for (const name of ["apiVersion", "kind"]) {
+    const value = object[name];
+    const flaw = value === undefined ? null : typeMetaFlaw(name, value);
+    if (value === undefined) errors.push(required(at(name)));
+    else if (flaw !== null) errors.push(invalid(at(name), value, flaw));
+  }
+  const { metadata = null } = object;
+  if (metadata === null) return;
+  const struct = structNamed("meta.v1.ObjectMeta");
+  const [mistyped] = typeErrorsOf(struct, metadata);
+  if (mistyped !== undefined) {
+    errors.push(invalid(at("metadata"), metadata, mistyped.message));
+    return;
+  }
+  const meta = decoded(struct, metadata) as unknown as ObjectMeta;
+  const own: Errors = [];
+  // It needs no name.
+  const named = { ...meta, name: meta.name || "name" };
+  validateObjectMeta(named, Boolean(meta.namespace), pathSegment, own, validateCustomFinalizerName);
+  for (const error of own) errors.push({ ...error, field: at(error.field) });
+}
+
+function typeMetaFlaw(name: string, value: Json): string | null {
+  if (typeof value !== "string") return "must be a string";
+  if (value === "") return "must not be empty";
+  if (name === "kind") return kindFlaw(value);
+  return value.split("/").length > 2 ? `unexpected GroupVersion string: ${value}` : null;
+}

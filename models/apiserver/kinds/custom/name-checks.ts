@@ -1,0 +1,39 @@
+import { type Errors, invalid } from "../fields.ts";
+import type { Names } from "./schema.ts";
+
+const FORMAT = "[a-z]([-a-z0-9]*[a-z0-9])?";
+const LABEL = new RegExp(`^${FORMAT}$`);
+const MESSAGE = `a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '${FORMAT}')`;
+
+/** A DNS label that begins with a letter (apimachinery util/validation, IsDNS1035Label). */
+export function dns1035Label(value: string): readonly string[] {
+  return [
+    ...(value.length > 63 ? ["must be no more than 63 characters"] : []),
+    ...(LABEL.test(value) ? [] : [MESSAGE]),
+  ];
+}
+
+/** Adds one error with all that is wrong with a label. */
+export function validateLabel(value: string, field: string, errors: Errors): void {
+  const flaws = dns1035Label(value);
+  if (flaws.length > 0) errors.push(invalid(field, value, flaws.join(",")));
+}
+
+export function kindFlaw(kind: string): string | null {
+  const flaws = dns1035Label(kind.toLowerCase());
+  return flaws.length === 0 ? null : `may have mixed case, but should otherwise match: ${flaws.join(",")}`;
+}
+
+/** The names of a custom resource, as far as they are set (ValidateCustomResourceDefinitionNames). */
+export function validateNames(names: Partial<Names>, path: string, errors: Errors): void {
+  for (const name of ["plural", "singular"] as const)
+    if (names[name]) validateLabel(names[name], `${path}.${name}`, errors);
+  for (const name of ["kind", "listKind"] as const) {
+    const flaw = names[name] ? kindFlaw(names[name]) : null;
+    if (flaw !== null) errors.push(invalid(`${path}.${name}`, names[name], flaw));
+  }
+  names.shortNames?.forEach((name, i) => void validateLabel(name, `${path}.shortNames[${i}]`, errors));
+  if (names.kind && names.kind === names.listKind)
+    errors.push(invalid(`${path}.listKind`, names.listKind, "kind and listKind may not be the same"));
+  names.categories?.forEach((name, i) => void validateLabel(name, `${path}.categories[${i}]`, errors));
+}

@@ -1,0 +1,70 @@
+/** The bounds of numbers (kube-openapi pkg/validation/validate, numberValidator). */
+import type { Schema } from "./schema.ts";
+
+interface NumberFlaw {
+  /** False: upstream reports it for the whole object. */
+  readonly isOfField: boolean;
+  readonly shown: number | string;
+  readonly detail: string;
+}
+
+/** What is wrong with a number. `format` is that of the schema, if Kubernetes knows it. */
+export function numberFlaws(schema: Schema, format: string, value: number, path: string): readonly NumberFlaw[] {
+  const { type = "", multipleOf, minimum, maximum } = schema;
+  const flaws: NumberFlaw[] = [];
+  const should = (what: string) =>
+    flaws.push({ isOfField: true, shown: value, detail: `${path} in body should ${what}` });
+  const fits = (number: number, name: string) => {
+    if (isInRange(type, format, number)) return true;
+    const wanted = `${type} ${format === "" ? "(default format)" : `with format ${format}`}`;
+    flaws.push({ isOfField: false, shown: "", detail: `${name} value must be of type ${wanted} in ${path}` });
+    return false;
+  };
+  // Go compares a whole number with the whole part of a bound, even if the type is `number`.
+  const boundOf = (bound: number, name: string) => {
+    const isWhole = fits(bound, name) && Number.isInteger(value);
+    return isWhole
+      ? { limit: Math.trunc(bound), text: String(Math.trunc(bound)) }
+      : { limit: bound, text: goFloat(bound) };
+  };
+  fits(value, "Checked");
+  if (multipleOf !== undefined) {
+    const { limit, text } = boundOf(multipleOf, "MultipleOf");
+    const detail = `factor MultipleOf declared for ${path} must be positive: ${text}`;
+    if (limit <= 0) flaws.push({ isOfField: true, shown: limit, detail });
+    else if (!isMultiple(value, limit)) should(`be a multiple of ${text}`);
+  }
+  if (minimum !== undefined) {
+    const { limit, text } = boundOf(minimum, "Minimum boundary");
+    if (schema.exclusiveMinimum === true ? value <= limit : value < limit)
+      should(`be greater than ${schema.exclusiveMinimum === true ? "" : "or equal to "}${text}`);
+  }
+  if (maximum !== undefined) {
+    const { limit, text } = boundOf(maximum, "Maximum boundary");
+    if (schema.exclusiveMaximum === true ? value >= limit : value > limit)
+      should(`be less than ${schema.exclusiveMaximum === true ? "" : "or equal to "}${text}`);
+  }
+  return flaws;
+}
+
+function isInRange(type: string, format: string, value: number): boolean {
+  if (type !== "integer") return format !== "float" || Number.isFinite(Math.fround(value));
+  // JavaScript rounds the largest integer of 64 bits up to 2^63.
+  return Number.isInteger(value) && (format === "int32" ? value === (value | 0) : Math.abs(value) <= 2 ** 63);
+}
+
+/** A quotient of fractions may be slightly above a whole number, but not below (swag.IsFloat64AJSONInteger). */
+function isMultiple(value: number, factor: number): boolean {
+  if (Number.isInteger(value) && Number.isInteger(factor)) return value % factor === 0;
+  const quotient = factor < 1 ? (1 / factor) * value : value / factor;
+  const whole = Math.trunc(quotient);
+  if (Math.abs(quotient) > Number.MAX_SAFE_INTEGER) return false;
+  return quotient === whole || (whole > 0 && (quotient - whole) / (quotient + whole) < 1e-9);
+}
+
+/** A float as Go's `%v` prints it: `0.5`, `1e+06`. */
+function goFloat(value: number): string {
+  const [digits, exponent] = value.toExponential().split("e") as [string, string];
+  if (Number(exponent) >= -4 && Number(exponent) < 6) return String(value);
+  return `${digits}e${exponent[0]}${exponent.slice(1).padStart(2, "0")}`;
+}

@@ -1,0 +1,17 @@
+/** The fields of a custom resource that field selectors can use (registry/customresource/strategy.go). */
+import type { KubeObject } from "../../../machinery/kinds/index.ts";
+import { type Definition, valueAt, versionOf } from "./schema.ts";
+
+/** Their names in one version, such as `spec.color`. */
+export function selectableFields(definition: KubeObject, apiVersion: string | undefined): readonly string[] {
+  const { spec } = definition as Definition;
+  const own = versionOf(definition as Definition, apiVersion)?.selectableFields ?? [];
+  const meta = spec.scope === "Cluster" ? ["metadata.name"] : ["metadata.name", "metadata.namespace"];
+  return [...meta, ...own.map(({ jsonPath = "" }) => jsonPath.slice(1))];
+}
+
+/** Their values in an object. A field that it does not have is empty. */
+export function selectableValues(definition: KubeObject, object: KubeObject): Readonly<Record<string, string>> {
+  const names = selectableFields(definition, object.apiVersion);
+  return Object.fromEntries(names.map((name) => [name, String(valueAt(object, `.${name}`) ?? "")]));
+}
