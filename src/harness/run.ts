@@ -368,7 +368,7 @@ class Run<T extends MachineTypes> {
       events: world.events,
       virtualUs: world.now,
       reached: [...this.#reached].sort(),
-      struck: Object.fromEntries(this.#faults.struck),
+      struck: Object.fromEntries(world.struck),
       coverage: world.coverage.table(),
       excuse: exemption,
       ...(this.#exemptObjects.length > 0 && { exemptObjects: this.#exemptObjects }),

@@ -23,6 +23,8 @@ export class World<T extends MachineTypes> {
   readonly points: FaultPoints;
   readonly hash: RollingHash;
   readonly network: Network<T>;
+  /** How many faults were injected into this world, by kind, whoever has injected them. */
+  readonly struck = new Map<string, number>();
   /** {@link run} stops after this number of events. */
   eventsMax = Number.POSITIVE_INFINITY;
   /** The time from which the times of a scenario count: the end of its setup. */
@@ -305,7 +307,13 @@ export class World<T extends MachineTypes> {
 
   // ---- Faults
 
+  /** Counts a fault in {@link struck}. {@link faultBegins} does so for those of the simulator. */
+  countFault(kind: string): void {
+    this.struck.set(kind, (this.struck.get(kind) ?? 0) + 1);
+  }
+
   faultBegins(kind: string): void {
+    this.countFault(kind);
     this.coverage.change(kind, 1);
     for (const observer of this.#executor.dispatch.faults) observer.onFault!(kind);
   }

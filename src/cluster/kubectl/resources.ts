@@ -9,14 +9,14 @@ import { CommandError, type KubectlContext, type ObjectName, type ParsedCommand 
 export const CRD_RESOURCE = "customresourcedefinitions.apiextensions.k8s.io";
 
 /** All resources that a cluster can list, in the order of its API. */
-export function resourcesOf(view: KubectlContext): readonly ServedResource[] {
+export function resourcesOf(view: Pick<KubectlContext, "objects">): readonly ServedResource[] {
   const all = [...BUILT_IN_RESOURCES, ...customResources(view.objects(CRD_RESOURCE))];
   const names = new Set<string>();
   return all.filter(({ name, verbs }) => verbs.includes("list") && names.size < names.add(name).size);
 }
 
 /** The resource that a word names: its plural, singular or short name, with or without its group. */
-export function resolveResource(view: KubectlContext, word: string): ServedResource {
+export function resolveResource(view: Pick<KubectlContext, "objects">, word: string): ServedResource {
   const all = resourcesOf(view);
   const [name = "", ...group] = word.toLowerCase().split(".");
   const found = all.find(

@@ -11,6 +11,7 @@ import type {
 } from "../../../models/machinery/api.ts";
 import type { Event, Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
+import { beginsWithState } from "../../cluster/api-faults/machine.ts";
 import { Cluster, startWorld } from "../../cluster/driver/cluster.ts";
 import { DirectInput } from "../../cluster/driver/events.ts";
 import {
@@ -64,9 +65,11 @@ export interface Interceptor {
   /** The number of requests that it has affected. */
   readonly times: number;
   readonly isOver: boolean;
-  before(request: ApiRequest): void;
+  before(request: ApiRequest, proceed: () => void): void;
   during(id: RequestId, request: ApiRequest): void;
+  after(request: ApiRequest, answer: ApiResponse | null): void;
   lagUs(resource: string): Micros;
+  delayed(resource: string, events: number): void;
 }
 
 /** Keeps the time of a cluster in step with that of its clients. */
@@ -109,7 +112,10 @@ export class ServedCluster implements ApiBackend {
   /** The monotonic clock of the clients. */
   readonly clockUs: () => Micros;
   readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
+  /** The requests of clients that faults may affect, while they have no answer. */
+  readonly #intercepted = new Map<RequestId, () => void>();
   readonly #watches = new ClientWatches();
+  readonly #lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
   /** How many admission webhooks are being called. */
   reviewing = 0;
   /** Calls admission webhooks. Left out: all calls fail. */
@@ -210,7 +216,7 @@ export class ServedCluster implements ApiBackend {
   }
 
   /** Lets a moment pass for the sake of a request. */
-  #hurry(us: Micros): void {
+  hurry(us: Micros): void {
     this.pacing?.answering();
     this.pass(this.world.now + us);
   }
@@ -248,15 +254,19 @@ export class ServedCluster implements ApiBackend {
     this.requests++;
     this.pacing?.asked(request);
     const interceptors = this.meddlings();
-    for (const interceptor of interceptors) interceptor.before(request);
     const isControl = isWriteRequest(request) && request.resource.endsWith(`.${CONTROL_API_GROUP}`);
     const done = (response: ApiResponse | null) => {
+      for (const interceptor of interceptors) interceptor.after(request, response);
       // Until then, the caches of the API servers have the object, too.
-      if (isControl) this.#hurry(KNOWN_US);
+      if (isControl) this.hurry(KNOWN_US);
       if (isControl) this.whenControlled();
       answer(response);
     };
-    this.#call(String(http.headers[CONNECTION_HEADER]), request, done, interceptors);
+    const proceed = (from: number): void => {
+      if (from < interceptors.length) interceptors[from]!.before(request, () => proceed(from + 1));
+      else this.#call(String(http.headers[CONNECTION_HEADER]), request, done, interceptors);
+    };
+    proceed(0);
   }
 
   #call(
@@ -269,7 +279,10 @@ export class ServedCluster implements ApiBackend {
     if (isWrite) this.busyAtUs = this.clockUs();
     const id = this.#ask({ kind: "call", connection, user: USER, request });
     this.#calls.set(id, answer);
-    for (const interceptor of interceptors) interceptor.during(id, request);
+    if (interceptors.length > 0)
+      this.#intercepted.set(id, () => {
+        for (const interceptor of interceptors) interceptor.during(id, request);
+      });
     this.#await(id);
     // What a controller says in a status is the end of something, not the beginning.
     const isCause = isWrite && !("subresource" in request && request.subresource === "status");
@@ -280,7 +293,8 @@ export class ServedCluster implements ApiBackend {
   #await(id: RequestId): void {
     const { reviewing, world } = this;
     const until = world.now + ANSWER_US;
-    while (this.#calls.has(id) && this.reviewing === reviewing && world.now < until) this.#hurry(ANSWER_STEP_US);
+    this.#intercepted.get(id)?.();
+    while (this.#calls.has(id) && this.reviewing === reviewing && world.now < until) this.hurry(ANSWER_STEP_US);
   }
 
   watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void {
@@ -292,16 +306,25 @@ export class ServedCluster implements ApiBackend {
       user: USER,
       request: { ...request, timeoutSeconds: WATCH_SECONDS },
     });
-    this.#watches.add(id, { resource: request.resource, watcher, endsAtUs: this.clockUs() + seconds * 1_000_000 });
+    const { resource } = request;
+    this.#watches.add(id, {
+      resource,
+      watcher,
+      endsAtUs: this.clockUs() + seconds * 1_000_000,
+      beginsWithState: beginsWithState(request),
+      delayed: (events) => {
+        for (const interceptor of this.meddlings()) interceptor.delayed(resource, events);
+      },
+    });
     const from = this.world.now;
-    while (this.#watches.isSilent(id) && this.world.now < from + ANSWER_US) this.#hurry(ANSWER_STEP_US);
+    while (this.#watches.isSilent(id) && this.world.now < from + ANSWER_US) this.hurry(ANSWER_STEP_US);
     if (this.#watches.has(id) && !this.#watches.isSilent(id)) watcher.opened();
     return () => this.#stop(id);
   }
 
   /** Ends the watches whose time is over, and tells those that lag what is due. */
   endWatches(): void {
-    this.#watches.tellLate(this.clockUs());
+    this.#watches.tellLate(this.clockUs(), this.#lagUs);
     for (const [id, watcher] of this.#watches.over(this.clockUs())) {
       this.#stop(id);
       watcher.ended(null);
@@ -353,7 +376,7 @@ export class ServedCluster implements ApiBackend {
   /** Gives the clients what the cluster has answered. */
   #tell(): void {
     if (this.#written.length > 0) this.#writeEvents();
-    this.#watches.tellLate(this.clockUs());
+    this.#watches.tellLate(this.clockUs(), this.#lagUs);
     if (this.#replies.length === 0) return;
     for (const { id, response } of this.#replies.splice(0)) {
       if (response.kind === "review") {
@@ -363,10 +386,10 @@ export class ServedCluster implements ApiBackend {
       const answer = this.#calls.get(id);
       if (answer !== undefined) {
         this.#calls.delete(id);
+        this.#intercepted.delete(id);
         answer(response.kind === "answer" ? response.response : null);
       } else if (response.kind !== "answer") {
-        const lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
-        if (this.#watches.tell(id, response, this.clockUs(), lagUs)) this.busyAtUs = this.clockUs();
+        if (this.#watches.tell(id, response, this.clockUs(), this.#lagUs)) this.busyAtUs = this.clockUs();
       }
     }
   }

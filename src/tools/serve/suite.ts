@@ -3,6 +3,8 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
 import type { Property } from "../../checkers/property.ts";
+import { commandApiServers } from "../../cluster/api-faults/inject.ts";
+import { API_FAULTS, ApiFaultSchema } from "../../cluster/api-faults/schema.ts";
 import { applyClusterEvent } from "../../cluster/driver/events.ts";
 import { BUILT_IN_RESOURCES } from "../../cluster/http/index.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
@@ -15,6 +17,7 @@ import { requestId } from "../../harness/run.ts";
 import { FaultSchema, type Scenario } from "../../harness/scenario.ts";
 import { decode, described, integer, numberIn, withDefault } from "../../harness/schema.ts";
 import type { AnySuite, Suite } from "../../harness/suite.ts";
+import { formatSeconds } from "../../narration/numbers.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ClientRequest } from "./clients.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
@@ -41,6 +44,16 @@ const EventSchema = Schema.Union([
   event("request", { body: Schema.Unknown }, "A client outside makes a request."),
   event("fault", { name: Schema.String, fault: FaultSchema }, "A fault is injected."),
   event("heal", { name: Schema.String }, "The fault of that name ends."),
+  event(
+    "apiFault",
+    { name: Schema.String, fault: Schema.NullOr(ApiFaultSchema) },
+    "The API servers begin a fault of that name, or end it.",
+  ),
+  event(
+    "struck",
+    { name: Schema.String, fault: Schema.String, fields: Schema.Unknown },
+    "The Fault of that name has had an effect. This changes nothing, and is there for reports.",
+  ),
   event("command", { operation: OperationSchema }, "The page gives the kubectl of the simulation a command."),
   event("checkpoint", { hash: Schema.String }, "The hash of everything that has happened until then."),
 ]);
@@ -89,6 +102,8 @@ export function withNamespaceDefaults(system: ClusterOptions, authority: string)
   return { ...system, config: { ...config, controllers } };
 }
 
+const FAULTS_OF_CLIENTS = ["conflicts", "watchLag", ...Object.keys(API_FAULTS)];
+
 /** Lets something come to the cluster from outside. `index` is its place in the recording. */
 export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, index: number): void {
   const ask = (body: ClientRequest) => world.request(CLIENTS, requestId(index, 0), body);
@@ -106,6 +121,13 @@ export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, 
       return;
     case "request":
       ask(event.body as ClientRequest);
+      return;
+    case "apiFault":
+      commandApiServers(world as unknown as World<ClusterTypes>, event);
+      return;
+    case "struck":
+      // The others consist of faults of the simulator, which are counted.
+      if (FAULTS_OF_CLIENTS.includes(event.fault)) world.countFault(event.fault);
       return;
     case "checkpoint":
       ask({ kind: "checkpoint", recorded: event.hash, reached: world.hash.digest() });
@@ -144,6 +166,12 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
   system: ({ system, runsByCalendar }) => servedSystem(system, runsByCalendar),
   perform: applyServedEvent,
   probe: () => {},
+  remarks: ({ workload }) =>
+    workload.flatMap((one) =>
+      one.kind === "struck"
+        ? [`the Fault ${one.name} took effect after ${formatSeconds(one.atMs / 1000)}: ${one.fault} ${JSON.stringify(one.fields)}`]
+        : [],
+    ),
   excuse: () => null,
   narrator: () => new ClusterNarrator() as never,
   simplify: () => [],

@@ -1,6 +1,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
 import { runtime } from "../../../models/runtime/index.ts";
+import { withApiFaults } from "../../cluster/api-faults/machine.ts";
 import { hashPair } from "../../cluster/etcd/raft-members.ts";
 import { matchesCelCondition, strategyWithRules } from "../../cluster/http/validation-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
@@ -27,7 +28,7 @@ export const CLIENTS = "clients";
 
 /** API servers check all rules of custom resources, and have their admission webhooks called from outside. */
 const API = {
-  machine: apiServerWith({ strategyFor: strategyWithRules, holds: matchesCelCondition }),
+  machine: withApiFaults(apiServerWith({ strategyFor: strategyWithRules, holds: matchesCelCondition }), (client) => client === CLIENTS),
   webhooks: CLIENTS,
 };
 

@@ -1,5 +1,5 @@
 import type { Micros, RequestId } from "../../../models/kernel/index.ts";
-import type { ResourceName } from "../../../models/machinery/api.ts";
+import type { ResourceName, WatchEvent } from "../../../models/machinery/api.ts";
 import type { Watcher } from "../../cluster/http/index.ts";
 import type { ClientResponse } from "./clients.ts";
 
@@ -8,6 +8,10 @@ interface OpenWatch {
   readonly watcher: Watcher;
   /** By the clock of the clients. */
   readonly endsAtUs: Micros;
+  /** Whether its first events are the objects that exist. They are as fresh as a list. */
+  readonly beginsWithState?: boolean;
+  /** Hears that so many events reach it late. */
+  delayed?(events: number): void;
 }
 
 /** A message for a watch. */
@@ -18,8 +22,8 @@ export class ClientWatches {
   readonly #open = new Map<RequestId, OpenWatch>();
   /** Those that wait for their first message, which tells whether they are open, and what there is. */
   readonly #silent = new Set<RequestId>();
-  /** The delayed messages of watches that lag, in order. */
-  readonly #late: { readonly atUs: Micros; readonly id: RequestId; readonly told: WatchMessage }[] = [];
+  /** The delayed events of each watch that lags, in order. */
+  readonly #late = new Map<RequestId, { readonly sentUs: Micros; readonly events: readonly WatchEvent[] }[]>();
 
   has(id: RequestId): boolean {
     return this.#open.has(id);
@@ -41,6 +45,7 @@ export class ClientWatches {
   /** False: there is no such watch any more. */
   remove(id: RequestId): boolean {
     this.#silent.delete(id);
+    this.#late.delete(id);
     return this.#open.delete(id);
   }
 
@@ -58,24 +63,31 @@ export class ClientWatches {
   tell(id: RequestId, told: WatchMessage, nowUs: Micros, lagUs: (resource: ResourceName) => Micros): boolean {
     const open = this.#open.get(id);
     if (open === undefined) return false;
-    this.#silent.delete(id);
+    const isState = this.#silent.delete(id) && open.beginsWithState === true;
     if (told.kind === "events") {
-      const lag = lagUs(open.resource);
-      if (lag === 0 && !this.#late.some((late) => late.id === id)) open.watcher.events(told.events);
-      else this.#late.push({ atUs: nowUs + lag, id, told });
-      return lag === 0;
+      const { events } = told;
+      if (isState || (!this.#late.has(id) && lagUs(open.resource) === 0)) {
+        open.watcher.events(events);
+        return true;
+      }
+      if (!this.#late.has(id)) this.#late.set(id, []);
+      this.#late.get(id)!.push({ sentUs: nowUs, events });
+      open.delayed?.(events.filter(({ type }) => type !== "BOOKMARK").length);
+      return false;
     }
-    this.#open.delete(id);
+    this.remove(id);
     if (told.kind === "end") open.watcher.ended(told.status);
     else open.watcher.broken();
     return false;
   }
 
-  /** Tells watches that lag behind what is due. */
-  tellLate(nowUs: Micros): void {
-    while (this.#late.length > 0 && this.#late[0]!.atUs <= nowUs) {
-      const { id, told } = this.#late.shift()!;
-      if (told.kind === "events") this.#open.get(id)?.watcher.events(told.events);
+  /** Tells watches that lag behind what is due. When a lag ends, that is everything. */
+  tellLate(nowUs: Micros, lagUs: (resource: ResourceName) => Micros = () => 0): void {
+    for (const [id, late] of this.#late) {
+      const { resource, watcher } = this.#open.get(id)!;
+      const dueUs = nowUs - lagUs(resource);
+      while (late.length > 0 && late[0]!.sentUs <= dueUs) watcher.events(late.shift()!.events);
+      if (late.length === 0) this.#late.delete(id);
     }
   }
 }

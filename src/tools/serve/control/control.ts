@@ -8,32 +8,30 @@ import {
   simulatorFaultsOf,
   UnknownTargetError,
 } from "../../../cluster/driver/faults.ts";
+import type { ServedResource } from "../../../cluster/http/index.ts";
+import { resolveResource } from "../../../cluster/kubectl/resources.ts";
+import { CommandError } from "../../../cluster/kubectl/types.ts";
 import { renderPath, type Validated, validate } from "../../../harness/schema.ts";
-import { pluralize } from "../../../narration/numbers.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import { CONTROL_API_GROUP } from "../changes.ts";
 import type { ServedCluster } from "../cluster.ts";
-import { CLIENTS } from "../system.ts";
+import { apiEffect, type ControlStatus, type FaultEffect, type FaultListener, interceptorEffect, simulatorEffect } from "./effects.ts";
 import { RequestInterceptor } from "./interceptor.ts";
 import { ClockSpec, FaultSpec } from "./schemas.ts";
 
 const SECOND_US = 1_000_000;
-
-/** The status of a Fault or a Clock. */
-interface ControlStatus {
-  readonly phase: "Active" | "Waiting" | "Over" | "Refused";
-  readonly message: string;
-  readonly struck?: readonly string[];
-}
 
 /** A Fault object that exists. */
 interface TrackedFault {
   readonly metadata: KubeObject["metadata"];
   /** As JSON. */
   readonly spec: string;
-  readonly injected: InjectedFault | null;
-  readonly interceptor: RequestInterceptor | null;
+  /** Null: it is refused, or over. */
+  effect: FaultEffect | null;
   readonly endsAtUs: Micros;
+  /** It names a resource that these do not have, and is tried again when they change. */
+  readonly unknownIn?: readonly ServedResource[];
+  isRecorded: boolean;
   told: ControlStatus;
 }
 
@@ -56,10 +54,10 @@ export class FaultController {
   /** When the status of an object may be written again, by the clock of the clients. */
   readonly #retriesAt = new Map<string, Micros>();
 
-  readonly #faulted: (targets: readonly string[], hasEnded: boolean) => void;
+  readonly #faulted: FaultListener;
 
   /** @param faulted is called when a fault of processes or links begins or ends */
-  constructor(cluster: ServedCluster, faulted: (targets: readonly string[], hasEnded: boolean) => void = () => {}) {
+  constructor(cluster: ServedCluster, faulted: FaultListener = () => {}) {
     this.#cluster = cluster;
     this.#faulted = faulted;
     cluster.meddlings = () => this.#interceptors();
@@ -68,7 +66,7 @@ export class FaultController {
 
   /** When the next fault ends by itself. */
   get dueUs(): Micros {
-    const ends = [...this.#tracked.values()].map(({ endsAtUs, told }) => (told.phase === "Over" ? Infinity : endsAtUs));
+    const ends = [...this.#tracked.values()].map(({ endsAtUs, effect }) => (effect === null ? Infinity : endsAtUs));
     return Math.min(Infinity, ...ends, ...this.#restarts.values());
   }
 
@@ -80,8 +78,7 @@ export class FaultController {
   /** Ends the Fault of this name, even if no API server can delete it. */
   end(name: string): void {
     for (const tracked of this.#tracked.values())
-      if (tracked.metadata.name === name && tracked.told.phase !== "Over")
-        this.#end(tracked, "it was ended in the page");
+      if (tracked.metadata.name === name) this.#end(tracked, "it was ended in the page");
   }
 
   /** Looks at the objects, and ends what is over. */
@@ -93,8 +90,10 @@ export class FaultController {
         this.#restarts.delete(crash);
         cluster.driver.heal(crash);
       }
-    for (const tracked of this.#tracked.values())
+    for (const tracked of this.#tracked.values()) {
+      this.#look(tracked);
       if (tracked.endsAtUs <= now) this.#end(tracked, "it has lasted as long as it should");
+    }
     // Nobody can have deleted anything while there is no API server.
     if (!cluster.isReachable) return;
     this.#reconcileFaults(cluster.objects(`faults.${CONTROL_API_GROUP}`));
@@ -102,9 +101,8 @@ export class FaultController {
   }
 
   #interceptors(): readonly RequestInterceptor[] {
-    return [...this.#tracked.values()].flatMap(({ interceptor, told }) =>
-      interceptor === null || told.phase === "Over" ? [] : [interceptor],
-    );
+    if (this.#tracked.size === 0) return [];
+    return [...this.#tracked.values()].flatMap(({ effect }) => effect?.interceptor ?? []);
   }
 
   // ---- Faults
@@ -120,13 +118,13 @@ export class FaultController {
     for (const fault of faults) {
       const { uid = "" } = fault.metadata;
       const known = this.#tracked.get(uid);
-      if (known?.spec !== specText(fault)) {
+      const mayBeKnown = known?.unknownIn !== undefined && known.unknownIn !== this.#cluster.custom();
+      if (known?.spec !== specText(fault) || mayBeKnown) {
         if (known !== undefined) this.#end(known, "");
         this.#tracked.set(uid, this.#begin(fault));
+        this.#look(this.#tracked.get(uid)!);
       }
-      const tracked = this.#tracked.get(uid)!;
-      if (tracked.interceptor !== null) this.#countIntercepted(tracked, tracked.interceptor);
-      this.#writeStatus("faults", fault, tracked.told);
+      this.#writeStatus("faults", fault, this.#tracked.get(uid)!.told);
     }
   }
 
@@ -134,55 +132,71 @@ export class FaultController {
     const cluster = this.#cluster;
     const { now } = cluster.world;
     cluster.causedAt = now;
-    const tracked = {
-      metadata: fault.metadata,
-      spec: specText(fault),
-      injected: null,
-      interceptor: null,
-      endsAtUs: Number.POSITIVE_INFINITY,
-    };
+    const { metadata } = fault;
+    const tracked = { metadata, spec: specText(fault), effect: null, endsAtUs: Infinity, isRecorded: false };
     const refused = (message: string): TrackedFault => ({ ...tracked, told: { phase: "Refused", message } });
     const read = specOf(FaultSpec, fault);
     if (typeof read === "string") return refused(read);
+    if ((read.simulated?.atMs ?? 0) > 0) return refused("spec.simulated.atMs: a Fault begins when it is created");
     try {
-      const faults = toSimulatorFaults(cluster, read);
-      const seconds = read.seconds ?? secondsOf(read.simulated);
-      const endsAtUs = seconds === undefined ? Number.POSITIVE_INFINITY : now + seconds * SECOND_US;
-      if (faults.length > 0) {
-        const injected = cluster.driver.injectSimulated(faults);
-        const struck = injected.targets;
-        this.#faulted(struck, false);
-        const phase = struck.length > 0 ? "Active" : "Waiting";
-        const message = struck.length > 0 ? "" : "it has found no target yet";
-        return { ...tracked, injected, endsAtUs, told: { phase, message, struck } };
-      }
-      const interceptor = new RequestInterceptor(cluster, read, (server, after) => this.#crash(server, after));
-      return { ...tracked, interceptor, endsAtUs, told: { phase: "Active", message: "" } };
+      const effect = this.#effectOf(metadata.name, read);
+      const endsAtUs = now + (read.seconds ?? secondsOf(read.simulated) ?? Infinity) * SECOND_US;
+      return { ...tracked, effect, endsAtUs, told: effect.status() };
     } catch (error) {
       if (error instanceof UnknownTargetError) return refused(error.message);
+      if (error instanceof CommandError) return { ...refused(reasonOf(error)), unknownIn: cluster.custom() };
       throw error;
     }
   }
 
-  #end(tracked: TrackedFault, message: string): void {
-    if (tracked.told.phase === "Over") return;
-    if (tracked.injected !== null) {
-      this.#cluster.driver.heal(tracked.injected);
-      this.#faulted(tracked.injected.targets, true);
+  /** @throws UnknownTargetError, CommandError */
+  #effectOf(name: string, spec: FaultSpec): FaultEffect {
+    const cluster = this.#cluster;
+    const faults = toSimulatorFaults(cluster, spec);
+    if (faults.length > 0) return simulatorEffect(cluster, faults, this.#faulted);
+    const [kind, given] = kindOf(spec);
+    const fields = given.resource === undefined ? given : { ...given, resource: this.#resourceNamed(given.resource) };
+    if (kind === "staleApiServer" || kind === "watchGap") {
+      if ("name" in fields && !("when" in fields)) throw new UnknownTargetError(`spec.${kind}.name needs when`);
+      return apiEffect(cluster, name, { kind, ...fields });
     }
-    tracked.told = { ...tracked.told, phase: "Over", message };
+    const interceptor = new RequestInterceptor(cluster, { [kind]: fields }, (server, after) => this.#crash(server, after));
+    return interceptorEffect(interceptor, kind === "watchLag");
+  }
+
+  /** @throws CommandError */
+  #resourceNamed(word: string): string {
+    return resolveResource(this.#cluster, word).name;
+  }
+
+  /** Notes where a fault stands. */
+  #look(tracked: TrackedFault): void {
+    const { effect, metadata, spec } = tracked;
+    if (effect === null) return;
+    tracked.told = effect.status();
+    if (!tracked.isRecorded && effect.hasHappened()) {
+      tracked.isRecorded = true;
+      const [fault, fields] = kindOf(JSON.parse(spec) as FaultSpec);
+      this.#cluster.happen({ kind: "struck", name: metadata.name, fault, fields });
+    }
+    if (tracked.told.phase !== "Over") return;
+    tracked.effect = null;
+    effect.end();
+  }
+
+  #end(tracked: TrackedFault, why: string): void {
+    this.#look(tracked);
+    const { effect, told } = tracked;
+    if (effect === null) return;
+    tracked.effect = null;
+    effect.end();
+    tracked.told = { ...told, phase: "Over", message: [why, told.message].filter(Boolean).join("; ") };
     this.#cluster.causedAt = this.#cluster.world.now;
   }
 
   #crash(server: string, seconds: number): void {
     const { driver, world } = this.#cluster;
     this.#restarts.set(driver.inject("processDown", { process: server }), world.now + seconds * SECOND_US);
-  }
-
-  #countIntercepted(tracked: TrackedFault, interceptor: RequestInterceptor): void {
-    if (tracked.told.phase === "Over" || interceptor.times === 0) return;
-    const message = `it has affected ${pluralize(interceptor.times, "request")}`;
-    tracked.told = { phase: interceptor.isOver ? "Over" : "Active", message };
   }
 
   // ---- Time
@@ -215,9 +229,16 @@ export class FaultController {
   #letPass(clock: KubeObject, { seconds, until }: NonNullable<ClockSpec["pass"]>): ControlStatus {
     const { world } = this.#cluster;
     const pass = this.#clocks.get(clock.metadata.uid!)!;
-    if (pass.told.phase === "Over") return pass.told;
+    if (pass.told.phase !== "Active") return pass.told;
     const untilUs = pass.sinceUs + seconds * SECOND_US;
-    const isReached = until !== undefined && this.#hasCondition(until);
+    let isReached: boolean;
+    try {
+      isReached = until !== undefined && this.#hasCondition(until);
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      pass.told = { phase: "Refused", message: reasonOf(error) };
+      return pass.told;
+    }
     if (isReached || world.now >= untilUs) {
       const passed = `${((world.now - pass.sinceUs) / SECOND_US).toFixed(1)} s have passed`;
       const missed = until === undefined || isReached ? "" : `, and ${until.name} is not ${until.condition}`;
@@ -231,17 +252,14 @@ export class FaultController {
   #hasCondition(until: NonNullable<NonNullable<ClockSpec["pass"]>["until"]>): boolean {
     const { resource, namespace, name, condition } = until;
     const found = this.#cluster
-      .objects<KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } }>(resource)
+      .objects<KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } }>(this.#resourceNamed(resource))
       .find(({ metadata }) => metadata.name === name && (metadata.namespace ?? namespace) === namespace);
     return isConditionTrue(found?.status?.conditions, condition);
   }
 
   /** Whether clients feel a fault themselves. If the cluster skipped ahead, it would be over before they notice. */
   get isFelt(): boolean {
-    return [...this.#tracked.values()].some(
-      ({ told, interceptor }) =>
-        told.phase === "Active" && (told.struck?.includes(CLIENTS) === true || (interceptor?.lagUs("") ?? 0) > 0),
-    );
+    return [...this.#tracked.values()].some(({ told, effect }) => told.phase === "Active" && effect?.isFelt === true);
   }
 
   /** Writes the status of an object, if it says something else. */
@@ -271,6 +289,15 @@ export class FaultController {
 export function toSimulatorFaults({ driver }: ServedCluster, spec: FaultSpec): readonly Fault[] {
   const kind = (Object.keys(CLUSTER_FAULTS) as (keyof ClusterFaults)[]).find((name) => spec[name] !== undefined);
   return kind === undefined ? [spec.simulated ?? []].flat() : simulatorFaultsOf(driver, kind, spec[kind]);
+}
+
+/** The one field of a spec beside `seconds`. */
+function kindOf(spec: FaultSpec): readonly [kind: string, fields: { readonly resource?: string }] {
+  return Object.entries(spec).find(([key]) => key !== "seconds") as [string, object];
+}
+
+function reasonOf({ message }: CommandError): string {
+  return message.replace(/^error: /, "").replace("\n", ". ");
 }
 
 function specText(object: KubeObject): string {

@@ -1,24 +1,28 @@
 import { type Micros, mapGet, type RequestId } from "../../../../models/kernel/index.ts";
-import type { ApiRequest } from "../../../../models/machinery/api.ts";
+import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
+import { isConflict } from "../../../../models/machinery/status.ts";
 import { CONTROL_API_GROUP, isWriteRequest } from "../changes.ts";
 import type { ClientsState } from "../clients.ts";
 import type { Interceptor, ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
 import type { FaultSpec } from "./schemas.ts";
 
-/** How far a request has got when its write is on the way to the store. */
-const WRITTEN: readonly string[] = ["create", "write"];
 const STEP_US = 20;
 const WRITE_US = 20_000;
 
 /** A fault in the requests or watches of clients. */
 export class RequestInterceptor implements Interceptor {
   times = 0;
+  /** Why it has not affected the last request that it concerns; empty if it has, or if there was none. */
+  missed = "";
   readonly #spec: FaultSpec;
   readonly #cluster: ServedCluster;
   /** Ends an API server, and starts it again after a while. */
   readonly #crash: (server: string, seconds: number) => void;
+  /** The requests that are about to get a conflict. */
+  readonly #doomed = new Set<ApiRequest>();
 
+  /** @param spec its resources have the names that the API server has for them */
   constructor(cluster: ServedCluster, spec: FaultSpec, crash: (server: string, seconds: number) => void) {
     this.#cluster = cluster;
     this.#spec = spec;
@@ -26,41 +30,61 @@ export class RequestInterceptor implements Interceptor {
   }
 
   get isOver(): boolean {
-    const { apiServerCrash, conflicts } = this.#spec;
-    return this.times >= (apiServerCrash?.times ?? conflicts?.times ?? Number.POSITIVE_INFINITY);
+    return this.times >= this.#timesMax;
   }
 
-  /** A client is about to make this request. */
-  before(request: ApiRequest): void {
+  get #timesMax(): number {
+    const { apiServerCrash, conflicts } = this.#spec;
+    return apiServerCrash?.times ?? conflicts?.times ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** A client is about to make this request. It is made when `proceed` is called. */
+  before(request: ApiRequest, proceed: () => void = () => {}): void {
     const { conflicts } = this.#spec;
-    if (conflicts === undefined || request.verb !== "update" || this.isOver) return;
-    const { resource, namespace, name } = request;
-    if (!concerns(conflicts.resource, resource) || request.object.metadata.resourceVersion === undefined) return;
-    this.times++;
-    const patch = { metadata: { annotations: { [`${CONTROL_API_GROUP}/conflict`]: String(this.times) } } };
-    this.#cluster.note({
-      verb: "patch",
-      resource,
-      namespace,
-      name,
-      subresource: "",
-      type: "merge",
-      patch,
-      dryRun: false,
+    const isChange = request.verb === "update" || request.verb === "patch" || request.verb === "delete";
+    const isLeft = this.times + this.#doomed.size < this.#timesMax;
+    if (conflicts === undefined || !isChange || !isLeft || !concerns(conflicts.resource, request.resource)) {
+      proceed();
+      return;
+    }
+    const { verb, resource, namespace, name } = request;
+    if (!hasLock(request)) {
+      this.missed = `the ${verb} of ${name} named no resourceVersion, so it could not conflict`;
+      proceed();
+      return;
+    }
+    this.#doomed.add(request);
+    // No two patches may be the same, because one that changes nothing is not written.
+    const patch = { metadata: { annotations: { [`${CONTROL_API_GROUP}/conflict`]: String(this.#cluster.world.now) } } };
+    const at = { resource, namespace, name, subresource: "" } as const;
+    this.#cluster.note({ verb: "patch", ...at, type: "merge", patch, dryRun: false }, (answer) => {
+      if (answer?.kind !== "object") {
+        this.#doomed.delete(request);
+        this.missed = `another writer could not change ${name}: ${failureText(answer)}`;
+      }
+      proceed();
     });
   }
 
-  /** The request of a client is on its way. */
+  /** The request of a client is on its way to the store, or goes on after a webhook has answered. */
   during(id: RequestId, request: ApiRequest): void {
-    const { apiServerCrash: crash } = this.#spec;
-    if (crash === undefined || this.isOver || !isWriteRequest(request)) return;
-    if (!concerns(crash.resource, request.resource) || (crash.during !== "any" && crash.during !== request.verb))
-      return;
-    const { world } = this.#cluster;
-    const server = mapGet((world.process(CLIENTS).state as ClientsState).waiting, id)?.server;
+    const crash = this.#crashFor(request);
+    if (crash === null) return;
+    const server = mapGet((this.#cluster.world.process(CLIENTS).state as ClientsState).waiting, id)?.server;
     if (server === undefined || (crash.written && !this.#isWritten(server, id))) return;
     this.times++;
+    this.missed = "";
     this.#crash(server, crash.restartSeconds);
+  }
+
+  /** A client gets its answer. */
+  after(request: ApiRequest, answer: ApiResponse | null): void {
+    if (this.#doomed.delete(request)) {
+      const hasConflict = answer !== null && (isConflict(answer) || isFailedTest(request, answer));
+      if (hasConflict) this.times++;
+      this.missed = hasConflict ? "" : `a ${request.verb} failed for another reason: ${failureText(answer)}`;
+    } else if (answer !== null && this.#crashFor(request) !== null)
+      this.missed = `a ${request.verb} wrote nothing: ${failureText(answer)}`;
   }
 
   lagUs(resource: string): Micros {
@@ -68,21 +92,55 @@ export class RequestInterceptor implements Interceptor {
     return watchLag !== undefined && concerns(watchLag.resource, resource) ? watchLag.seconds * 1_000_000 : 0;
   }
 
-  /** Waits until the write is on its way to the store. False: it is refused. */
+  /** A watch of the resource gets so many events late. */
+  delayed(resource: string, events: number): void {
+    if (this.lagUs(resource) > 0) this.times += events;
+  }
+
+  #crashFor(request: ApiRequest): NonNullable<FaultSpec["apiServerCrash"]> | null {
+    const { apiServerCrash: crash } = this.#spec;
+    if (crash === undefined || this.isOver || !isWriteRequest(request)) return null;
+    const verb = request.verb === "deletecollection" ? "delete" : request.verb;
+    return concerns(crash.resource, request.resource) && (crash.during === "any" || crash.during === verb) ? crash : null;
+  }
+
+  /** Waits until the write is on its way to the store. False: it is refused, or waits for a webhook. */
   #isWritten(server: string, id: RequestId): boolean {
-    const { world } = this.#cluster;
+    const cluster = this.#cluster;
+    const { world, reviewing } = cluster;
     let wasThere = false;
-    for (const end = world.now + WRITE_US; world.now < end; this.#cluster.pass(world.now + STEP_US)) {
+    for (const end = world.now + WRITE_US; world.now < end && cluster.reviewing === reviewing; cluster.hurry(STEP_US)) {
       const { state } = world.process(server);
-      const flight = state?.kind === "apiServer" ? mapGet(state.flights, id) : undefined;
-      if (flight !== undefined && WRITTEN.includes(flight.stage.kind)) return true;
-      if (flight === undefined && wasThere) return false;
-      wasThere = flight !== undefined;
+      const stage = (state?.kind === "apiServer" ? mapGet(state.flights, id) : undefined)?.stage;
+      if (stage?.kind === "create") return true;
+      // Quotas and budgets are written first.
+      if (stage?.kind === "write" && !["quota", "budget"].includes(stage.write.change.kind)) return true;
+      if (stage === undefined && wasThere) return false;
+      wasThere = stage !== undefined;
     }
     return false;
   }
 }
 
+/** A fault without a resource spares Faults and Clocks, so that it can be deleted. */
 function concerns(wanted: string | undefined, resource: string): boolean {
-  return wanted === undefined || wanted === resource;
+  return wanted === undefined ? !resource.endsWith(`.${CONTROL_API_GROUP}`) : wanted === resource;
+}
+
+/** Whether a write succeeds only if the object is still at the version that the client has read. */
+function hasLock(request: Extract<ApiRequest, { readonly verb: "update" | "patch" | "delete" }>): boolean {
+  if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);
+  const body: unknown = request.verb === "update" ? request.object : request.patch;
+  if (Array.isArray(body)) return body.some((operation) => operation?.path === "/metadata/resourceVersion");
+  return Boolean((body as { readonly metadata?: { readonly resourceVersion?: string } } | null)?.metadata?.resourceVersion);
+}
+
+/** A JSON patch that tests the version fails as invalid. */
+function isFailedTest(request: ApiRequest, answer: ApiResponse): boolean {
+  return request.verb === "patch" && request.type === "json" && answer.kind === "status" && answer.status.code === 422;
+}
+
+function failureText(answer: ApiResponse | null): string {
+  if (answer === null) return "the connection broke";
+  return answer.kind === "status" ? answer.status.message : "it changed nothing, or was a dry run";
 }

@@ -1,10 +1,11 @@
 import * as Schema from "effect/Schema";
+import { API_FAULTS } from "../../../cluster/api-faults/schema.ts";
 import { CLUSTER_FAULTS } from "../../../cluster/driver/faults.ts";
 import { described, integer, numberIn, withDefault } from "../../../harness/schema.ts";
 import { FaultSchema } from "../../../simulator/fault-kinds.ts";
 
 const Seconds = numberIn(0, 1e9);
-const ANY = "Left out: any.";
+const ANY = "Named as in kubectl. Left out: any.";
 const optional = Schema.optionalKey;
 
 const NAMED_FAULTS = Object.fromEntries(
@@ -49,11 +50,13 @@ export const FaultSpec = Schema.Struct({
     described(
       Schema.Struct({
         resource: optional(described(Schema.String, `The resource that clients update. ${ANY}`)),
-        times: withDefault(integer(1, 1e6), 1, "How many updates get a conflict."),
+        times: withDefault(integer(1, 1e6), 1, "How many writes get a conflict."),
       }),
-      "Somebody else changes an object just before a client updates it.",
+      "Somebody else changes an object just before a client writes it with a resourceVersion.",
     ),
   ),
+  staleApiServer: optional(API_FAULTS.staleApiServer),
+  watchGap: optional(API_FAULTS.watchGap),
   simulated: optional(described(FaultSchema, "Any fault of seatrial's scenarios; seatrial list shows the kinds.")),
   seconds: optional(
     described(Seconds, "How long it lasts, by the clock of the cluster. Left out: until the Fault is deleted."),
@@ -71,7 +74,7 @@ export const ClockSpec = Schema.Struct({
         until: optional(
           described(
             Schema.Struct({
-              resource: described(Schema.String, "Such as deployments, or widgets.example.com."),
+              resource: described(Schema.String, "Named as in kubectl, such as deployments."),
               namespace: withDefault(Schema.String, "default"),
               name: Schema.String,
               condition: described(Schema.String, "A condition in the status of the object, such as Available."),
