@@ -17,3 +17,21 @@ export function sleepOf(command: readonly string[]): Micros {
 export function isEndless(command: readonly string[]): boolean {
   return /\bsleep\s+inf|\btail\s+-[fF]\b|\bwhile\s+(true|:|\[ ?1)/.test(command.join(" "));
 }
+
+/** Whether a container runs `pause`, which waits for a signal: as its image, or as the program or its first argument. */
+export function isPause(image: string, command: readonly string[]): boolean {
+  if (command.length === 0) return /(^|\/)pause(-\w+)?([:@]|$)/.test(image);
+  return /(^|\/)pause$/.test(command[0]!) || (command.length === 2 && command[1] === "pause" && command[0]!.endsWith("agnhost"));
+}
+
+/**
+ * The exit code that a command states: `false`, or a shell's script that ends with `exit N`. Null if it states none, or
+ * the script has branches.
+ */
+export function exitCodeOf(command: readonly string[]): number | null {
+  if (/^(\/usr)?(\/bin\/)?false$/.test(command[0] ?? "")) return 1;
+  const script = /(^|\/)\w*sh$/.test(command[0] ?? "") && /^-\w*c$/.test(command[1] ?? "") ? (command[2] ?? "") : "";
+  if (/\b(if|case|while|until|exec)\b|\|\||\bexit\b.*\bexit\b/s.test(script)) return null;
+  const code = /(?:^|[;\n]|&&)\s*exit\s+(\d+)[\s;]*$/.exec(script)?.[1];
+  return code === undefined ? null : Number(code) % 256;
+}

@@ -14,7 +14,10 @@ export function behaviourOf({ behaviours }: RuntimeConfig, image: ImageName): Be
   return DEFAULT_BEHAVIOUR;
 }
 
+/** A star at the beginning or the end of a pattern stands for any text. */
 function matches(pattern: string, image: ImageName): boolean {
+  if (pattern.length > 1 && pattern.startsWith("*"))
+    return pattern.endsWith("*") ? image.includes(pattern.slice(1, -1)) : image.endsWith(pattern.slice(1));
   return pattern.endsWith("*") ? image.startsWith(pattern.slice(0, -1)) : pattern === image;
 }
 

@@ -43,8 +43,8 @@ export function loadScenarioOrFailure(
   suites: readonly AnySuite[],
   file: string,
   warn: Warn = silent,
+  document: SourceDocument = readDocument(file),
 ): LoadedScenario | LoadedFailure {
-  const document = readDocument(file);
   return "format" in asObject(document.value) ? failureIn(suites, document) : scenarioIn(suites, document, warn);
 }
 

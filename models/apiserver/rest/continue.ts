@@ -1,10 +1,13 @@
 import type { Revision } from "../../store/types.ts";
 
-/** Where a list continues: the revision that it shows, and the next key, relative to the range. */
+/** Where a list continues: the revision that it shows (0: the latest), and the next key, relative to the range. */
 export interface Continue {
   readonly revision: Revision;
   readonly start: string;
 }
+
+/** In a token, this stands for the latest revision. */
+export const LATEST = -1;
 
 /** The token with which a client gets the rest of a list (apiserver storage/continue.go, where it is in base64). */
 export function encodeContinue(revision: Revision, start: string): string {
@@ -15,8 +18,8 @@ export function encodeContinue(revision: Revision, start: string): string {
 export function decodeContinue(token: string): Continue | null {
   try {
     const { v, rv, start } = JSON.parse(token) as { v?: unknown; rv?: unknown; start?: unknown };
-    if (v !== "meta.k8s.io/v1" || typeof rv !== "number" || rv <= 0 || typeof start !== "string") return null;
-    return { revision: rv, start };
+    if (v !== "meta.k8s.io/v1" || typeof rv !== "number" || rv === 0 || typeof start !== "string") return null;
+    return { revision: Math.max(0, rv), start };
   } catch {
     return null;
   }

@@ -10,15 +10,23 @@ export async function serveCommand(options: ServeCommandOptions): Promise<ExitSt
   const warn = (line: string) => process.stderr.write(`warning: ${line}\n`);
   const { cluster, ticker, close, pageUrl } = await startServing(options, pageListener, warn);
   const interrupts = catchInterrupts(() => ticker.stop());
+  let hasTerminal = true;
+  const hangUp = () => {
+    hasTerminal = false;
+    ticker.stop();
+  };
+  process.on("SIGHUP", hangUp);
   const hint = `KUBECONFIG=${displayPath(options.kubeconfig)} kubectl get pods -A`;
   process.stdout.write(`See it: ${pageUrl}\nReady: ${cluster.objects("nodes").length} nodes. Try: ${hint}\n`);
   if (options.open === true) await (await import("open")).default(pageUrl);
   try {
     await ticker.beats();
   } finally {
-    interrupts.release();
-    await close();
+    await close().finally(() => {
+      interrupts.release();
+      process.off("SIGHUP", hangUp);
+    });
   }
-  process.stdout.write(`Recorded: seatrial replay ${displayPath(options.record)}\n`);
+  if (hasTerminal) process.stdout.write(`Recorded: seatrial replay ${displayPath(options.record)}\n`);
   return EXIT.holds;
 }

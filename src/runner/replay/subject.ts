@@ -7,7 +7,7 @@ import { loadScenarioOrFailure, modulesNamedIn, validateScenario } from "../../l
 import { loadSuites, suiteNamed } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { warn } from "../../loader/writing.ts";
-import { isRecording, SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
+import { isRecording, readRecording, SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import type { ReplayCheck } from "./command.ts";
@@ -79,7 +79,7 @@ function givenScenario(what: string | undefined, suites: Suites, options: Replay
   if (options.inline !== undefined) return inlineScenario(options.inline, suites, options);
   if (what === undefined)
     throw new UsageError("expected a failure file, a scenario file, or --suite, --seed and --run");
-  const loaded = loadScenarioOrFailure(suites, what, warn);
+  const loaded = loadScenarioOrFailure(suites, what, warn, isRecording(what) ? readRecording(what, warn) : undefined);
   if (loaded.kind === "scenario")
     return { name: what, suite: loaded.suite, scenario: loaded.scenario, failure: null, loaded };
   const { failure } = loaded;

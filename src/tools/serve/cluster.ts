@@ -47,6 +47,7 @@ const WRITER = "system:kube-controller-manager";
 
 /** After how many events a recording has another hash, so that a replay that differs says where. */
 const CHECKPOINT_EVENTS = 1000;
+const CHECKPOINT_US = 250_000;
 
 /** How long an answer usually takes; until then, nothing else comes between. */
 const ANSWER_US = 50_000;
@@ -105,6 +106,8 @@ export class ServedCluster implements ApiBackend {
   readonly whenCommanded: Cluster["onAnswer"];
   /** Called when a client has changed a Fault or a Clock, before it gets its answer. */
   whenControlled: () => void = () => {};
+  /** Called before a client hears that its write is done. */
+  whenWritten: () => void = () => {};
   /** Null: nobody compares the cluster's time with another. */
   pacing: Pacing | null = null;
   isCalendarHeld = false;
@@ -127,6 +130,8 @@ export class ServedCluster implements ApiBackend {
   readonly #written: Event[] = [];
   readonly #replies: { readonly id: RequestId; readonly response: ClientResponse }[] = [];
   #events = 0;
+  /** The number of events and the virtual time at the last checkpoint, and the time of the clients. */
+  #checked = { events: 0, atUs: 0, ownUs: Number.NEGATIVE_INFINITY };
   /** The definitions of custom resources, and what they define. */
   #custom: { readonly definitions: readonly KubeObject[]; readonly resources: readonly ServedResource[] } = {
     definitions: [],
@@ -230,6 +235,13 @@ export class ServedCluster implements ApiBackend {
       applyServedEvent(this.world, { kind: "checkpoint", atMs: 0, hash }, index);
     });
     this.#record({ kind: "checkpoint", atMs: atUs / 1000, hash });
+    this.#checked = { events: this.#events, atUs, ownUs: this.clockUs() };
+  }
+
+  /** Notes the hash soon after anything has changed, so that a recording that breaks off has that, and is verified. */
+  checkpointIfDue(): void {
+    const { events, atUs, ownUs } = this.#checked;
+    if ((this.#events > events || this.changedAt > atUs) && this.clockUs() >= ownUs + CHECKPOINT_US) this.checkpoint();
   }
 
   /** Makes a request, and lets time pass until there is an answer. */
@@ -260,6 +272,7 @@ export class ServedCluster implements ApiBackend {
       // Until then, the caches of the API servers have the object, too.
       if (isControl) this.hurry(KNOWN_US);
       if (isControl) this.whenControlled();
+      if (isWriteRequest(request)) this.whenWritten();
       answer(response);
     };
     const proceed = (from: number): void => {

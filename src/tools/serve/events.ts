@@ -75,6 +75,7 @@ function referenceTo({ apiVersion, kind, metadata }: KubeObject, fieldPath?: str
 /** The names of the controllers that make pods, by the kind of the owner. */
 const MAKERS: Readonly<Record<string, string>> = {
   ReplicaSet: "replicaset-controller",
+  ReplicationController: "replication-controller",
   DaemonSet: "daemonset-controller",
   Job: "job-controller",
   StatefulSet: "statefulset-controller",

@@ -4,10 +4,13 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { UNIX_EPOCH_US } from "../../../../models/machinery/time.ts";
 import { interactiveClusterSpec } from "../../../cluster/driver/sizing.ts";
 import { formatDiagnostics, readManifests } from "../../../cluster/manifests/index.ts";
+import { withAllKinds } from "../../../cluster/system/all-kinds.ts";
+import type { ClusterOptions } from "../../../cluster/system/system.ts";
 import { filesBelow, loadManifestFile } from "../../../loader/manifests.ts";
 import { loadNodes } from "../../../loader/nodes.ts";
 import { UsageError } from "../../../loader/usage-error.ts";
 import { assertWritable } from "../../../loader/writing.ts";
+import { printable } from "../../../narration/text.ts";
 import type { ServedCluster } from "../cluster.ts";
 import type { FaultController } from "../control/control.ts";
 import { bareFaults } from "../control/definitions.ts";
@@ -28,6 +31,10 @@ export interface ServeCommandOptions {
   readonly nodes?: readonly string[];
   /** Only the API, without nodes, controllers or a scheduler. */
   readonly bare?: boolean;
+  /** Pods start without the Secrets and ConfigMaps that they need. */
+  readonly assumeSecrets?: boolean;
+  /** Patterns of images that cannot be pulled. */
+  readonly missingImages?: readonly string[];
   readonly port: number;
   readonly speed: Speed;
   readonly record: string;
@@ -48,8 +55,8 @@ export async function startServing(
   const objects = loadObjects(options.manifests ?? [], warn);
   const identity = await createTlsIdentity();
   const isBare = options.bare === true;
-  const spec = interactiveClusterSpec(objects, loadNodes(options.nodes ?? []));
-  const scenario = servedScenario(withNamespaceDefaults(isBare ? { ...spec, nodes: 0 } : spec, identity.ca));
+  const spec = systemFor(options, objects);
+  const scenario = servedScenario(withNamespaceDefaults(spec, identity.ca));
   const first = isBare ? [...objects, ...bareFaults()] : objects;
   let answer: Listener = () => {};
   const server = new LocalServer(identity, (request, response) => answer(request, response));
@@ -63,12 +70,18 @@ export async function startServing(
     new Date().toISOString(),
     first,
   );
+  cluster.whenWritten = () => recording.flush();
   cluster.reviewer = callWebhook;
   cluster.clientsWallUs = wallUs;
   for (const line of cluster.refusals) warn(line);
   const token = randomBytes(16).toString("hex");
   const pace = new ClockPacer(cluster, options.speed, clockUs());
-  const ticker = new Ticker(() => pace.step(clockUs()));
+  const ticker = new Ticker(() => {
+    const waitMs = pace.step(clockUs());
+    cluster.checkpointIfDue();
+    recording.flush();
+    return waitMs;
+  });
   const api = apiListener(cluster, token, pageListener(cluster, pace.control));
   answer = (request, response) => {
     api(request, response);
@@ -81,6 +94,18 @@ export async function startServing(
     return recording.end();
   };
   return { cluster, ticker, close, pageUrl: `http://127.0.0.1:${port}/${token}/page` };
+}
+
+function systemFor(options: ServeCommandOptions, objects: readonly KubeObject[]): ClusterOptions {
+  const { config, images = [], ...spec } = interactiveClusterSpec(objects, loadNodes(options.nodes ?? []));
+  const missing = (options.missingImages ?? []).map((image) => {
+    if (image === "" || image.slice(1, -1).includes("*"))
+      throw new UsageError(`--missing-images ${printable(image)}: expected an image, with * only at its beginning or end`);
+    return { image, pullFails: true };
+  });
+  const kubelet = { ...config?.kubelet, awaitsSecrets: options.assumeSecrets !== true };
+  const system = { ...spec, images: [...missing, ...images], config: { ...config, kubelet } };
+  return withAllKinds(options.bare === true ? { ...system, nodes: 0 } : system, objects);
 }
 
 function loadObjects(paths: readonly string[], warn: (line: string) => void): readonly KubeObject[] {
