@@ -21,7 +21,10 @@ export function isEndless(command: readonly string[]): boolean {
 /** Whether a container runs `pause`, which waits for a signal: as its image, or as the program or its first argument. */
 export function isPause(image: string, command: readonly string[]): boolean {
   if (command.length === 0) return /(^|\/)pause(-\w+)?([:@]|$)/.test(image);
-  return /(^|\/)pause$/.test(command[0]!) || (command.length === 2 && command[1] === "pause" && command[0]!.endsWith("agnhost"));
+  return (
+    /(^|\/)pause$/.test(command[0]!) ||
+    (command.length === 2 && command[1] === "pause" && command[0]!.endsWith("agnhost"))
+  );
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { FAULT_LABEL } from "../../narration/faults.ts";
-import { formatSeconds } from "../../narration/numbers.ts";
+import { formatSeconds } from "../../reporters/format.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ApiFaultCommand } from "./machine.ts";
 

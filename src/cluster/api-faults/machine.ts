@@ -25,7 +25,12 @@ export interface ApiFaultCommand {
 export interface ApiFaultProgress {
   readonly phase: "waiting" | "active" | "over";
   /** The object whose change has begun it. */
-  readonly object: { readonly resource: string; readonly name: string; readonly uid: string; readonly resourceVersion: string } | null;
+  readonly object: {
+    readonly resource: string;
+    readonly name: string;
+    readonly uid: string;
+    readonly resourceVersion: string;
+  } | null;
   /** The reads that got an older state, or the events that watches have missed. */
   readonly affected: number;
   /** The lists and watches that were not stale, because they asked for the latest state. */
@@ -182,7 +187,10 @@ class FaultTurn {
     this.#change(name, {
       affected: affected + 1,
       listed: verb === "list" && !listed.includes(resource) ? [...listed, resource] : listed,
-      held: message.kind === "apiWatch" && answer.message.kind === "apiWatchEvents" ? [...held, { client: from, message }] : held,
+      held:
+        message.kind === "apiWatch" && answer.message.kind === "apiWatchEvents"
+          ? [...held, { client: from, message }]
+          : held,
     });
     return true;
   }
@@ -198,7 +206,8 @@ class FaultTurn {
     this.#state = state;
     const ended = new Set<string>();
     for (const effect of effects) {
-      const isWatched = effect.kind === "send" && effect.message.kind === "apiWatchEvents" && this.#isOutside(effect.to);
+      const isWatched =
+        effect.kind === "send" && effect.message.kind === "apiWatchEvents" && this.#isOutside(effect.to);
       const message = isWatched ? (effect.message as Message<"apiWatchEvents">) : null;
       const request = message === null ? undefined : mapGet(state.watchers, message.watchId)?.request;
       if (message === null || request === undefined || (message.sequence === 0 && beginsWithState(request))) {

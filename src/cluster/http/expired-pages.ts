@@ -9,5 +9,8 @@ import { type HttpResponse, jsonResponse, statusObject } from "./http.ts";
 export function expiredPageResponse(request: ApiRequest, status: Status): HttpResponse | null {
   const token = request.verb === "list" && status.reason === "Expired" ? decodeContinue(request.continue) : null;
   if (token === null) return null;
-  return jsonResponse(status.code, { ...statusObject(status), metadata: { continue: encodeContinue(LATEST, token.start) } });
+  return jsonResponse(status.code, {
+    ...statusObject(status),
+    metadata: { continue: encodeContinue(LATEST, token.start) },
+  });
 }

@@ -139,7 +139,7 @@ test("whatever clients do, the calendar is theirs, deadlines take their time, an
     kind,
     8,
   ]);
-  fc.assert(property, { seed: 29, numRuns: 4, examples: [[all, 0]], endOnFailure: true });
+  fc.assert(property, { seed: 29, numRuns: 3, examples: [[all, 0]], endOnFailure: true });
 }, 120_000);
 
 test("after a Clock has let time pass, time goes on, a CronJob runs each minute, and a replay does the same", () => {

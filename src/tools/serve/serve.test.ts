@@ -89,6 +89,13 @@ test("a Fault that asks for something impossible says what is wrong, or is refus
     [{ nodeLost: { node: "x" } }, 'there is no node "x": expected one of node-1, master-1'],
     [{ cut: { between: ["clients"], and: ["x"] } }, /^nothing is called "x": expected control-plane, .*node-1/],
     [{}, /^spec: expected one of nodeLost, zoneLost/],
+    [
+      { conflicts: { resource: "deploymnts" } },
+      /^the server doesn't have a resource type "deploymnts". Did you mean deployments/,
+    ],
+    [{ simulated: { kind: "pause", target: "nobody", durationMs: 1 } }, /^it has no effect/],
+    [{ processDown: { process: "clients" } }, /^clients are outside the cluster/],
+    [{ watchGap: { name: "a" } }, "spec.watchGap.name needs when"],
   ] as const) {
     served.create("faults.seatrial.io", fault("f", spec));
     const expected = typeof message === "string" ? message : expect.stringMatching(message);

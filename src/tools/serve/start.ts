@@ -32,7 +32,7 @@ export function startServedCluster(
   cluster.happen({ kind: "clock", time });
   // The start takes some seconds of virtual time.
   cluster.holdCalendar(true);
-  while (!isReady(cluster, scenario.system.nodes)) cluster.pass(cluster.world.now + STEP_US);
+  while (!isReady(cluster, scenario.system)) cluster.pass(cluster.world.now + STEP_US);
   const isDefaultGiven = objects.some(({ kind }) => kind === "StorageClass");
   const surroundings = [...prerequisitesOf(objects), ...(isDefaultGiven ? [] : [storageClass("standard", true)])];
   const unique = new Map([...surroundings, ...objects].map((object) => [identityOf(object), object]));
@@ -43,14 +43,15 @@ export function startServedCluster(
 }
 
 /** Whether all nodes are ready, and the API servers have made what each cluster has. */
-function isReady(cluster: ServedCluster, nodesWanted: number): boolean {
+function isReady(cluster: ServedCluster, { nodes: nodesWanted, config }: ServedScenario["system"]): boolean {
   const nodes = cluster.objects<Node>("nodes");
   return (
     cluster.isReachable &&
     nodes.length >= nodesWanted &&
     // The controllers take this taint away, so they run as well.
     nodes.every((node) => isNodeReady(node) && !node.spec?.taints?.some(({ key }) => key === NOT_READY_TAINT)) &&
-    cluster.objects("namespaces").some(({ metadata }) => metadata.name === "default")
+    cluster.objects("namespaces").some(({ metadata }) => metadata.name === "default") &&
+    (config.apiServer.defaultObjects === undefined || cluster.objects("services").length > 0)
   );
 }
 

@@ -1,23 +1,22 @@
 import * as Schema from "effect/Schema";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
-import { RESOURCES } from "../../../models/machinery/resources.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
 import type { Property } from "../../checkers/property.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import { API_FAULTS, ApiFaultSchema } from "../../cluster/api-faults/schema.ts";
 import { applyClusterEvent } from "../../cluster/driver/events.ts";
-import { BUILT_IN_RESOURCES } from "../../cluster/http/index.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import { OperationSchema } from "../../cluster/scenario/operations.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { withAllKinds } from "../../cluster/system/all-kinds.ts";
 import type { ClusterOptions } from "../../cluster/system/system.ts";
 import { fc } from "../../harness/fast-check.ts";
 import { requestId } from "../../harness/run.ts";
 import { FaultSchema, type Scenario } from "../../harness/scenario.ts";
 import { decode, described, integer, numberIn, withDefault } from "../../harness/schema.ts";
 import type { AnySuite, Suite } from "../../harness/suite.ts";
-import { formatSeconds } from "../../narration/numbers.ts";
+import { formatSeconds } from "../../reporters/format.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ClientRequest } from "./clients.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
@@ -80,12 +79,6 @@ export function servedScenario(system: object): ServedScenario {
   return decode(schema, { suite: "served", system, runsByCalendar: true, phases: { chaosMs: 0 } }, "a served cluster");
 }
 
-/** The namespaced resources besides those that every simulated cluster has. */
-const OTHERS = BUILT_IN_RESOURCES.filter(
-  ({ name, namespaced, verbs }) =>
-    namespaced && verbs.includes("deletecollection") && !RESOURCES.some((known) => known.name === name),
-).map(({ name }) => name);
-
 /**
  * Gives each namespace what clients expect, the default service account and the authority of the API, and has it
  * deleted with all that clients have put into it.
@@ -94,12 +87,11 @@ export function withNamespaceDefaults(system: ClusterOptions, authority: string)
   const { config } = system;
   const controllers = {
     ...config?.controllers,
-    namespace: { ...config?.controllers?.["namespace"], customResources: OTHERS, discovers: true },
     serviceaccount: {},
     "custom-resource-cleanup": {},
     "root-ca-certificate-publisher": { authority },
   };
-  return { ...system, config: { ...config, controllers } };
+  return withAllKinds({ ...system, config: { ...config, controllers } });
 }
 
 const FAULTS_OF_CLIENTS = ["conflicts", "watchLag", ...Object.keys(API_FAULTS)];
@@ -169,7 +161,9 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
   remarks: ({ workload }) =>
     workload.flatMap((one) =>
       one.kind === "struck"
-        ? [`the Fault ${one.name} took effect after ${formatSeconds(one.atMs / 1000)}: ${one.fault} ${JSON.stringify(one.fields)}`]
+        ? [
+            `the Fault ${one.name} took effect after ${formatSeconds(one.atMs / 1000)}: ${one.fault} ${JSON.stringify(one.fields)}`,
+          ]
         : [],
     ),
   excuse: () => null,

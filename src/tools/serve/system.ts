@@ -28,7 +28,10 @@ export const CLIENTS = "clients";
 
 /** API servers check all rules of custom resources, and have their admission webhooks called from outside. */
 const API = {
-  machine: withApiFaults(apiServerWith({ strategyFor: strategyWithRules, holds: matchesCelCondition }), (client) => client === CLIENTS),
+  machine: withApiFaults(
+    apiServerWith({ strategyFor: strategyWithRules, holds: matchesCelCondition }),
+    (client) => client === CLIENTS,
+  ),
   webhooks: CLIENTS,
 };
 

@@ -15,7 +15,14 @@ import { renderPath, type Validated, validate } from "../../../harness/schema.ts
 import type { Fault } from "../../../simulator/faults.ts";
 import { CONTROL_API_GROUP } from "../changes.ts";
 import type { ServedCluster } from "../cluster.ts";
-import { apiEffect, type ControlStatus, type FaultEffect, type FaultListener, interceptorEffect, simulatorEffect } from "./effects.ts";
+import {
+  apiEffect,
+  type ControlStatus,
+  type FaultEffect,
+  type FaultListener,
+  interceptorEffect,
+  simulatorEffect,
+} from "./effects.ts";
 import { RequestInterceptor } from "./interceptor.ts";
 import { ClockSpec, FaultSpec } from "./schemas.ts";
 
@@ -160,7 +167,9 @@ export class FaultController {
       if ("name" in fields && !("when" in fields)) throw new UnknownTargetError(`spec.${kind}.name needs when`);
       return apiEffect(cluster, name, { kind, ...fields });
     }
-    const interceptor = new RequestInterceptor(cluster, { [kind]: fields }, (server, after) => this.#crash(server, after));
+    const interceptor = new RequestInterceptor(cluster, { [kind]: fields }, (server, after) =>
+      this.#crash(server, after),
+    );
     return interceptorEffect(interceptor, kind === "watchLag");
   }
 
@@ -252,7 +261,9 @@ export class FaultController {
   #hasCondition(until: NonNullable<NonNullable<ClockSpec["pass"]>["until"]>): boolean {
     const { resource, namespace, name, condition } = until;
     const found = this.#cluster
-      .objects<KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } }>(this.#resourceNamed(resource))
+      .objects<KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } }>(
+        this.#resourceNamed(resource),
+      )
       .find(({ metadata }) => metadata.name === name && (metadata.namespace ?? namespace) === namespace);
     return isConditionTrue(found?.status?.conditions, condition);
   }

@@ -103,7 +103,10 @@ export function apiEffect(cluster: ServedCluster, name: string, fault: ApiFault)
       if (isForgotten && last.length > 0) begin();
       if (isForgotten || cluster.isReachable) last = progress();
       if (!hasBegun()) return { phase: "Waiting", message: `no watch has seen such an object being ${fault.when} yet` };
-      return { phase: last.some(({ phase }) => phase === "active") ? "Active" : "Over", message: apiMessage(fault, last) };
+      return {
+        phase: last.some(({ phase }) => phase === "active") ? "Active" : "Over",
+        message: apiMessage(fault, last),
+      };
     },
     end: () => void cluster.happen({ kind: "apiFault", name, fault: null }),
   };
@@ -115,6 +118,8 @@ function apiMessage({ kind, when }: ApiFault, servers: readonly ApiFaultProgress
   const since = object ? `since ${object.resource}/${object.name} was ${when}, ` : "";
   if (kind === "watchGap") return `${since}watches have missed ${pluralize(sum("affected"), "event")}`;
   const fresh =
-    sum("fresh") === 0 ? "" : `; ${sum("fresh")} named no resourceVersion, and so got the latest state, as in Kubernetes`;
+    sum("fresh") === 0
+      ? ""
+      : `; ${sum("fresh")} named no resourceVersion, and so got the latest state, as in Kubernetes`;
   return `${since}${pluralize(sum("affected"), "read")} got the older state${fresh}`;
 }

@@ -101,7 +101,9 @@ export class RequestInterceptor implements Interceptor {
     const { apiServerCrash: crash } = this.#spec;
     if (crash === undefined || this.isOver || !isWriteRequest(request)) return null;
     const verb = request.verb === "deletecollection" ? "delete" : request.verb;
-    return concerns(crash.resource, request.resource) && (crash.during === "any" || crash.during === verb) ? crash : null;
+    return concerns(crash.resource, request.resource) && (crash.during === "any" || crash.during === verb)
+      ? crash
+      : null;
   }
 
   /** Waits until the write is on its way to the store. False: it is refused, or waits for a webhook. */
@@ -132,7 +134,9 @@ function hasLock(request: Extract<ApiRequest, { readonly verb: "update" | "patch
   if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);
   const body: unknown = request.verb === "update" ? request.object : request.patch;
   if (Array.isArray(body)) return body.some((operation) => operation?.path === "/metadata/resourceVersion");
-  return Boolean((body as { readonly metadata?: { readonly resourceVersion?: string } } | null)?.metadata?.resourceVersion);
+  return Boolean(
+    (body as { readonly metadata?: { readonly resourceVersion?: string } } | null)?.metadata?.resourceVersion,
+  );
 }
 
 /** A JSON patch that tests the version fails as invalid. */

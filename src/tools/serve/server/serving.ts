@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { performance } from "node:perf_hooks";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { UNIX_EPOCH_US } from "../../../../models/machinery/time.ts";
@@ -11,14 +10,16 @@ import { loadNodes } from "../../../loader/nodes.ts";
 import { UsageError } from "../../../loader/usage-error.ts";
 import { assertWritable } from "../../../loader/writing.ts";
 import { printable } from "../../../narration/text.ts";
+import { withApiDefaults } from "../api-defaults.ts";
 import type { ServedCluster } from "../cluster.ts";
 import type { FaultController } from "../control/control.ts";
 import { bareFaults } from "../control/definitions.ts";
 import { ClockPacer, type Speed } from "../pace.ts";
 import { startServedCluster } from "../start.ts";
 import { servedScenario, withNamespaceDefaults } from "../suite.ts";
+import { Credentials } from "./authentication.ts";
 import { createTlsIdentity } from "./certificates.ts";
-import { assertOwnKubeconfig, writeKubeconfig } from "./kubeconfig.ts";
+import { assertOwnKubeconfig } from "./kubeconfig.ts";
 import { RecordingWriter } from "./recording.ts";
 import { apiListener, type Listener, LocalServer } from "./server.ts";
 import { Ticker } from "./ticker.ts";
@@ -27,6 +28,8 @@ import { callWebhook } from "./webhooks.ts";
 /** The options of `serve`. */
 export interface ServeCommandOptions {
   readonly kubeconfig: string;
+  /** Further kubeconfigs, as `namespace/name=file`. */
+  readonly serviceAccount?: readonly string[];
   readonly manifests?: readonly string[];
   readonly nodes?: readonly string[];
   /** Only the API, without nodes, controllers or a scheduler. */
@@ -52,10 +55,11 @@ export async function startServing(
 ) {
   assertWritable({ "--kubeconfig": options.kubeconfig, "--record": options.record });
   assertOwnKubeconfig(options.kubeconfig);
+  const credentials = new Credentials(options.kubeconfig, options.serviceAccount ?? []);
   const objects = loadObjects(options.manifests ?? [], warn);
   const identity = await createTlsIdentity();
   const isBare = options.bare === true;
-  const spec = systemFor(options, objects);
+  const spec = withApiDefaults(systemFor(options, objects), identity.ca, isBare);
   const scenario = servedScenario(withNamespaceDefaults(spec, identity.ca));
   const first = isBare ? [...objects, ...bareFaults()] : objects;
   let answer: Listener = () => {};
@@ -74,7 +78,7 @@ export async function startServing(
   cluster.reviewer = callWebhook;
   cluster.clientsWallUs = wallUs;
   for (const line of cluster.refusals) warn(line);
-  const token = randomBytes(16).toString("hex");
+  const { token } = credentials;
   const pace = new ClockPacer(cluster, options.speed, clockUs());
   const ticker = new Ticker(() => {
     const waitMs = pace.step(clockUs());
@@ -82,12 +86,12 @@ export async function startServing(
     recording.flush();
     return waitMs;
   });
-  const api = apiListener(cluster, token, pageListener(cluster, pace.control));
+  const api = apiListener(cluster, token, pageListener(cluster, pace.control), credentials.authFor(cluster, warn));
   answer = (request, response) => {
     api(request, response);
     ticker.wake();
   };
-  writeKubeconfig(options.kubeconfig, port, identity.ca, token);
+  credentials.writeKubeconfigs(port, identity.ca);
   const close = () => {
     server.close();
     cluster.checkpoint();
@@ -100,7 +104,9 @@ function systemFor(options: ServeCommandOptions, objects: readonly KubeObject[])
   const { config, images = [], ...spec } = interactiveClusterSpec(objects, loadNodes(options.nodes ?? []));
   const missing = (options.missingImages ?? []).map((image) => {
     if (image === "" || image.slice(1, -1).includes("*"))
-      throw new UsageError(`--missing-images ${printable(image)}: expected an image, with * only at its beginning or end`);
+      throw new UsageError(
+        `--missing-images ${printable(image)}: expected an image, with * only at its beginning or end`,
+      );
     return { image, pullFails: true };
   });
   const kubelet = { ...config?.kubelet, awaitsSecrets: options.assumeSecrets !== true };
