@@ -424,6 +424,19 @@ describe("sets of the same name, orphans, and deletion", () => {
     expect(sets(drill)[0]!.metadata.ownerReferences).toMatchObject([{ kind: "Deployment", name: "web" }]);
   });
 
+  test("the revision after that of an adopted set is exact, even above 2^53", () => {
+    const drill = drillOf();
+    const annotation = "deployment.kubernetes.io/revision";
+    const orphan = replicaSet("orphan", {
+      selector: { matchLabels: { app: "web" } },
+      template: template("web", "old"),
+    });
+    drill.api.put(withMeta(orphan, { labels: { app: "web" }, annotations: { [annotation]: "3546343826724305832" } }));
+    drill.settle();
+    for (const { metadata } of [current(drill), setOf(drill, "image:1")])
+      expect(metadata.annotations?.[annotation]).toBe("3546343826724305833");
+  });
+
   test("a Deployment that is being deleted only writes its status", () => {
     const drill = drillOf({ replicas: 2 });
     drill.api.edit("deployments", KEY, (one) =>

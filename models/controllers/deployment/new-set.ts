@@ -54,13 +54,26 @@ export function oldSets(sets: readonly ReplicaSet[], newSet: ReplicaSet | null):
   return sets.filter(({ metadata }) => metadata.uid !== newSet?.metadata.uid);
 }
 
+/** Revisions have 64 bits, and an adopted set may have any. */
+function parseRevision(text: string | undefined): bigint {
+  return text !== undefined && /^\d+$/.test(text) ? BigInt(text) : 0n;
+}
+
+export function exactRevisionOf(set: ReplicaSet): bigint {
+  return parseRevision(set.metadata.annotations?.[REVISION]);
+}
+
+export function exactNextRevisionOf(old: readonly ReplicaSet[]): bigint {
+  return old.map(exactRevisionOf).reduce((most, one) => (one > most ? one : most), 0n) + 1n;
+}
+
+/** For comparisons. Above 2^53 it is rounded. */
 export function revisionOf(set: ReplicaSet): number {
-  const text = set.metadata.annotations?.[REVISION];
-  return text !== undefined && /^\d+$/.test(text) ? Number(text) : 0;
+  return Number(exactRevisionOf(set));
 }
 
 export function nextRevisionOf(old: readonly ReplicaSet[]): number {
-  return old.reduce((most, set) => Math.max(most, revisionOf(set)), 0) + 1;
+  return Number(exactNextRevisionOf(old));
 }
 
 /**
@@ -68,14 +81,18 @@ export function nextRevisionOf(old: readonly ReplicaSet[]): number {
  * Deployment has returned to it (deployment_util.go, SetNewReplicaSetAnnotations). Returns the same object if nothing
  * changes.
  */
-export function newSetAnnotations(deployment: Deployment, set: StringMap | undefined, revision: number): StringMap {
+export function newSetAnnotations(
+  deployment: Deployment,
+  set: StringMap | undefined,
+  revision: number | bigint,
+): StringMap {
   const before: StringMap = set ?? {};
   const after: Record<string, string> = { ...before };
   for (const [name, value] of Object.entries(deployment.metadata.annotations ?? {}))
     if (!OWN_ANNOTATIONS.includes(name)) after[name] = value;
   const old = before[REVISION];
   // The set may have a higher revision already, if old sets were deleted.
-  if (Number(old ?? 0) < revision) {
+  if (parseRevision(old) < revision) {
     after[REVISION] = String(revision);
     if (old !== undefined) {
       const history = before[REVISION_HISTORY];
@@ -99,7 +116,7 @@ export function newSetOf(deployment: Deployment, old: readonly ReplicaSet[]): Re
   const hash = templateHash(template, deployment.status?.collisionCount);
   const labels = { ...template.metadata?.labels, [TEMPLATE_HASH]: hash };
   const annotations = {
-    ...newSetAnnotations(deployment, undefined, nextRevisionOf(old)),
+    ...newSetAnnotations(deployment, undefined, exactNextRevisionOf(old)),
     ...replicasAnnotations(deployment),
   };
   return {

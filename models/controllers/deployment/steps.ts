@@ -6,7 +6,16 @@ import type { Deployment, DeploymentStatus, ReplicaSet } from "../../machinery/k
 import { isDeleting, withMeta } from "../../machinery/meta.ts";
 import { DONE } from "../controller.ts";
 import { decide, recreate, roll } from "./decide.ts";
-import { findNewSet, newSetAnnotations, newSetOf, nextRevisionOf, oldSets, REVISION, revisionOf } from "./new-set.ts";
+import {
+  exactNextRevisionOf,
+  exactRevisionOf,
+  findNewSet,
+  newSetAnnotations,
+  newSetOf,
+  oldSets,
+  REVISION,
+  revisionOf,
+} from "./new-set.ts";
 import { note } from "./notes.ts";
 import { needsReplicasAnnotations, replicasAnnotations, sizeOf } from "./replicas.ts";
 import { hasDeadline, rolloutStatusOf, setCondition, statusOf, stuckUntil } from "./status.ts";
@@ -61,7 +70,7 @@ export function beginStep(turn: DeploymentTurn, work: Work, step: DeploymentStep
   }
 }
 
-function statusWrite(work: Work, status: DeploymentStatus, revision?: number): StepResult {
+function statusWrite(work: Work, status: DeploymentStatus, revision?: bigint): StepResult {
   const { deployment } = work;
   const annotated =
     revision === undefined
@@ -99,7 +108,7 @@ function revision(turn: DeploymentTurn, work: Work): StepResult | null {
   const { deployment, sets } = work;
   const set = findNewSet(deployment, sets);
   if (set === null) return null;
-  const next = nextRevisionOf(oldSets(sets, set));
+  const next = exactNextRevisionOf(oldSets(sets, set));
   const annotations = newSetAnnotations(deployment, set.metadata.annotations, next);
   const { minReadySeconds = 0 } = deployment.spec;
   if (!deepEqual(set.metadata.annotations ?? {}, annotations) || (set.spec.minReadySeconds ?? 0) !== minReadySeconds) {
@@ -121,7 +130,7 @@ function deploymentRevision(turn: DeploymentTurn, work: Work): StepResult | null
   const { deployment } = work;
   const set = findNewSet(deployment, work.sets);
   if (set === null) return null;
-  const number = revisionOf(set);
+  const number = exactRevisionOf(set);
   const conditions = deployment.status?.conditions ?? [];
   const isFirst = hasDeadline(deployment) && findCondition(conditions, "Progressing") === null;
   if (deployment.metadata.annotations?.[REVISION] === String(number) && !isFirst) return null;
@@ -133,7 +142,7 @@ function deploymentRevision(turn: DeploymentTurn, work: Work): StepResult | null
 function created(turn: DeploymentTurn, work: Work, { name, isNew }: Step<"created">): StepResult | null {
   const { deployment } = work;
   const set = work.sets.find(({ metadata }) => metadata.name === name)!;
-  const number = revisionOf(set);
+  const number = exactRevisionOf(set);
   const isTold = isNew && hasDeadline(deployment);
   if (deployment.metadata.annotations?.[REVISION] === String(number) && !isTold) return null;
   const message = `Created new replica set "${name}"`;
