@@ -1,4 +1,5 @@
 import { attachDetach } from "./attach-detach/index.ts";
+import { clusterRoleAggregation } from "./clusterrole-aggregation/index.ts";
 import type { Controller } from "./controller.ts";
 import { cronJob } from "./cronjob/index.ts";
 import { customResourceCleanup } from "./custom-resource-cleanup/index.ts";
@@ -21,6 +22,7 @@ import { podGc } from "./pod-gc/index.ts";
 import { replicaset, replicationController } from "./replicaset/index.ts";
 import { resourceQuota } from "./resource-quota/index.ts";
 import { serviceLb } from "./service-lb/index.ts";
+import { serviceAccountTokens } from "./serviceaccount-token/index.ts";
 import { statefulset } from "./statefulset/index.ts";
 import { taintEviction } from "./taint-eviction/index.ts";
 import { volumeBinding } from "./volume-binding/index.ts";
@@ -55,4 +57,6 @@ export const CONTROLLERS: readonly Controller[] = [
   replicationController,
   endpointsController,
   endpointSliceMirroring,
+  clusterRoleAggregation,
+  serviceAccountTokens,
 ];

@@ -3,9 +3,10 @@ import type { Micros } from "../../kernel/index.ts";
 import { NO_WRITES, type Writes } from "../../machinery/client/consistency.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { createRequest, deleteRequest, updateRequest } from "../../machinery/client/requests.ts";
+import type { InformerEvent } from "../../machinery/client/types.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Endpoints, Pod, Service } from "../../machinery/kinds/index.ts";
-import { annotationOf, keyOf, splitKey } from "../../machinery/meta.ts";
+import { annotationOf, keyOf, labelOf, splitKey } from "../../machinery/meta.ts";
 import { isNamespaceTerminating, isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import {
   ENDPOINTS_MANAGED_BY_LABEL,
@@ -30,6 +31,8 @@ export interface EndpointsConfig {
   readonly addressesMax: number;
 }
 
+const CONTROLLER = "endpoint-controller";
+
 type State = { readonly writes: Writes };
 type Turn = ControllerTurn<State, EndpointsConfig>;
 type Task = "write" | "delete";
@@ -49,7 +52,7 @@ export const endpointsController: Controller<State, Task, EndpointsConfig> = {
   },
   observe(turn, event) {
     if (event.resource === "pods") podChanged(turn, event);
-    else if (event.resource === "services" || event.type === "deleted") turn.enqueue(event.key);
+    else if (event.resource === "services" || event.type === "deleted" || isNewAndOwn(event)) turn.enqueue(event.key);
   },
   sync,
   answered(turn, _key, task, response) {
@@ -59,6 +62,11 @@ export const endpointsController: Controller<State, Task, EndpointsConfig> = {
     return isDone ? DONE : retry(errorOf(response));
   },
 };
+
+/** A request to create Endpoints that had no answer may be carried out after their service has gone. */
+function isNewAndOwn({ type, object }: InformerEvent): boolean {
+  return type === "added" && labelOf(object, ENDPOINTS_MANAGED_BY_LABEL) === CONTROLLER;
+}
 
 function sync(turn: Turn, key: string): Outcome<Task> {
   const stale = awaitOwnWrites(turn, key);
@@ -86,11 +94,11 @@ function endpointsFor(turn: Turn, service: Service, present: Endpoints | null): 
   const sorted = all.filter((targets) => targets.length > 0).sort((one, two) => isReady(two) - isReady(one));
   const subsets = packed(sorted.slice(0, turn.config.addressesMax).flat());
   const { annotations: before, ...metadata } = present?.metadata ?? { name, namespace };
-  const { [OVER_CAPACITY_ANNOTATION]: _, ...annotations } = before ?? {};
+  const { [OVER_CAPACITY_ANNOTATION]: _, ...annotations }: Record<string, string> = before ?? {};
   if (sorted.length > turn.config.addressesMax) annotations[OVER_CAPACITY_ANNOTATION] = "truncated";
-  const { [HEADLESS_LABEL]: __, ...labels } = service.metadata.labels ?? {};
+  const { [HEADLESS_LABEL]: __, ...labels }: Record<string, string> = service.metadata.labels ?? {};
   if (service.spec.clusterIP === "None") labels[HEADLESS_LABEL] = "";
-  labels[ENDPOINTS_MANAGED_BY_LABEL] = "endpoint-controller";
+  labels[ENDPOINTS_MANAGED_BY_LABEL] = CONTROLLER;
   return {
     apiVersion: "v1",
     kind: "Endpoints",
