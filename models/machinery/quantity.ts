@@ -77,6 +77,22 @@ export function subtractQuantities(one: Quantity, two: Quantity): Quantity {
   return formatQuantity(milliValue(one) - milliValue(two), hasBinaryUnit(one));
 }
 
+/** A quantity is `digits` × 10^`exponent` × `binary`. The digits have no sign, and no leading zeros before the point. */
+interface WrittenQuantity {
+  readonly isNegative: boolean;
+  readonly digits: string;
+  readonly exponent: number;
+  readonly binary: number;
+}
+
+/** A valid quantity exactly as it is written. */
+export function writtenQuantity(quantity: string): WrittenQuantity {
+  const [, sign, whole = "", fraction = "", suffix = ""] = partsIn(quantity)!;
+  const { exponent, binary } = scaleOf(suffix)!;
+  const digits = (whole.replace(/^0+/, "") || "0") + fraction;
+  return { isNegative: sign === "-", digits, exponent: exponent - fraction.length, binary };
+}
+
 function hasBinaryUnit(quantity: Quantity): boolean {
   return typeof quantity === "string" && quantity.endsWith("i");
 }

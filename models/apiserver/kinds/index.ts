@@ -22,6 +22,7 @@ import { PERSISTENT_VOLUME_CLAIM } from "./persistent-volume-claim.ts";
 import { POD } from "./pod.ts";
 import { LIMIT_RANGE, RESOURCE_QUOTA } from "./quota.ts";
 import { REPLICA_SET } from "./replicaset.ts";
+import { REPLICATION_CONTROLLER } from "./replication-controller.ts";
 import { SERVICE } from "./service.ts";
 import { CONTROLLER_REVISION, ENDPOINT_SLICE, EVENT, LEASE } from "./small-kinds.ts";
 import { STATEFUL_SET } from "./statefulset.ts";
@@ -64,6 +65,7 @@ const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([
     ...CUSTOM_RESOURCE_DEFINITION,
     needsVersion: true,
   }),
+  other("replicationcontrollers", "v1", "ReplicationController", REPLICATION_CONTROLLER),
   other("ingresses.networking.k8s.io", "networking.k8s.io/v1", "Ingress", INGRESS),
 ]);
 

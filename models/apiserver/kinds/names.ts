@@ -76,6 +76,19 @@ export function dnsSubdomain(value: string): readonly string[] {
   return check(value, SUBDOMAIN, SUBDOMAIN_MESSAGE, 253);
 }
 
+const LETTER_LABEL_FORMAT = "[a-z]([-a-z0-9]*[a-z0-9])?";
+const LETTER_LABEL = new RegExp(`^${LETTER_LABEL_FORMAT}$`);
+const LETTER_LABEL_MESSAGE = regexMessage(
+  "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
+  LETTER_LABEL_FORMAT,
+  ["my-name", "abc-123"],
+);
+
+/** A DNS label that begins with a letter (IsDNS1035Label). */
+export function dns1035Label(value: string): readonly string[] {
+  return check(value, LETTER_LABEL, LETTER_LABEL_MESSAGE, 63);
+}
+
 /** A DNS subdomain whose first label is `*` (IsWildcardDNS1123Subdomain). */
 export function wildcardSubdomain(value: string): readonly string[] {
   return check(value, WILDCARD, WILDCARD_MESSAGE, 253);

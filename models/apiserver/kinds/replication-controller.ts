@@ -1,0 +1,68 @@
+import type { ReplicationController } from "../../machinery/kinds/index.ts";
+import { withMeta } from "../../machinery/meta.ts";
+import { type KindRules, specChanged } from "./base.ts";
+import { validateNotNegative } from "./common.ts";
+import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
+import { filled, mapped } from "./fill.ts";
+import { podTemplateDefaults } from "./pod-defaults.ts";
+import { validateSelectedTemplate } from "./pod-template.ts";
+
+type Spec = Partial<ReplicationController["spec"]>;
+
+export const REPLICATION_CONTROLLER: KindRules<ReplicationController> = {
+  generation: specChanged,
+  defaults,
+  create: (controller) => ({ ...controller, status: { replicas: 0 } }),
+  validate,
+  validateStatus,
+  // In the core group, for compatibility (registry/core/replicationcontroller, DefaultGarbageCollectionPolicy).
+  defaultPropagation: "Orphan",
+  fields: ({ status }) => ({ "status.replicas": String(status?.replicas ?? 0) }),
+};
+
+function isEmpty(labels: object | undefined): boolean {
+  return Object.keys(labels ?? {}).length === 0;
+}
+
+/** The labels of the template are the default of the selector, and of the labels (SetDefaults_ReplicationController). */
+function defaults(given: ReplicationController): ReplicationController {
+  const spec = mapped(filled(given.spec ?? {}, { replicas: 1 }), "template", podTemplateDefaults);
+  const labels = (spec as Spec).template?.metadata?.labels;
+  if (labels === undefined) return { ...given, spec };
+  const controller = { ...given, spec: isEmpty(spec.selector) ? { ...spec, selector: labels } : spec };
+  return isEmpty(given.metadata.labels) ? withMeta(controller, { labels }) : controller;
+}
+
+/** Unlike that of a ReplicaSet, the selector may change (core/validation ValidateReplicationControllerSpec). */
+function validate(controller: ReplicationController, errors: Errors): void {
+  const { minReadySeconds, selector = {}, replicas, template }: Spec = controller.spec ?? {};
+  validateNotNegative(minReadySeconds, "spec.minReadySeconds", errors);
+  if (isEmpty(selector)) errors.push(required("spec.selector"));
+  validateNotNegative(replicas, "spec.replicas", errors);
+  if (template === undefined) {
+    errors.push(required("spec.template"));
+    return;
+  }
+  validateSelectedTemplate(template, { matchLabels: selector }, "spec.template", errors);
+  const { restartPolicy = "Always", activeDeadlineSeconds } = template.spec ?? {};
+  if (restartPolicy !== "Always")
+    errors.push(notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]));
+  const unsupported = "activeDeadlineSeconds in ReplicationController is not Supported";
+  if (activeDeadlineSeconds !== undefined)
+    errors.push(forbidden("spec.template.spec.activeDeadlineSeconds", unsupported));
+}
+
+const PARTS = ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"] as const;
+
+/** No count is negative, or exceeds the number of replicas (core/validation ValidateReplicationControllerStatus). */
+function validateStatus({ status }: ReplicationController, _old: ReplicationController, errors: Errors): void {
+  if (status === undefined) return;
+  for (const name of ["replicas", ...PARTS, "observedGeneration"] as const)
+    validateNotNegative(status[name], `status.${name}`, errors);
+  for (const name of PARTS)
+    if ((status[name] ?? 0) > (status.replicas ?? 0))
+      errors.push(invalid(`status.${name}`, status[name] ?? 0, "cannot be greater than status.replicas"));
+  const { availableReplicas = 0, readyReplicas = 0 } = status;
+  if (availableReplicas > readyReplicas)
+    errors.push(invalid("status.availableReplicas", availableReplicas, "cannot be greater than readyReplicas"));
+}
