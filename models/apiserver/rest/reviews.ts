@@ -3,17 +3,15 @@
  * has come, the rule begins again, and finds it.
  */
 import { mapGet } from "../../kernel/index.ts";
-import type { ReviewOutcome, Status } from "../../machinery/api.ts";
-import type { KubeObject } from "../../machinery/kinds/index.ts";
+import type { ReviewCall, ReviewOutcome, Status } from "../../machinery/api.ts";
+import type { Json, KubeObject } from "../../machinery/kinds/index.ts";
 import {
-  type Change,
   callOf,
   decisionOf,
   meetsConditions,
   type Operation,
   type Phase,
   reviewOf,
-  type Webhook,
   webhooksFor,
 } from "../admission/webhooks.ts";
 import { note } from "../notes.ts";
@@ -31,8 +29,8 @@ export type Reviewed =
 /** A webhook that has to be asked about a change. */
 export interface Asking {
   readonly key: string;
-  readonly webhook: Webhook;
-  readonly change: Change;
+  readonly call: ReviewCall;
+  review(id: string): Json;
 }
 
 export function reviewed(
@@ -55,7 +53,8 @@ export function reviewed(
     // An answer counts only for the version of the object for which it was given.
     const key = `${phase} ${webhook.name} ${old?.metadata.resourceVersion ?? ""}`;
     const review = flight.reviews?.find((one) => one.key === key);
-    if (review === undefined) return { kind: "ask", ask: { key, webhook, change } };
+    if (review === undefined)
+      return { kind: "ask", ask: { key, call: callOf(webhook), review: (id) => reviewOf(context, id, change) } };
     const decision = decisionOf(webhook, phase, review.outcome, current);
     if (decision.kind === "refused") {
       turn.note(note.refusedByWebhook);
@@ -70,15 +69,14 @@ export function reviewed(
 export function askWebhook(
   turn: ServerTurn,
   flight: FlightDraft,
-  { key, webhook, change }: Asking,
+  { key, call, review }: Asking,
   after: Reviewing["after"],
 ): null {
   turn.note(note.webhookCalled);
   const id = turn.newId();
   flight.stage = { kind: "review", id, key, after };
   turn.keep(flight);
-  const review = reviewOf(contextOf(turn, flight), id, change);
-  turn.send(turn.state.config.webhooks!, { kind: "apiReview", id, flight: flight.id, call: callOf(webhook), review });
+  turn.send(turn.state.config.webhooks!, { kind: "apiReview", id, flight: flight.id, call, review: review(id) });
   return null;
 }
 
