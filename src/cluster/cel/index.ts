@@ -1,0 +1,2 @@
+export { checkRules } from "./rules/definition.ts";
+export { validateByRules } from "./rules/validate.ts";

@@ -1,0 +1,70 @@
+/** The environment of Kubernetes 1.36 (apiserver cel/environment/base.go). */
+import type { Environment } from "../language/checker.ts";
+import type { Overload } from "../language/functions.ts";
+import { DURATION, DYN, listOf, mapOf, optionalOf, plainType, TIMESTAMP, type Type } from "../language/types.ts";
+import { authorizer } from "./authorizer.ts";
+import { conversions } from "./conversions.ts";
+import { formats } from "./formats.ts";
+import { interpolation } from "./interpolation.ts";
+import { lists } from "./lists.ts";
+import { network } from "./network.ts";
+import { operators } from "./operators.ts";
+import { optionals } from "./optionals.ts";
+import { quantities } from "./quantities.ts";
+import { semvers } from "./semver.ts";
+import { strings } from "./strings.ts";
+import { times } from "./time.ts";
+
+const LIBRARIES = [
+  operators,
+  conversions,
+  times,
+  lists,
+  strings,
+  interpolation,
+  optionals,
+  network,
+  quantities,
+  semvers,
+  formats,
+  authorizer,
+];
+
+const TYPES: ReadonlyMap<string, Type> = new Map(
+  [
+    ..."bool bytes double int uint string null_type type net.IP net.CIDR".split(" ").map((name) => plainType(name)),
+    DURATION,
+    TIMESTAMP,
+    listOf(DYN),
+    mapOf(DYN, DYN),
+    optionalOf(DYN),
+  ].map((type) => [type.name, type]),
+);
+
+/** Filled on first use: most clusters have no expressions. */
+const FUNCTIONS = new Map<string, readonly Overload[]>();
+
+/** Kubernetes' functions and types, with these variables. `more` has what only some expressions may use. */
+export function environmentWith(
+  variables: Iterable<readonly [string, Type]>,
+  more?: { readonly functions: readonly Overload[]; readonly typeNamed: Environment["typeNamed"] },
+): Environment {
+  if (FUNCTIONS.size === 0)
+    declare(
+      FUNCTIONS,
+      LIBRARIES.flatMap((library) => library()),
+    );
+  return {
+    functions: more === undefined ? FUNCTIONS : declare(new Map(FUNCTIONS), more.functions),
+    variables: new Map(variables),
+    typeNamed: (name) => TYPES.get(name) ?? more?.typeNamed(name),
+  };
+}
+
+function declare(
+  functions: Map<string, readonly Overload[]>,
+  overloads: readonly Overload[],
+): Environment["functions"] {
+  for (const overload of overloads) functions.set(overload.name, [...(functions.get(overload.name) ?? []), overload]);
+  return functions;
+}
