@@ -33,6 +33,8 @@ const FIELDS: Readonly<Record<ResourceName, readonly string[]>> = {
   secrets: [...NAMES, "type"],
   services: [...NAMES, "spec.clusterIP", "spec.type"],
   jobs: [...NAMES, "status.successful"],
+  replicationcontrollers: [...NAMES, "status.replicas"],
+  "certificatesigningrequests.certificates.k8s.io": ["metadata.name", "spec.signerName"],
   events: [
     ...NAMES,
     "involvedObject.kind",

@@ -4,9 +4,11 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResponseFormat } from "./content-types.ts";
 import { toRequestedVersion } from "./conversions.ts";
 import type { ServedResource } from "./discovery/resources.ts";
+import { expiredPageResponse } from "./expired-pages.ts";
 import { type HttpResponse, jsonResponse, statusObject, toStatusResponse } from "./http.ts";
 import { metricsResponse } from "./metrics.ts";
 import { podLogResponse } from "./pods.ts";
+import { PROTOBUF, toProtobuf, toProtobufFrame } from "./protobuf-encoding.ts";
 import { answerTokenRequest } from "./reviews.ts";
 import { tableOf } from "./tables/index.ts";
 
@@ -38,7 +40,7 @@ export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Mi
   const headers = warningHeader(resource, [...asked.warnings, ...more]);
   switch (response.kind) {
     case "status": {
-      const answer = toStatusResponse(response.status, resource);
+      const answer = expiredPageResponse(request, response.status) ?? toStatusResponse(response.status, resource);
       return { ...answer, headers: { ...answer.headers, ...headers } };
     }
     case "object": {
@@ -46,12 +48,22 @@ export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Mi
       if (form.kind === "token") return answerTokenRequest(response.object, form, wallUs);
       const status = request.verb === "create" || response.isNew === true ? 201 : 200;
       const content = inForm(resource, form, [toRequestedVersion(resource, response.object)], wallUs, {}, false);
-      return jsonResponse(status, content, headers);
+      return encoded(form, status, content, headers);
     }
     case "list":
       if (form.kind === "usage") return metricsResponse(response, form, wallUs);
-      return jsonResponse(200, listOf(asked, response, wallUs), headers);
+      return encoded(form, 200, listOf(asked, response, wallUs), headers);
   }
+}
+
+function encoded(
+  form: ResponseFormat,
+  status: number,
+  content: object,
+  headers: HttpResponse["headers"],
+): HttpResponse {
+  if (form.kind !== "protobuf") return jsonResponse(status, content, headers);
+  return { status, headers: { ...headers, "content-type": PROTOBUF }, body: toProtobuf(content) };
 }
 
 function warningHeader({ defined }: ServedResource, others: readonly string[]): HttpResponse["headers"] {
@@ -110,9 +122,10 @@ function inForm(
 /** The beginning of the answer to a watch. Its body is a stream of {@link watchLines}. */
 export const WATCH_HEADERS = { "content-type": "application/json", "cache-control": "no-cache, private" };
 
-/** The same, with the warning that the version of the watch is deprecated. */
-export function watchHeaders({ resource }: ApiWatch): HttpResponse["headers"] {
-  return { ...WATCH_HEADERS, ...warningHeader(resource, []) };
+/** The same for one watch: with its format, and the warning that its version is deprecated. */
+export function watchHeaders({ resource, form }: ApiWatch): HttpResponse["headers"] {
+  const format = form.kind === "protobuf" ? { "content-type": `${PROTOBUF};stream=watch` } : {};
+  return { ...WATCH_HEADERS, ...format, ...warningHeader(resource, []) };
 }
 
 /**
@@ -129,6 +142,7 @@ export function watchLines(
   return events
     .map(({ type, object }, i) => {
       const told = toRequestedVersion(resource, type === "BOOKMARK" ? bookmark(resource, object) : object);
+      if (form.kind === "protobuf") return toProtobufFrame(type, told);
       return `${JSON.stringify({ type, object: inForm(resource, form, [told], wallUs, {}, !isFirst || i > 0) })}\n`;
     })
     .join("");
@@ -141,7 +155,8 @@ function bookmark({ apiVersion, kind }: ServedResource, { metadata }: KubeObject
 }
 
 /** The last line of a watch that an error has ended. */
-export function watchErrorLine(status: Status): string {
+export function watchErrorLine(status: Status, watch?: ApiWatch): string {
+  if (watch?.form.kind === "protobuf") return toProtobufFrame("ERROR", statusObject(status));
   return `${JSON.stringify({ type: "ERROR", object: statusObject(status) })}\n`;
 }
 

@@ -1,10 +1,13 @@
 import type { Json } from "../../../models/machinery/kinds/index.ts";
 import type { HttpRequest } from "./http.ts";
 import { headerOf } from "./http.ts";
+import { PROTOBUF } from "./protobuf-encoding.ts";
 
 /** How a client wants to see objects. */
 export type ResponseFormat =
   | { readonly kind: "objects" }
+  /** The same, as protobuf. */
+  | { readonly kind: "protobuf" }
   /** Only their metadata. */
   | { readonly kind: "metadata" }
   /** As `kubectl get` prints them. */
@@ -22,9 +25,13 @@ const TYPES = ["", "*/*", "application/*", "application/json"];
 
 /**
  * The first supported format in the header `Accept` (apiserver endpoints/handlers/negotiation). Null: there is none.
+ * Protobuf, which costs us more than JSON, is chosen last.
+ *
+ * @param hasProtobuf whether the resource is a built-in one
  */
-export function parseAccept(http: HttpRequest, query: URLSearchParams): ResponseFormat | null {
-  for (const clause of headerOf(http, "accept").split(",")) {
+export function parseAccept(http: HttpRequest, query: URLSearchParams, hasProtobuf = false): ResponseFormat | null {
+  const clauses = headerOf(http, "accept").split(",");
+  for (const clause of clauses) {
     const [type = "", ...parameters] = clause.split(";").map((part) => part.trim());
     if (!TYPES.includes(type)) continue;
     const values = new Map(parameters.map((parameter) => parameter.split("=") as [string, string]));
@@ -34,7 +41,8 @@ export function parseAccept(http: HttpRequest, query: URLSearchParams): Response
     if (as === "PartialObjectMetadata" || as === "PartialObjectMetadataList") return { kind: "metadata" };
     if (as === "Table") return { kind: "table", includeObject: includedBy(query) };
   }
-  return null;
+  const isProtobuf = (clause: string) => clause.trim().startsWith(PROTOBUF) && !clause.includes("as=");
+  return hasProtobuf && clauses.some(isProtobuf) ? { kind: "protobuf" } : null;
 }
 
 function includedBy(query: URLSearchParams): "None" | "Metadata" | "Object" {

@@ -7,7 +7,7 @@ import { type Field, type FieldType, type Struct, structOfKind } from "../../../
  */
 
 /** Each body begins with these bytes. The message `runtime.Unknown` follows. */
-const MAGIC = [0x6b, 0x38, 0x73, 0x00];
+export const MAGIC = [0x6b, 0x38, 0x73, 0x00];
 
 type Loose = Record<string, unknown>;
 
@@ -118,7 +118,7 @@ function structIn(struct: Struct, bytes: Uint8Array): Loose {
 }
 
 /** Keywords of a schema that have one of two types. In protobuf, each type has a field of its own. */
-const EITHER: readonly string[] = ["items", "additionalProperties", "additionalItems", "dependencies"];
+export const EITHER: readonly string[] = ["items", "additionalProperties", "additionalItems", "dependencies"];
 
 function addEither(result: Loose, schema: Struct, name: string, value: Part["value"]): void {
   const parts = [...partsOf(bytesIn(value))];

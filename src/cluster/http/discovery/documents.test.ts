@@ -84,7 +84,7 @@ test("each version has an OpenAPI document in which all references are found", (
   const { components } = get("/openapi/v3/apis/example.com/v1");
   const widget = components.schemas["com.example.v1.Widget"];
   expect(widget.properties.spec.properties.size).toEqual(size);
-  expect(widget.properties.metadata).toEqual({ $ref: expect.stringMatching(/v1\.ObjectMeta$/) });
+  expect(widget.properties.metadata.allOf).toEqual([{ $ref: expect.stringMatching(/v1\.ObjectMeta$/) }]);
 });
 
 test("OpenAPI has what strategic merge patches and kubectl explain need", () => {

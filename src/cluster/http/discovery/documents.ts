@@ -1,13 +1,21 @@
 import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, textResponse } from "../http.ts";
 import { openapiDocument } from "./openapi.ts";
-import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
+import { BUILT_IN_RESOURCES, compareVersions, type ServedResource } from "./resources.ts";
 
 /** The version of Kubernetes whose behaviour the models have. */
 const VERSION = {
   major: "1",
   minor: "36",
+  emulationMajor: "1",
+  emulationMinor: "36",
+  minCompatibilityMajor: "1",
+  minCompatibilityMinor: "35",
   gitVersion: "v1.36.3",
+  // Clients need these fields, although no Go program was built.
+  gitCommit: "0".repeat(40),
   gitTreeState: "clean",
+  buildDate: "1970-01-01T00:00:00Z",
+  goVersion: "go1.26",
   compiler: "gc",
   platform: "linux/amd64",
 };
@@ -27,9 +35,10 @@ export function discoveryDocumentAt(
 ): HttpResponse | null {
   const [first = "", second, third] = parts;
   if (HEALTH.includes(first)) return health(http, parts);
-  if (first === "openapi") return openapiDocument(parts.slice(1), custom);
+  if (first === "openapi") return openapiDocument(parts.slice(1), custom, headerOf(http, "accept"));
   if (parts.length > 1 && first !== "api" && first !== "apis") return null;
-  const all = [...BUILT_IN_RESOURCES, ...custom];
+  const byGroup = custom.toSorted((one, two) => Number(one.group > two.group) - Number(one.group < two.group));
+  const all = [...BUILT_IN_RESOURCES, ...byGroup];
   switch (first) {
     case "":
       return jsonResponse(200, { paths: pathsOf(all) });
@@ -83,7 +92,8 @@ function groupsOf(resources: readonly ServedResource[]): readonly Group[] {
 
 /** Its versions, the preferred one first. */
 function versionsOf({ resources }: Group): readonly string[] {
-  return [...new Set(resources.map(({ version }) => version))];
+  const names = [...new Set(resources.map(({ version }) => version))];
+  return names.sort((one, two) => compareVersions({ name: one }, { name: two }));
 }
 
 function groupObject(group: Group): object {

@@ -1,4 +1,5 @@
-import type { Field, FieldType, Struct } from "../../../../models/machinery/types/index.ts";
+import { type Field, type FieldType, type Struct, structNamed } from "../../../../models/machinery/types/index.ts";
+import { COMMON_FIELDS, METADATA_FIELDS } from "./descriptions.ts";
 
 /** A JSON schema, as OpenAPI has it. */
 export type JsonSchema = { readonly [key: string]: unknown };
@@ -29,11 +30,25 @@ const OWN: Readonly<Record<string, readonly [model: string, schema: JsonSchema]>
 /** The schemas of structs, with those of all structs in their fields. */
 export class SchemaCollector {
   readonly all: Record<string, JsonSchema> = {};
+  /** Version 2 of OpenAPI has no `allOf` and `oneOf`, and allows keywords beside a reference. */
+  readonly isVersion2: boolean;
   readonly #prefix: string;
 
   /** @param prefix where the document has its schemas: `#/components/schemas/` */
   constructor(prefix: string) {
     this.#prefix = prefix;
+    this.isVersion2 = prefix === "#/definitions/";
+  }
+
+  /** The fields that every object, or every list, has. */
+  metaFields(metadata: "ObjectMeta" | "ListMeta"): Readonly<Record<string, JsonSchema>> {
+    return {
+      apiVersion: { type: "string", description: COMMON_FIELDS.apiVersion },
+      kind: { type: "string", description: COMMON_FIELDS.kind },
+      metadata: this.#with(this.reference(structNamed(`meta.v1.${metadata}`)), {
+        description: COMMON_FIELDS[metadata],
+      }),
+    };
   }
 
   /** Adds a struct, and returns a reference to it. */
@@ -46,9 +61,10 @@ export class SchemaCollector {
     return { $ref: this.#prefix + model };
   }
 
-  #struct({ fields, isAtomic }: Struct): JsonSchema {
+  #struct({ name: owner, fields, isAtomic }: Struct): JsonSchema {
     const properties: Record<string, JsonSchema> = {};
-    for (const [name, field] of fields) properties[name] = this.#field(field);
+    for (const [name, field] of fields)
+      properties[name] = this.#field(field, owner === "ObjectMeta" ? METADATA_FIELDS[name] : undefined);
     const required = [...fields.values()].filter(({ isRequired }) => isRequired).map(({ name }) => name);
     return {
       type: "object",
@@ -58,15 +74,19 @@ export class SchemaCollector {
     };
   }
 
-  #field({ type, default: preset, patch }: Field): JsonSchema {
+  #field({ type, default: preset, patch }: Field, description: string | undefined): JsonSchema {
     const schema = this.#type(type);
     const more = {
+      ...(description === undefined ? {} : { description }),
       ...(preset === undefined ? {} : { default: preset }),
       ...(patch.strategy === "" ? {} : { "x-kubernetes-patch-strategy": patch.strategy }),
       ...(patch.mergeKey === "" ? {} : { "x-kubernetes-patch-merge-key": patch.mergeKey }),
     };
-    if (Object.keys(more).length === 0) return schema;
-    return schema["$ref"] === undefined ? { ...schema, ...more } : { allOf: [schema], ...more };
+    return Object.keys(more).length === 0 ? schema : this.#with(schema, more);
+  }
+
+  #with(schema: JsonSchema, more: JsonSchema): JsonSchema {
+    return schema["$ref"] === undefined || this.isVersion2 ? { ...schema, ...more } : { allOf: [schema], ...more };
   }
 
   #type(type: FieldType): JsonSchema {
@@ -74,7 +94,8 @@ export class SchemaCollector {
       case "basic": {
         const own = OWN[type.name];
         if (own === undefined) return BASIC[type.name]!;
-        this.all[own[0]] = own[1];
+        const { oneOf: _, ...plain } = own[1];
+        this.all[own[0]] = this.isVersion2 ? { ...plain, type: "string" } : own[1];
         return { $ref: this.#prefix + own[0] };
       }
       case "struct":

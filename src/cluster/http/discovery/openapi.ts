@@ -1,18 +1,26 @@
-import { type Struct, structNamed, structOfKind } from "../../../../models/machinery/types/index.ts";
+import { type Definition, type Schema, versionOf } from "../../../../models/apiserver/kinds/custom/schema.ts";
+import { structNamed, structOfKind } from "../../../../models/machinery/types/index.ts";
 import { type HttpResponse, jsonResponse } from "../http.ts";
+import { publishedSchema } from "./openapi-custom.ts";
+import { OPENAPI_PROTOBUF, openapiProtobuf } from "./openapi-protobuf.ts";
 import { type JsonSchema, SchemaCollector } from "./openapi-schemas.ts";
 import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
 
 /**
- * The documents below `/openapi`: version 3 has one for each version of a group, version 2 one for everything. They
- * have no descriptions. Null: the path names none.
+ * The documents below `/openapi`: version 3 has one for each version of a group, version 2 one for everything. Of
+ * built-in fields, only metadata has descriptions. Null: the path names none.
  *
  * @param parts the parts of the path after `openapi`
+ * @param accept the header of that name
  */
-export function openapiDocument(parts: readonly string[], custom: readonly ServedResource[]): HttpResponse | null {
+export function openapiDocument(
+  parts: readonly string[],
+  custom: readonly ServedResource[],
+  accept = "",
+): HttpResponse | null {
   const [version, ...rest] = parts;
   const all = [...BUILT_IN_RESOURCES, ...custom];
-  if (version === "v2" && rest.length === 0) return jsonResponse(200, version2(all));
+  if (version === "v2" && rest.length === 0) return version2(custom, /^[^,]*proto-openapi/.test(accept));
   if (version !== "v3") return null;
   if (rest.length === 0) return jsonResponse(200, { paths: pathsOf(all) });
   const apiVersion = rest[0] === "api" ? rest.slice(1).join("/") : rest[0] === "apis" ? rest.slice(1).join("/") : "";
@@ -37,12 +45,30 @@ const INFO = { title: "Kubernetes", version: "v1.36.3" };
 
 function version3(resources: readonly ServedResource[]): object {
   const schemas = schemasOf(resources, "#/components/schemas/");
-  return { openapi: "3.0.0", info: INFO, paths: operationsOf(resources), components: { schemas } };
+  return { openapi: "3.0.0", info: INFO, paths: operationsOf(resources, false), components: { schemas } };
 }
 
-function version2(resources: readonly ServedResource[]): object {
-  const definitions = schemasOf(resources, "#/definitions/");
-  return { swagger: "2.0", info: INFO, paths: operationsOf(resources), definitions };
+/** The document is large, and clients ask for it again and again. */
+const VERSION_2 = new WeakMap<readonly ServedResource[], Map<boolean, HttpResponse>>();
+
+function version2(custom: readonly ServedResource[], isProtobuf: boolean): HttpResponse {
+  const known = VERSION_2.get(custom) ?? new Map<boolean, HttpResponse>();
+  VERSION_2.set(custom, known);
+  if (!known.has(isProtobuf)) {
+    const all = [...BUILT_IN_RESOURCES, ...custom];
+    const document = {
+      swagger: "2.0",
+      info: INFO,
+      paths: operationsOf(all, true),
+      definitions: schemasOf(all, "#/definitions/"),
+    };
+    const headers = { "content-type": OPENAPI_PROTOBUF };
+    known.set(
+      isProtobuf,
+      isProtobuf ? { status: 200, headers, body: openapiProtobuf(document) } : jsonResponse(200, document),
+    );
+  }
+  return known.get(isProtobuf)!;
 }
 
 // ---- Schemas
@@ -64,10 +90,14 @@ function schemasOf(resources: readonly ServedResource[], prefix: string): Readon
       }
       continue;
     }
-    const model = `${group.split(".").toReversed().join(".")}.${version}.${kind}`;
-    schemas.all[model] = customSchema(schemas, resource);
-    const item = { $ref: prefix + model };
-    schemas.all[`${model}List`] = listSchema(schemas, item, group, version, defined.listKind);
+    const models = `${group.split(".").toReversed().join(".")}.${version}`;
+    const paths = versionOf(defined.definition as Definition, apiVersion)?.selectableFields ?? [];
+    const fields = paths.map(({ jsonPath = "" }) => ({ fieldPath: jsonPath.slice(1) }));
+    const selectable = fields.length === 0 ? {} : { "x-kubernetes-selectable-fields": fields };
+    const schema = publishedSchema(schemas, defined.schema as Schema | undefined);
+    schemas.all[`${models}.${kind}`] = { ...schema, ...kindsIn(group, version, kind), ...selectable };
+    const list = listSchema(schemas, { $ref: `${prefix}${models}.${kind}` }, group, version, defined.listKind);
+    schemas.all[`${models}.${defined.listKind}`] = { ...list, ...selectable };
   }
   return schemas.all;
 }
@@ -83,35 +113,19 @@ function listSchema(
   version: string,
   kind: string,
 ): JsonSchema {
-  const metadata = schemas.reference(structNamed("meta.v1.ListMeta"));
+  const items = { type: "array", description: "The objects in the list.", items: item };
   return {
     type: "object",
-    properties: { ...TYPE_META, items: { type: "array", items: item }, metadata },
+    description: `${kind} is a list of objects of one kind.`,
+    properties: { ...schemas.metaFields("ListMeta"), items },
     required: ["items"],
     ...kindsIn(group, version, kind),
   };
 }
 
-const TYPE_META = { apiVersion: { type: "string" }, kind: { type: "string" } };
-
-/** The schema of a definition, with the fields that every object has. */
-function customSchema(schemas: SchemaCollector, { group, version, kind, defined }: ServedResource): JsonSchema {
-  const schema = defined?.schema ?? { type: "object", "x-kubernetes-preserve-unknown-fields": true };
-  const metadata = schemas.reference(metaStruct());
-  const properties = { ...(schema["properties"] as object | undefined), ...TYPE_META, metadata };
-  return { ...schema, properties, ...kindsIn(group, version, kind) };
-}
-
-function metaStruct(): Struct {
-  return structNamed("meta.v1.ObjectMeta");
-}
-
 // ---- Operations
 
 const QUERY = { string: ["fieldManager", "dryRun", "fieldValidation"], boolean: ["force"] };
-const PARAMETERS = Object.entries(QUERY).flatMap(([type, names]) =>
-  names.map((name) => ({ name, in: "query", schema: { type } })),
-);
 
 const ACTIONS: Readonly<Record<string, readonly [method: string, action: string]>> = {
   create: ["post", "post"],
@@ -122,7 +136,10 @@ const ACTIONS: Readonly<Record<string, readonly [method: string, action: string]
 };
 
 /** The operations on the resources. Clients look up which kind a path has, and which parameters it takes. */
-function operationsOf(resources: readonly ServedResource[]): object {
+function operationsOf(resources: readonly ServedResource[], isVersion2: boolean): object {
+  const parameters = Object.entries(QUERY).flatMap(([type, names]) =>
+    names.map((name) => ({ name, in: "query", ...(isVersion2 ? { type } : { schema: { type } }) })),
+  );
   const paths: Record<string, object> = {};
   for (const { group, version, kind, apiVersion, namespaced, plural, verbs, subresources } of resources) {
     const root = `/${group === "" ? "api" : "apis"}/${apiVersion}`;
@@ -130,7 +147,7 @@ function operationsOf(resources: readonly ServedResource[]): object {
     const operation = (action: string, of: object) => ({
       "x-kubernetes-action": action,
       "x-kubernetes-group-version-kind": of,
-      parameters: PARAMETERS,
+      parameters,
       responses: { 200: { description: "OK" } },
     });
     const onObject = (allowed: readonly string[], of: object) =>

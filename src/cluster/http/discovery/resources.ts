@@ -1,5 +1,6 @@
+import { type Definition, isOfBuiltIn, type Names } from "../../../../models/apiserver/kinds/custom/schema.ts";
 import { findCondition } from "../../../../models/machinery/conditions.ts";
-import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import {
   KNOWN_RESOURCES,
   parseApiVersion,
@@ -110,40 +111,13 @@ function listOf(text: string): readonly string[] {
 
 // ---- Custom resources
 
-interface Definition extends KubeObject {
-  readonly spec?: {
-    readonly group?: string;
-    readonly scope?: string;
-    readonly names?: {
-      readonly plural?: string;
-      readonly singular?: string;
-      readonly kind?: string;
-      readonly listKind?: string;
-      readonly shortNames?: readonly string[];
-      readonly categories?: readonly string[];
-    };
-    readonly versions?: readonly DefinedVersion[];
-  };
-  readonly status?: { readonly conditions?: readonly Condition[] };
-}
-
-interface DefinedVersion {
-  readonly name: string;
-  readonly served?: boolean;
-  readonly storage?: boolean;
-  readonly deprecated?: boolean;
-  readonly deprecationWarning?: string;
-  readonly schema?: { readonly openAPIV3Schema?: JsonSchema };
-  readonly subresources?: { readonly status?: object; readonly scale?: object };
-}
-
 /** Definitions never change; a new version is another object. */
 const remembered = new WeakMap<KubeObject, readonly ServedResource[]>();
 
 /** The resources that CustomResourceDefinitions define, one for each version that is served. */
 export function customResources(definitions: readonly KubeObject[]): readonly ServedResource[] {
   return definitions.flatMap((definition) => {
-    const known = remembered.get(definition) ?? definedBy(definition);
+    const known = remembered.get(definition) ?? definedBy(definition as Definition);
     remembered.set(definition, known);
     return known;
   });
@@ -155,11 +129,12 @@ const CUSTOM_VERBS = ["delete", "deletecollection", "get", "list", "patch", "cre
 function definedBy(definition: Definition): readonly ServedResource[] {
   const { metadata, spec, status } = definition;
   // Another definition has its names.
-  if (findCondition(status?.conditions, "Established")?.status === "False") return [];
-  const { group = "", scope, names = {}, versions = [] } = spec ?? {};
+  if (findCondition(status?.conditions, "Established")?.status === "False" || isOfBuiltIn(definition)) return [];
+  const { group, scope, versions } = spec;
+  const names: Names = status?.acceptedNames?.plural ? status.acceptedNames : spec.names;
   const stored = versions.find(({ storage }) => storage === true) ?? versions[0];
-  const { plural = "", kind = "", singular = kind.toLowerCase(), shortNames = [], categories = [] } = names;
-  const served = versions.filter((version) => version.served !== false);
+  const { plural, kind, singular = kind.toLowerCase(), shortNames = [], categories = [] } = names;
+  const served = versions.filter((version) => version.served === true);
   return served
     .toSorted(compareVersions)
     .map(({ name, schema, subresources, deprecated, deprecationWarning }, i, all) => {
@@ -190,7 +165,7 @@ function definedBy(definition: Definition): readonly ServedResource[] {
           definition,
           storedVersion: `${group}/${stored?.name}`,
           revision: `${metadata.uid}/${metadata.resourceVersion}`,
-          schema: schema?.openAPIV3Schema,
+          schema: schema?.openAPIV3Schema as JsonSchema | undefined,
           ...(deprecated === true ? { deprecation } : {}),
         },
       };

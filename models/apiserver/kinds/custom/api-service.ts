@@ -1,0 +1,95 @@
+/** The registration of an aggregated API (kube-aggregator pkg/apis/apiregistration, pkg/registry/apiservice). */
+import { base64Length } from "../../../machinery/base64.ts";
+import type { Condition, KubeObject } from "../../../machinery/kinds/index.ts";
+import type { KindRules } from "../base.ts";
+import { type Errors, invalid, invalidAll, notSupported, required } from "../fields.ts";
+import { dnsSubdomain, pathSegment, portNumber } from "../names.ts";
+import { dns1035Label } from "./name-checks.ts";
+import { condition } from "./names.ts";
+import type { ServiceReference } from "./schema.ts";
+
+interface ApiService extends KubeObject {
+  readonly spec: {
+    readonly group?: string;
+    readonly version?: string;
+    readonly groupPriorityMinimum?: number;
+    readonly versionPriority?: number;
+    /** Left out: the API server itself has the version. */
+    readonly service?: ServiceReference;
+    readonly caBundle?: string;
+    readonly insecureSkipTLSVerify?: boolean;
+  };
+  readonly status?: { readonly conditions?: readonly Condition[] };
+}
+
+function validate({ metadata, spec }: ApiService, errors: Errors): void {
+  const { group = "", version = "", service, caBundle = "", insecureSkipTLSVerify = false } = spec;
+  const name = `${version}.${group}`;
+  if (metadata.name !== name)
+    errors.push(
+      invalid("metadata.name", metadata.name, `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`),
+    );
+  if (group !== "") invalidAll(errors, "spec.group", group, dnsSubdomain(group));
+  else if (version !== "v1")
+    errors.push(required("spec.group", "only v1 may have an empty group and it better be legacy kube"));
+  invalidAll(errors, "spec.version", version, dns1035Label(version));
+  for (const [field, most] of [
+    ["groupPriorityMinimum", 20_000],
+    ["versionPriority", 1000],
+  ] as const) {
+    const value = spec[field] ?? 0;
+    if (value <= 0 || value > most)
+      errors.push(invalid(`spec.${field}`, value, `must be positive and less than ${most}`));
+  }
+  const insecure = (detail: string) =>
+    insecureSkipTLSVerify && errors.push(invalid("spec.insecureSkipTLSVerify", true, detail));
+  if (service === undefined) {
+    if (caBundle !== "")
+      errors.push(
+        invalid("spec.caBundle", `${base64Length(caBundle)} bytes`, "local APIServices may not have a caBundle"),
+      );
+    insecure("local APIServices may not have insecureSkipTLSVerify");
+    return;
+  }
+  for (const field of ["namespace", "name"] as const)
+    if (!service[field]) errors.push(required(`spec.service.${field}`));
+  const { port = 443 } = service;
+  for (const flaw of portNumber(port)) errors.push(invalid("spec.service.port", port, `port is not valid: ${flaw}`));
+  if (caBundle !== "") insecure("may not be true if caBundle is present");
+}
+
+const NOT_PROXIED = "requests are not passed on to the service of an APIService, because containers run no code";
+const STATUSES = ["True", "False", "Unknown"];
+
+export const API_SERVICE: KindRules<ApiService> = {
+  name: pathSegment,
+  needsVersion: true,
+  defaults(object) {
+    const { service } = object.spec;
+    if (service === undefined || service.port !== undefined) return object;
+    return { ...object, spec: { ...object.spec, service: { ...service, port: 443 } } };
+  },
+  /** The real server's controller would find the same a moment later. */
+  stamp(object, old, now) {
+    const isLocal = object.spec?.service === undefined;
+    if (old !== null && isLocal === (old.spec.service === undefined)) return object;
+    const available = isLocal
+      ? condition("Available", true, "Local", "Local APIServices are always available")
+      : condition("Available", false, "FailedDiscoveryCheck", NOT_PROXIED);
+    return { ...object, status: { conditions: [{ ...available, lastTransitionTime: now }] } };
+  },
+  validate,
+  updateStatus: (object, { metadata }) => {
+    const { resourceVersion, managedFields } = object.metadata;
+    return {
+      ...object,
+      metadata: { ...metadata, ...(resourceVersion && { resourceVersion }), ...(managedFields && { managedFields }) },
+    };
+  },
+  validateStatus({ status }, _old, errors) {
+    status?.conditions?.forEach(({ status: value = "" }, i) => {
+      if (!STATUSES.includes(value)) errors.push(notSupported(`status.conditions[${i}].status`, value, STATUSES));
+    });
+  },
+  warnings: ({ spec }) => (spec.service === undefined ? [] : [`seatrial: ${NOT_PROXIED}`]),
+};
