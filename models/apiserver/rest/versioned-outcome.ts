@@ -1,0 +1,20 @@
+import type { KubeObject } from "../../machinery/kinds/index.ts";
+import type { ServerTurn } from "../turn.ts";
+import type { Flight } from "../types.ts";
+import { refusal } from "./answers.ts";
+import type { Outcome } from "./outcome.ts";
+import { toRequested, toStorage } from "./versions.ts";
+
+type Rule = (turn: ServerTurn, flight: Flight, existing: KubeObject | null) => Outcome;
+
+/** What a rule does to a stored object, which it sees in the version of the request. */
+export function versionedOutcome(turn: ServerTurn, flight: Flight, existing: KubeObject | null, rule: Rule): Outcome {
+  if (flight.request.apiVersion === undefined || existing === null) return rule(turn, flight, existing);
+  const seen = toRequested(turn, flight, existing);
+  if (seen.kind !== "converted") return seen.kind === "ask" ? seen : refusal(seen.status);
+  const outcome = rule(turn, flight, seen.object);
+  if (outcome.kind !== "put") return outcome;
+  const stored = toStorage(turn, flight, outcome.object);
+  if (stored.kind !== "converted") return stored.kind === "ask" ? stored : refusal(stored.status);
+  return { ...outcome, object: stored.object };
+}

@@ -1,0 +1,67 @@
+/**
+ * A write of a custom resource is admitted and checked in the version of its URL, and stored in the storage version
+ * (apiextensions-apiserver pkg/apiserver/customresource_handler.go).
+ */
+import type { Status } from "../../machinery/api.ts";
+import { canonicalJson, uidFrom } from "../../machinery/hash.ts";
+import type { KubeObject } from "../../machinery/kinds/index.ts";
+import { isDeleting } from "../../machinery/meta.ts";
+import { forbidden } from "../../machinery/status.ts";
+import { callFor, conversionFailure, definitionFor } from "../conversion-calls.ts";
+import {
+  conversionReview,
+  convertedAtOnce,
+  convertedBy,
+  fromStorage,
+  storageVersion,
+} from "../kinds/custom/conversion.ts";
+import type { ServerTurn } from "../turn.ts";
+import type { Flight } from "../types.ts";
+import type { Asking } from "./reviews.ts";
+
+export type Converted =
+  | { readonly kind: "converted"; readonly object: KubeObject }
+  | { readonly kind: "refused"; readonly status: Status }
+  /** The webhook has to be asked first. */
+  | { readonly kind: "ask"; readonly ask: Asking };
+
+/** An object of the request's resource in a version. One without a definition stays as it is. */
+export function converted(turn: ServerTurn, flight: Flight, object: KubeObject, apiVersion: string): Converted {
+  const definition = turn.definitionOf(flight.request.resource);
+  const objects = definition === undefined ? [object] : convertedAtOnce(definition, [object], apiVersion);
+  if (objects !== null) return { kind: "converted", object: objects[0]! };
+  const task = { definition: definition!, objects: [object], apiVersion };
+  // A create that begins again may make another UID and name, so the answer counts for all that have this content.
+  const isNew = flight.request.verb === "create";
+  const { labels, annotations, uid } = object.metadata;
+  const content = canonicalJson({ ...object, metadata: { labels, annotations, uid: isNew ? "" : uid } });
+  const key = uidFrom(`${flight.id} ${apiVersion} ${content}`);
+  const review = flight.reviews?.find((one) => one.key === key);
+  if (review === undefined) {
+    const call = callFor(turn, task);
+    if ("code" in call) return { kind: "refused", status: call };
+    return { kind: "ask", ask: { key, call, review: () => conversionReview(task, key) } };
+  }
+  const result = convertedBy(task, key, review.outcome, isNew ? ["namespace"] : undefined);
+  return typeof result === "string"
+    ? { kind: "refused", status: conversionFailure(result) }
+    : { kind: "converted", object: result[0]! };
+}
+
+/** A stored object as the request sees it. */
+export function toRequested(turn: ServerTurn, flight: Flight, object: KubeObject): Converted {
+  const definition = definitionFor(turn, flight.request);
+  if (definition === undefined) return { kind: "converted", object };
+  return converted(turn, flight, fromStorage(definition, object), flight.request.apiVersion!);
+}
+
+/** The object of a request as it is stored. */
+export function toStorage(turn: ServerTurn, flight: Flight, object: KubeObject): Converted {
+  const { request } = flight;
+  const definition = definitionFor(turn, request);
+  if (definition === undefined) return { kind: "converted", object };
+  if (request.verb !== "create" || !isDeleting(definition))
+    return converted(turn, flight, object, storageVersion(definition));
+  const why = "create not allowed while custom resource definition is terminating";
+  return { kind: "refused", status: forbidden(request.resource, object.metadata.name, why) };
+}
