@@ -24,3 +24,14 @@ test("an annotation says when the programs of a pod end, and how", () => {
     ends: { afterUs: 0, exitCode: 0 },
   });
 });
+
+test("a command decides how a container ends only if the kubelet reads commands", () => {
+  const ending = (command: readonly string[], readsCommands: boolean) => {
+    const container = { name: "main", image: "busybox", command };
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec: { containers: [container] } } as const;
+    return endOf(pod, container, readsCommands).ends;
+  };
+  expect(ending(["sh", "-c", "sleep 2; exit 3"], true)).toEqual({ afterUs: 2_000_000, exitCode: 3 });
+  expect(ending(["sleep", "infinity"], true)).toEqual({ afterUs: 0, exitCode: 0 });
+  expect(ending(["sh", "-c", "sleep 2; exit 3"], false)).toBeUndefined();
+});

@@ -126,7 +126,7 @@ export function create(turn: KubeletTurn, worker: PodWorker, container: Containe
     attempt,
     image: container.image ?? "",
     hash: containerHash(container),
-    ...endOf(worker.pod, container),
+    ...endOf(worker.pod, container, turn.config.readsCommands),
     ...probeFailuresOf(worker.pod, attempt),
   } as const;
   return turn.call(worker, container.name, request);

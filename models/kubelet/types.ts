@@ -71,6 +71,8 @@ export interface KubeletConfig {
   readonly awaitsSecrets?: boolean;
   /** A pod whose host port is taken is not admitted [true; left out: false]. */
   readonly checksHostPorts?: boolean;
+  /** A command that never ends, or that states its exit code, decides how its container ends [left out: false]. */
+  readonly readsCommands?: boolean;
 }
 
 /** The state of one probe of one running container (pkg/kubelet/prober/worker.go). */
