@@ -19,7 +19,7 @@ import { beginWrite } from "./write.ts";
  */
 export function startCollection(turn: ServerTurn, flight: FlightDraft, request: DeleteCollectionRequest): Next | null {
   const { resource, namespace } = request;
-  const flaw = selectionFlaw(resource, request);
+  const flaw = selectionFlaw(resource, request, turn.definitionOf(resource));
   if (flaw !== null) return refusal(badRequest(flaw));
   const refused = admissionRefusal(turn, flight, null, null);
   if (refused !== null) return refusal(refused);

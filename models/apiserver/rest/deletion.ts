@@ -1,8 +1,10 @@
 import type { ResourceName, Status } from "../../machinery/api.ts";
 import type { DeleteOptions, KubeObject, Namespace, ObjectMeta, Uid } from "../../machinery/kinds/index.ts";
-import { splitKey, withMeta, withoutMeta } from "../../machinery/meta.ts";
+import { isDeleting, splitKey, withMeta, withoutMeta } from "../../machinery/meta.ts";
+import { DEFINITIONS } from "../../machinery/resources.ts";
 import { conflict, notFound, objectResponse, qualifiedKind } from "../../machinery/status.ts";
 import { timeOf, wallOf } from "../../machinery/time.ts";
+import { asTerminating } from "../kinds/custom/names.ts";
 import { note } from "../notes.ts";
 import type { Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
@@ -31,9 +33,17 @@ export function deletionOf(
     const refused = admissionRefusal(turn, flight, null, existing);
     if (refused !== null) return refusal(refused);
   }
+  // The first deletion of a definition only marks it; its objects go first (definitions.ts).
+  if (resource === DEFINITIONS && !isDeleting(existing) && awaitsCleanup(flight))
+    return { kind: "put", object: asTerminating(existing, timeOf(turn.wall)), thenRemove: false };
   const strategy = turn.strategyFor(resource, existing);
   if (resource === "namespaces") return namespaceDeletion(turn, strategy, options, existing as Namespace);
   return markedOrRemoved(turn, strategy, options, existing);
+}
+
+/** Requests of stored runs name no version, and remove a definition at once. The garbage collector made none of them. */
+function awaitsCleanup({ request, user }: Flight): boolean {
+  return request.apiVersion !== undefined || user === "system:kube-controller-manager";
 }
 
 /** Why an object does not meet the preconditions of its deletion, or null (rest/delete.go, BeforeDelete). */
