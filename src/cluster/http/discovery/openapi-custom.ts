@@ -41,7 +41,7 @@ function unfolded(schema: Schema): Schema {
 
 /** Leaves out what version 2 cannot say, and whatever would then refuse a valid object (openapi/v2/conversion.go). */
 function forVersion2(schema: Schema): Schema {
-  const { allOf: _, anyOf: __, oneOf: ___, not: ____, nullable, required = [], ...rest } = schema;
+  const { allOf: _, anyOf: __, oneOf: ___, not: ____, default: _____, nullable, required = [], ...rest } = schema;
   const { type, items, properties, ...bare } = rest;
   const isOpen = nullable === true || keepsUnknown(schema);
   const needed = required.filter((name) => isOpen || properties?.[name]?.nullable !== true);

@@ -78,7 +78,7 @@ export class SchemaCollector {
     const schema = this.#type(type);
     const more = {
       ...(description === undefined ? {} : { description }),
-      ...(preset === undefined ? {} : { default: preset }),
+      ...(preset === undefined || this.isVersion2 ? {} : { default: preset }),
       ...(patch.strategy === "" ? {} : { "x-kubernetes-patch-strategy": patch.strategy }),
       ...(patch.mergeKey === "" ? {} : { "x-kubernetes-patch-merge-key": patch.mergeKey }),
     };

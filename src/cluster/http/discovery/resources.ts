@@ -45,6 +45,8 @@ export interface CustomDefinition {
   /** Changes with the definition. */
   readonly revision: string;
   readonly schema: JsonSchema | undefined;
+  /** The definition is not established: requests are served, but discovery does not list the resource. */
+  readonly isUnlisted?: boolean;
   /** The warning that each request gets, if the version is deprecated. */
   readonly deprecation?: string;
 }
@@ -128,8 +130,9 @@ const CUSTOM_VERBS = ["delete", "deletecollection", "get", "list", "patch", "cre
 
 function definedBy(definition: Definition): readonly ServedResource[] {
   const { metadata, spec, status } = definition;
+  const isRefused = (type: string) => findCondition(status?.conditions, type)?.status === "False";
   // Another definition has its names.
-  if (findCondition(status?.conditions, "Established")?.status === "False" || isOfBuiltIn(definition)) return [];
+  if ((isRefused("NamesAccepted") && isRefused("Established")) || isOfBuiltIn(definition)) return [];
   const { group, scope, versions } = spec;
   const names: Names = status?.acceptedNames?.plural ? status.acceptedNames : spec.names;
   const stored = versions.find(({ storage }) => storage === true) ?? versions[0];
@@ -166,7 +169,8 @@ function definedBy(definition: Definition): readonly ServedResource[] {
           storedVersion: `${group}/${stored?.name}`,
           revision: `${metadata.uid}/${metadata.resourceVersion}`,
           schema: schema?.openAPIV3Schema as JsonSchema | undefined,
-          ...(deprecated === true ? { deprecation } : {}),
+          ...(isRefused("Established") ? { isUnlisted: true } : {}),
+...(deprecated === true ? { deprecation } : {}),
         },
       };
     });
