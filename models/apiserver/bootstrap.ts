@@ -3,6 +3,7 @@ import type { ResourceName } from "../machinery/api.ts";
 import { createRequest } from "../machinery/client/requests.ts";
 import type { KubeObject } from "../machinery/kinds/index.ts";
 import { keyOf, withMeta } from "../machinery/meta.ts";
+import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, ROLE_BINDINGS, ROLES } from "../machinery/rbac.ts";
 import { resourceOfKind } from "../machinery/resources.ts";
 import { timeOf } from "../machinery/time.ts";
 import { builtInPolicy, isBuiltIn } from "./authorization/policy.ts";
@@ -63,11 +64,7 @@ function createDefaultObjects(turn: ServerTurn, authority: string): void {
   }
   const range = state.config.serviceClusterIPRange;
   const service = kubernetesService(range);
-  const batches = [
-    ...defaultObjects(range, authority).map((object) => [object]),
-    // Roles that somebody has deleted stay away, unless all of them are gone.
-    ...[...builtInPolicy()].flatMap(([resource, objects]) => (hasBuiltIn(turn, resource) ? [] : [objects])),
-  ]
+  const batches = [...defaultObjects(range, authority).map((object) => [object]), ...missingPolicy(turn)]
     .map((objects) => objects.filter((object) => isMissing(turn, object)))
     .filter((objects) => objects.length > 0);
   for (const objects of batches) putAll(turn, objects);
@@ -83,6 +80,14 @@ function resourceOf({ apiVersion, kind }: KubeObject): ResourceName {
 function isMissing(turn: ServerTurn, object: KubeObject): boolean {
   const cache = turn.cacheOf(resourceOf(object));
   return cache === undefined || mapGet(cache.objects, keyOf(object)) === undefined;
+}
+
+/** The built-in roles and bindings by resource. One that somebody has deleted stays away, unless all are gone. */
+function missingPolicy(turn: ServerTurn): readonly (readonly KubeObject[])[] {
+  const missing = [CLUSTER_ROLES, CLUSTER_ROLE_BINDINGS, ROLES, ROLE_BINDINGS].filter((one) => !hasBuiltIn(turn, one));
+  if (missing.length === 0) return [];
+  const policy = builtInPolicy();
+  return missing.map((resource) => policy.get(resource)!);
 }
 
 function hasBuiltIn(turn: ServerTurn, resource: ResourceName): boolean {

@@ -262,6 +262,8 @@ export type Stage =
   | { readonly kind: "get" }
   /** The namespace of a create, which the cache does not have. */
   | { readonly kind: "namespace" }
+  /** The objects that a new pod names, and that the caches do not have. */
+  | { readonly kind: "lookup" }
   /** The next page of a list from the store. */
   | {
       readonly kind: "list";
@@ -317,7 +319,7 @@ export interface Flight {
   readonly stage: Stage;
   /** For a collection: the objects that are still to be deleted. */
   readonly left: readonly { readonly key: string; readonly uid: Uid }[];
-  /** For a collection: all objects that it had. */
+  /** For a collection: all objects that it had. For a pod: those that were looked up for admission. */
   readonly listed: readonly KubeObject[];
   /** For a create: its namespace, if the store was asked for it. For an eviction: the pod. */
   readonly live: KubeObject | null;

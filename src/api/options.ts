@@ -178,6 +178,7 @@ const CLUSTER_FIELDS: FieldsOf<ClusterSimulation> = {
   ...HOST_FIELDS,
   ...COMMON_FIELDS,
   request: optional(matching("a function that returns the n-th request", isFunction)),
+  serviceAccount: optional(expecting('"name" or "namespace/name"', Schema.String)),
 };
 
 /**
@@ -191,7 +192,7 @@ export function checkOptions(simulation: Options): void {
     Array.from({ length: Number(simulation["nodes"] ?? 1) }, (_, i) => prefix + (i + 1));
   if ("cluster" in simulation) {
     check(Schema.Struct(CLUSTER_FIELDS), simulation);
-    const idle = [...Object.keys(HOST_FIELDS), "request"].find(given);
+    const idle = [...Object.keys(HOST_FIELDS), "request", "serviceAccount"].find(given);
     if (idle !== undefined && !given("program"))
       throw new Error(`${idle}: is about a program beside the cluster, and there is no option program`);
     checkHosts(simulation, hosts("operator-"));

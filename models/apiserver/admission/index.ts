@@ -16,7 +16,7 @@ import { defaultTolerationSeconds, serviceAccount } from "./pods.ts";
 import { priority } from "./priority.ts";
 import { resourceQuota } from "./resource-quota.ts";
 import { runtimeClass } from "./runtime-class.ts";
-import { serviceAccountWithToken } from "./service-accounts.ts";
+import { serviceAccountToken } from "./service-accounts.ts";
 import { defaultStorageClass, persistentVolumeClaimResize, storageObjectInUseProtection } from "./storage.ts";
 
 export { authorize, nodeOf } from "./authorize.ts";
@@ -42,7 +42,8 @@ export const ADMISSION: readonly AdmissionPlugin[] = [
 export const DEFAULT_ADMISSION: readonly AdmissionPlugin[] = [
   namespaceLifecycle,
   limitRanger,
-  serviceAccountWithToken,
+  serviceAccountToken,
+  serviceAccount,
   nodeRestriction,
   taintNodesByCondition,
   podSecurity,
@@ -61,7 +62,12 @@ export const DEFAULT_ADMISSION: readonly AdmissionPlugin[] = [
   resourceQuota,
 ];
 
-/** The default plugins that are not disabled, after the two that stand for parts of the registries. */
+/**
+ * The default plugins that are not disabled, after the two that stand for parts of the registries. ServiceAccountToken
+ * is a part of the real ServiceAccount, and is disabled with it.
+ */
 export function defaultPluginsWithout(disabled: readonly string[]): readonly AdmissionPlugin[] {
-  return [permissions, certificateRequester, ...DEFAULT_ADMISSION.filter(({ name }) => !disabled.includes(name))];
+  const isDisabled = (plugin: AdmissionPlugin): boolean =>
+    disabled.includes(plugin.name) || (plugin === serviceAccountToken && isDisabled(serviceAccount));
+  return [permissions, certificateRequester, ...DEFAULT_ADMISSION.filter((plugin) => !isDisabled(plugin))];
 }

@@ -1,5 +1,4 @@
 /** Gives containers the requests and limits of their namespace (kubernetes plugin/pkg/admission/limitranger/admission.go). */
-import type { ApiRequest } from "../../machinery/api.ts";
 import type {
   Container,
   KubeObject,
@@ -18,17 +17,19 @@ import { allContainers } from "../../machinery/restarts.ts";
 import { forbidden } from "../../machinery/status.ts";
 import { LIMIT_RANGER_ANNOTATION as ANNOTATION } from "../../machinery/well-known.ts";
 import type { AdmissionContext, AdmissionPlugin } from "../strategy.ts";
+import { isCreateOf } from "./creates.ts";
 
 export const limitRanger: AdmissionPlugin = {
   name: "LimitRanger",
   admit(context, request, object) {
-    if (object === null || !isNew(request, "pods")) return object;
+    if (object === null || !isCreateOf("pods", request)) return object;
     return rangesOf(context, object).reduce((pod, range) => withDefaults(pod, range), object as Pod);
   },
   validate(context, request, object) {
     if (object === null) return null;
     const isClaim = request.resource === "persistentvolumeclaims" && request.verb !== "delete";
-    if (!isNew(request, "pods") && !(isClaim && "subresource" in request && request.subresource === "")) return null;
+    if (!isCreateOf("pods", request) && !(isClaim && "subresource" in request && request.subresource === ""))
+      return null;
     for (const range of rangesOf(context, object)) {
       const flaws = (range.spec?.limits ?? []).flatMap((item) => flawsOf(item, object));
       if (flaws.length === 0) continue;
@@ -38,10 +39,6 @@ export const limitRanger: AdmissionPlugin = {
     return null;
   },
 };
-
-function isNew(request: ApiRequest, resource: string): boolean {
-  return request.verb === "create" && request.resource === resource && request.subresource === "";
-}
 
 function rangesOf(context: AdmissionContext, { metadata }: KubeObject): readonly LimitRange[] {
   return context.list("limitranges", metadata.namespace ?? "") as readonly LimitRange[];

@@ -60,8 +60,8 @@ function grantRefusal(
     const { roleRef } = object as RoleBinding;
     if (may("bind", roleRef.kind, roleRef.name)) return null;
     const rules = rulesOfRole(context, roleRef, namespace);
-    // The real message has the singular, and the handler replaces it with the names of the request.
-    return rules === null ? notFound(resource, name) : refuse(escalationOf(context, user, namespace, rules));
+    // The real message, too, has the resource of the binding with the name of the role.
+    return rules === null ? notFound(resource, roleRef.name) : refuse(escalationOf(context, user, namespace, rules));
   }
   // A create has no name in its path, so a rule with names does not allow it.
   if (may("escalate", object.kind, request.verb === "create" && request.instead === undefined ? "" : name)) return null;

@@ -1,6 +1,11 @@
 /** Completes pods with tolerations and a service account. */
 import type { Pod, Toleration } from "../../machinery/kinds/index.ts";
-import { NOT_READY_TAINT as NOT_READY, UNREACHABLE_TAINT as UNREACHABLE } from "../../machinery/well-known.ts";
+import { annotationOf } from "../../machinery/meta.ts";
+import {
+  MIRROR_POD_ANNOTATION,
+  NOT_READY_TAINT as NOT_READY,
+  UNREACHABLE_TAINT as UNREACHABLE,
+} from "../../machinery/well-known.ts";
 import type { AdmissionPlugin } from "../strategy.ts";
 
 const TOLERATION_SECONDS = 300;
@@ -33,7 +38,7 @@ function tolerationOf(key: string): Toleration {
 
 /**
  * A pod without a service account gets the default one (kubernetes plugin/pkg/admission/serviceaccount/admission.go).
- * Tokens are not modelled.
+ * A mirror pod has none. The rest of that plugin is in `service-accounts.ts`.
  */
 export const serviceAccount: AdmissionPlugin = {
   name: "ServiceAccount",
@@ -41,7 +46,7 @@ export const serviceAccount: AdmissionPlugin = {
     if (request.verb !== "create" || request.resource !== "pods" || request.subresource !== "" || object === null)
       return object;
     const pod = object as Pod;
-    if (pod.spec?.serviceAccountName) return object;
+    if (pod.spec?.serviceAccountName || annotationOf(pod, MIRROR_POD_ANNOTATION) !== null) return object;
     return { ...pod, spec: { ...pod.spec, serviceAccountName: "default" } } as Pod;
   },
 };

@@ -33,8 +33,8 @@ const TOKEN_SOURCES = {
 };
 
 /** A pod needs an account that exists. It gets a volume with the account's token, and the account's pull secrets. */
-export const serviceAccountWithToken: AdmissionPlugin = {
-  name: "ServiceAccount",
+export const serviceAccountToken: AdmissionPlugin = {
+  name: "ServiceAccountToken",
   admit(context, request, object) {
     const pod = object as AccountPod;
     // Validation refuses a pod without containers.

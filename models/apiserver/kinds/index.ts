@@ -1,9 +1,11 @@
 import type { ResourceName } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
+import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, RBAC_GROUP, ROLE_BINDINGS, ROLES } from "../../machinery/rbac.ts";
 import { type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
 import { structOfKind } from "../../machinery/types/index.ts";
 import type { Strategy } from "../strategy.ts";
 import { customStrategy, type KindRules, kindStrategy } from "./base.ts";
+import { SIGNING_REQUEST, SIGNING_REQUESTS } from "./certificates.ts";
 import { PRIORITY_CLASS, STORAGE_CLASS } from "./classes.ts";
 import { CONFIG_MAP, SECRET } from "./configuration.ts";
 import { CRON_JOB } from "./cronjob.ts";
@@ -21,9 +23,11 @@ import { PERSISTENT_VOLUME } from "./persistent-volume.ts";
 import { PERSISTENT_VOLUME_CLAIM } from "./persistent-volume-claim.ts";
 import { POD } from "./pod.ts";
 import { LIMIT_RANGE, RESOURCE_QUOTA } from "./quota.ts";
+import { CLUSTER_ROLE, CLUSTER_ROLE_BINDING, ROLE, ROLE_BINDING } from "./rbac.ts";
 import { REPLICA_SET } from "./replicaset.ts";
 import { REPLICATION_CONTROLLER } from "./replication-controller.ts";
 import { SERVICE } from "./service.ts";
+import { SERVICE_ACCOUNT } from "./service-account.ts";
 import { CONTROLLER_REVISION, ENDPOINT_SLICE, EVENT, LEASE } from "./small-kinds.ts";
 import { STATEFUL_SET } from "./statefulset.ts";
 
@@ -66,6 +70,12 @@ const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([
     needsVersion: true,
   }),
   other("replicationcontrollers", "v1", "ReplicationController", REPLICATION_CONTROLLER),
+  other(ROLES, `${RBAC_GROUP}/v1`, "Role", ROLE),
+  other(CLUSTER_ROLES, `${RBAC_GROUP}/v1`, "ClusterRole", CLUSTER_ROLE),
+  other(ROLE_BINDINGS, `${RBAC_GROUP}/v1`, "RoleBinding", ROLE_BINDING),
+  other(CLUSTER_ROLE_BINDINGS, `${RBAC_GROUP}/v1`, "ClusterRoleBinding", CLUSTER_ROLE_BINDING),
+  other("serviceaccounts", "v1", "ServiceAccount", SERVICE_ACCOUNT),
+  other(SIGNING_REQUESTS, "certificates.k8s.io/v1", "CertificateSigningRequest", SIGNING_REQUEST),
   other("ingresses.networking.k8s.io", "networking.k8s.io/v1", "Ingress", INGRESS),
 ]);
 

@@ -12,6 +12,7 @@ import type { AdmissionContext, AdmissionPlugin, FieldError } from "../strategy.
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 import { warn } from "../warnings.ts";
+import { lookedUpObject } from "./lookups.ts";
 
 /** What admission sees: the caches, and the namespace that the store was asked for. */
 export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
@@ -22,7 +23,8 @@ export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
       const { live } = flight;
       if (resource === "namespaces" && live?.kind === "Namespace" && live.metadata.name === name) return live;
       const cache = turn.cacheOf(resource);
-      return cache === undefined ? null : (mapGet(cache.objects, keyFor(namespace, name)) ?? null);
+      const cached = cache === undefined ? undefined : mapGet(cache.objects, keyFor(namespace, name));
+      return cached ?? lookedUpObject(flight, resource, name);
     },
     list(resource, namespace) {
       const cache = turn.cacheOf(resource);

@@ -16,7 +16,7 @@ import { type CallOutcome, forgetCalls } from "../storage/calls.ts";
 import { requestKey } from "../storage/keys.ts";
 import { type FlightDraft, isWriting, type ServerTurn } from "../turn.ts";
 import type { Flight, Next } from "../types.ts";
-import { answer, createdStatus, deleted } from "./answers.ts";
+import { answer, createdStatus, deleted, refusal, storeFailure } from "./answers.ts";
 import { collectionRead, deleteNext, oneNotDeleted, startCollection } from "./collection.ts";
 import {
   chargeNext,
@@ -30,6 +30,7 @@ import {
 } from "./create.ts";
 import { budgetTaken, deletePod, evictionBudgetsRead, evictionPodRead, podNotDeleted } from "./eviction.ts";
 import { filterRefusal } from "./filters.ts";
+import { lookedUp, lookUp } from "./lookups.ts";
 import { getAnswered, pageAnswered } from "./read.ts";
 import { reviewAnswered } from "./reviews.ts";
 import { givingAnswered, takingAnswered } from "./services.ts";
@@ -74,7 +75,7 @@ export function beginFlight(
   if (isWriting(request.verb)) turn.state.writesInFlight++;
   turn.wakeBy(flight.deadline);
   cacheFor(turn, request.resource);
-  proceed(turn, flight, begin(turn, flight));
+  if (!lookUp(turn, flight)) proceed(turn, flight, begin(turn, flight));
 }
 
 function begin(turn: ServerTurn, flight: FlightDraft): Next | null {
@@ -114,6 +115,8 @@ function answered(turn: ServerTurn, flight: FlightDraft, response: CallOutcome):
       return revisionAnswered(turn, flight, response);
     case "list":
       return pageAnswered(turn, flight, stage, response);
+    case "lookup":
+      return lookedUp(turn, flight, response) ? begin(turn, flight) : refusal(storeFailure(response));
     case "namespace":
       return namespaceRead(turn, flight, response);
     case "create":

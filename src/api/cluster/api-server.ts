@@ -1,3 +1,4 @@
+import { notReady } from "../../../models/apiserver/cacher/watches.ts";
 import type { ApiServerState, ApiServerTypes } from "../../../models/apiserver/types.ts";
 import {
   type ClockReading,
@@ -14,25 +15,30 @@ import {
   type ProcessId,
   type Step,
 } from "../../../models/kernel/index.ts";
-import type { ApiServerMessage, ReviewOutcome } from "../../../models/machinery/api.ts";
+import type { ApiServerMessage, ReviewOutcome, UserName } from "../../../models/machinery/api.ts";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
+import { watchHeaders } from "../../cluster/http/answers.ts";
+import { bearerTokenOf } from "../../cluster/http/auth/filters.ts";
+import { isWebToken } from "../../cluster/http/auth/tokens.ts";
 import {
   type ApiCall,
   type ApiWatch,
   customResources,
   type HttpRequest,
   isWatchErrorEvent,
+  type ParsedApiRequest,
   parseApiRequest,
   type ServedResource,
   toHttpResponse,
   toStatusResponse,
   undefinedResource,
-  WATCH_HEADERS,
   watchErrorLine,
   watchLines,
 } from "../../cluster/http/index.ts";
+import { bodyEncoding } from "../../cluster/http/protobuf-writer.ts";
 import type { ProgramTypes } from "../../sandbox/node/machine.ts";
 import { chunkText, closesConnection, parseRequest, responseText, streamHead } from "./connections.ts";
+import { authOf, DEFAULT_USER, SIMULATED } from "./service-account.ts";
 import {
   WEBHOOK_PROCESS,
   type WebhookCall,
@@ -77,8 +83,6 @@ export interface HttpApiTypes extends Omit<ApiServerTypes, "message" | "state"> 
   readonly message: ApiServerTypes["message"] | ProgramTypes["message"];
 }
 
-/** The user that the programs are. It may do everything. */
-const USER = "system:serviceaccount:default:default";
 /** The timers of webhooks begin with this. */
 const WEBHOOK = "webhook ";
 const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
@@ -87,8 +91,13 @@ const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
  * An API server that also speaks http. Both are one process: when it ends, so do the connections of its clients.
  *
  * @param programs the processes that may connect
+ * @param hasAccount whether they have a service account. Otherwise they are administrators
  */
-export function withHttpApi(server: Machine<ApiServerTypes>, programs: readonly ProcessId[]): Machine<HttpApiTypes> {
+export function withHttpApi(
+  server: Machine<ApiServerTypes>,
+  programs: readonly ProcessId[],
+  hasAccount = false,
+): Machine<HttpApiTypes> {
   const isProgram = new Set(programs);
   return {
     boot(durable, config, reading) {
@@ -100,19 +109,19 @@ export function withHttpApi(server: Machine<ApiServerTypes>, programs: readonly 
     },
     step(state, input) {
       if (input.kind === "receive" && isProgram.has(input.from)) {
-        const turn = new HttpTurn(server, isProgram, state, input);
+        const turn = new HttpTurn(server, isProgram, hasAccount, state, input);
         turn.receive(input.from, input.message as ProgramTypes["message"]);
         return turn.done();
       }
       if (input.kind === "timer" && input.name.startsWith(WEBHOOK)) {
-        const turn = new HttpTurn(server, isProgram, state, input);
+        const turn = new HttpTurn(server, isProgram, hasAccount, state, input);
         turn.endWebhook(input.name.slice(WEBHOOK.length), webhookFailure("context deadline exceeded"));
         return turn.done();
       }
       const step = server.step(state, input as never);
       const after = joined(step.state, state);
       if (state.connections.size === 0 && !step.effects.some(isReview)) return { state: after, effects: step.effects };
-      const turn = new HttpTurn(server, isProgram, after, input);
+      const turn = new HttpTurn(server, isProgram, hasAccount, after, input);
       turn.carryOut(step.effects);
       return turn.done();
     },
@@ -141,17 +150,20 @@ class HttpTurn {
   state: ServedState;
   readonly #server: Machine<ApiServerTypes>;
   readonly #programs: ReadonlySet<ProcessId>;
+  readonly #hasAccount: boolean;
   readonly #clock: ClockReading;
   readonly #effects: Effect<HttpApiTypes>[] = [];
 
   constructor(
     server: Machine<ApiServerTypes>,
     programs: ReadonlySet<ProcessId>,
+    hasAccount: boolean,
     state: ServedState,
     { now, wall }: ClockReading,
   ) {
     this.#server = server;
     this.#programs = programs;
+    this.#hasAccount = hasAccount;
     this.state = state;
     this.#clock = { now, wall };
   }
@@ -257,13 +269,12 @@ class HttpTurn {
     if (read === null) return;
     const http = read.request;
     const next = { ...connection, text: read.rest, requests: connection.requests + 1 };
-    const asked = parseApiRequest(http, this.#custom(), USER);
+    const { asked, user } = this.#parse(http);
     if (asked.kind === "answered") {
       this.#keep(id, next);
       this.#respond(id, http, responseText(asked.response, http));
       return;
     }
-    const user = http.headers["authorization"] === undefined ? "system:anonymous" : USER;
     if (asked.kind === "call") {
       this.#keep(id, { ...next, waiting: { kind: "call", http, asked } });
       this.#ask(next.client, { kind: "apiCall", id: askedId(id, next), user, request: asked.request });
@@ -274,6 +285,21 @@ class HttpTurn {
     this.#open(id);
   }
 
+  /** The meaning of a request, and the user that the API server itself hears it from. */
+  #parse(http: HttpRequest): { readonly asked: ParsedApiRequest; readonly user: UserName } {
+    const custom = this.#custom();
+    if (!this.#hasAccount && http.headers["authorization"] === undefined)
+      return { asked: parseApiRequest(http, custom, DEFAULT_USER), user: "system:anonymous" };
+    // Without a service account, any credentials other than the token of an account are the administrator's.
+    const isOwn = this.#hasAccount || isWebToken(bearerTokenOf(http));
+    const sent = isOwn ? http : { ...http, headers: { ...http.headers, authorization: `Bearer ${SIMULATED}` } };
+    // A server that has just started does not know the accounts and their roles yet.
+    if (isOwn && this.state.reflector.revision === 0)
+      return { asked: { kind: "answered", response: toStatusResponse(notReady()) }, user: DEFAULT_USER };
+    const auth = authOf(this.state, this.#clock.wall, this.#hasAccount);
+    return { asked: parseApiRequest(sent, custom, auth), user: DEFAULT_USER };
+  }
+
   #answer(id: string, connection: Connection, message: ApiServerMessage): void {
     const { waiting } = connection;
     if (message.kind === "apiAnswer" && waiting?.kind === "call") {
@@ -282,7 +308,10 @@ class HttpTurn {
     } else if (message.kind === "apiWatchEvents" && waiting?.kind === "watch") {
       this.#open(id);
       if (message.events.length === 0) return;
-      this.#write(id, chunkText(watchLines(waiting.asked, message.events, !waiting.isTold, this.#clock.wall)));
+      this.#write(
+        id,
+        watchChunk(waiting.asked, watchLines(waiting.asked, message.events, !waiting.isTold, this.#clock.wall)),
+      );
       const told = mapGet(this.state.connections, id)!;
       this.#keep(id, { ...told, waiting: { ...waiting, isOpen: true, isTold: true } });
     } else if (message.kind === "apiWatchEnd" && waiting?.kind === "watch") {
@@ -292,7 +321,8 @@ class HttpTurn {
         return;
       }
       this.#open(id);
-      this.#respond(id, waiting.http, (status === null ? "" : chunkText(watchErrorLine(status))) + chunkText(""));
+      const last = status === null ? "" : watchChunk(waiting.asked, watchErrorLine(status, waiting.asked));
+      this.#respond(id, waiting.http, last + chunkText(""));
     }
   }
 
@@ -301,7 +331,7 @@ class HttpTurn {
     const connection = mapGet(this.state.connections, id);
     if (connection?.waiting?.kind !== "watch" || connection.waiting.isOpen) return;
     this.#keep(id, { ...connection, waiting: { ...connection.waiting, isOpen: true } });
-    this.#write(id, streamHead(WATCH_HEADERS));
+    this.#write(id, streamHead(watchHeaders(connection.waiting.asked)));
   }
 
   /** Sends the end of an answer, and reads the next request. */
@@ -354,6 +384,10 @@ class HttpTurn {
     });
     return [...defined, ...others];
   }
+}
+
+function watchChunk(watch: ApiWatch, content: string): string {
+  return chunkText(content, bodyEncoding(watchHeaders(watch)));
 }
 
 /** The id of the last request of a connection: that of the connection, and a number. */

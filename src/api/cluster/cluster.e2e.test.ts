@@ -204,3 +204,48 @@ test.each([
 ])("a cluster with a mistake is refused: %j", (cluster, message) => {
   expect(() => simulate<Cluster>("flawed", { cluster: cluster as ClusterSetup, properties: [] })).toThrow(message);
 });
+
+test("a program with a service account may do only what its Role allows, and shrinking keeps the Role", () => {
+  const program = programOf(
+    "limited",
+    `import { readFileSync } from "node:fs";
+     const read = (name) => readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/" + name, "utf8");
+     const ask = (path, token = read("token")) =>
+       fetch("https://kubernetes" + path, { headers: { authorization: "Bearer " + token } }).then(({ status }) => status);
+     const own = "/api/v1/namespaces/" + read("namespace");
+     const paths = ["/apis", own + "/configmaps", own + "/secrets", "/api/v1/configmaps"];
+     export const statuses = [...(await Promise.all(paths.map((path) => ask(path)))), await ask("/apis", "simulated")];
+     setInterval(() => {}, 1000);`,
+  );
+  const metadata = { name: "manager", namespace: "operators" };
+  const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata };
+  const objects = [
+    { apiVersion: "v1", kind: "Namespace", metadata: { name: "operators" } },
+    { apiVersion: "v1", kind: "ServiceAccount", metadata },
+    { ...rbac, kind: "Role", rules: [{ verbs: ["list"], apiGroups: [""], resources: ["configmaps"] }] },
+    {
+      ...rbac,
+      kind: "RoleBinding",
+      roleRef: { kind: "Role", name: "manager" },
+      subjects: [{ kind: "ServiceAccount", name: "manager" }],
+    },
+    { apiVersion: "v1", kind: "ConfigMap", metadata },
+  ];
+  const suiteAs = (serviceAccount: string) =>
+    simulate<Cluster>(`as ${serviceAccount}`, {
+      cluster: { objects },
+      program,
+      serviceAccount,
+      properties: [
+        eventually("it is refused", ({ programs: [operator] }) => {
+          const statuses = String((operator!.state.exports as { statuses?: unknown } | null)?.statuses);
+          return statuses === "200,200,403,403,401" || statuses;
+        }),
+      ],
+    });
+  expect(() => suiteAs("manager")).toThrow("no ServiceAccount default/manager; they have operators/manager");
+  const suite = suiteAs("operators/manager");
+  expect(run(suite, { system: { nodes: 0, objects }, phases: { chaosMs: 5000 } }).verdict).toEqual({ kind: "holds" });
+  const drawn = sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, 1);
+  expect(Math.min(...[...suite.simplify(drawn)].map(({ system }) => system.objects.length))).toBe(objects.length - 1);
+});

@@ -1,4 +1,5 @@
 import type { HttpRequest, HttpResponse } from "../../cluster/http/index.ts";
+import { bodyEncoding } from "../../cluster/http/protobuf-writer.ts";
 
 /** The text of http/1.1 on a connection. One character stands for one byte. */
 
@@ -14,10 +15,12 @@ export function parseRequest(text: string): ParsedRequest | null {
   if (end < 0) return null;
   const [first = "", ...lines] = text.slice(0, end).split("\r\n");
   const [method = "", url = ""] = first.split(" ");
-  const headers: Record<string, string> = {};
+  const headers: Record<string, string | readonly string[]> = {};
   for (const line of lines) {
     const colon = line.indexOf(":");
-    headers[line.slice(0, colon).toLowerCase()] = line.slice(colon + 1).trim();
+    const [name, value] = [line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim()];
+    // Groups and extra values of an impersonated user each have a header of their own.
+    headers[name] = name.startsWith("impersonate-") ? [headers[name] ?? [], value].flat() : value;
   }
   const from = end + 4;
   const body = headers["transfer-encoding"] === "chunked" ? chunksIn(text, from) : bytesIn(text, from, headers);
@@ -30,7 +33,7 @@ interface Body {
   readonly end: number;
 }
 
-function bytesIn(text: string, from: number, headers: Readonly<Record<string, string>>): Body | null {
+function bytesIn(text: string, from: number, headers: HttpRequest["headers"]): Body | null {
   const end = from + Number(headers["content-length"] ?? 0);
   return text.length < end ? null : { content: text.slice(from, end), end };
 }
@@ -54,7 +57,7 @@ export function closesConnection({ headers }: HttpRequest): boolean {
 }
 
 export function responseText({ status, headers, body }: HttpResponse, { method }: HttpRequest): string {
-  const bytes = Buffer.from(body, "utf8").toString("latin1");
+  const bytes = Buffer.from(body, bodyEncoding(headers)).toString("latin1");
   const head = headText(status, { ...headers, "content-length": String(bytes.length) });
   return method === "HEAD" ? head : head + bytes;
 }
@@ -70,7 +73,7 @@ function headText(status: number, headers: HttpResponse["headers"]): string {
 }
 
 /** A part of a stream; an empty one ends it. */
-export function chunkText(content: string): string {
-  const bytes = Buffer.from(content, "utf8").toString("latin1");
+export function chunkText(content: string, encoding: "latin1" | "utf8" = "utf8"): string {
+  const bytes = Buffer.from(content, encoding).toString("latin1");
   return `${bytes.length.toString(16)}\r\n${bytes}\r\n`;
 }

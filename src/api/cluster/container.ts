@@ -7,6 +7,7 @@ import type {
   ProcessId,
   Step,
 } from "../../../models/kernel/index.ts";
+import type { AccountName } from "../../../models/machinery/users.ts";
 import {
   connectionRefusal,
   digestProgram,
@@ -15,6 +16,7 @@ import {
   type ProgramTypes,
   type ProgramView,
 } from "../../sandbox/node/machine.ts";
+import { SIMULATED, tokenOf } from "./service-account.ts";
 
 /** The key of the part of a state that JSON does not show. */
 const HIDDEN = Symbol("hidden");
@@ -109,16 +111,22 @@ const API = "kubernetes.default.svc";
  * `KubeConfig.loadFromCluster()` of `@kubernetes/client-node` needs nothing else.
  *
  * @param apiServers each connection goes to one of them, as behind the service `kubernetes`
+ * @param account null: the program is an administrator
  */
-export function inClusterConfig(config: ProgramConfig, apiServers: readonly ProcessId[]): ProgramConfig {
+export function inClusterConfig(
+  config: ProgramConfig,
+  apiServers: readonly ProcessId[],
+  account: AccountName | null = null,
+): ProgramConfig {
+  const namespace = account?.namespace ?? "default";
   return {
     ...config,
-    env: { KUBERNETES_SERVICE_HOST: API, KUBERNETES_SERVICE_PORT: "443", POD_NAMESPACE: "default", ...config.env },
+    env: { KUBERNETES_SERVICE_HOST: API, KUBERNETES_SERVICE_PORT: "443", POD_NAMESPACE: namespace, ...config.env },
     services: { [API]: apiServers, "kubernetes.default": apiServers, kubernetes: apiServers },
     files: {
-      [`${ACCOUNT}/token`]: "simulated",
-      [`${ACCOUNT}/ca.crt`]: "simulated",
-      [`${ACCOUNT}/namespace`]: "default",
+      [`${ACCOUNT}/token`]: tokenOf(account),
+      [`${ACCOUNT}/ca.crt`]: SIMULATED,
+      [`${ACCOUNT}/namespace`]: namespace,
     },
   };
 }

@@ -14,6 +14,7 @@ import { inTimeOrder, weighted } from "../../suites/shared/arbitrary.ts";
 import type { ClientRequest } from "../clients/requests.ts";
 import type { FaultFreeRun } from "../fault-points.ts";
 import { requestsAndFaults } from "../faults.ts";
+import { withAccountSettings } from "./service-account.ts";
 import type { ClusterSetup, OperatorScenario } from "./suite.ts";
 
 /** The settings that all runs share. */
@@ -29,6 +30,8 @@ export interface OperatorSetup {
   readonly asked: readonly ProcessId[];
   readonly faults?: readonly Fault["kind"][];
   readonly settleMs: number;
+  /** Whether the programs have a service account. */
+  readonly hasAccount?: boolean;
 }
 
 /** Kinds of fault for the programs and the API servers on which they depend. */
@@ -58,7 +61,8 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
     // The generated workloads need the programs in their images.
     const images = [...spec.images, ...drawn.system.images];
     const stored = [...drawn.system.objects, ...drawn.workload.flatMap(objectsStoredBy)];
-    const system = withAllKinds({ ...drawn.system, ...givenFields(options, spec), images }, stored);
+    const given = withAllKinds({ ...drawn.system, ...givenFields(options, spec), images }, stored);
+    const system = ids.length === 0 || setup.hasAccount === true ? given : withAdmission(given);
     const { apiServers, nodes } = topologyOf(system);
     const scenario: OperatorScenario = {
       ...drawn,
@@ -78,6 +82,18 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
       };
     });
   });
+}
+
+/** These plugins need accounts and classes that clusters usually have beside the user's manifests. */
+const DISABLED_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PersistentVolumeClaimResize"];
+
+/** Turns on the default admission plugins, unless the user has chosen them. */
+function withAdmission(system: ClusterSpec): ClusterSpec {
+  const { config } = system;
+  const apiServer = { disableAdmissionPlugins: DISABLED_PLUGINS, ...config.apiServer };
+  const mountsTokens = !apiServer.disableAdmissionPlugins.some((name) => name.startsWith("ServiceAccount"));
+  const changed = { ...system, config: { ...config, apiServer } };
+  return mountsTokens ? withAccountSettings(changed) : changed;
 }
 
 /** The size of a cluster, as far as the user has not decided it. */

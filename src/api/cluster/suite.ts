@@ -33,6 +33,7 @@ import type { ContainerTypes } from "./container.ts";
 import { inClusterConfig } from "./container.ts";
 import { operatorScenario } from "./generate.ts";
 import { OperatorNarrator } from "./narrator.ts";
+import { parseServiceAccount, permissionObjectsIn } from "./service-account.ts";
 import { isProgram, type OperatorTypes, operatorSystem, PROGRAM_FIELD } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
 
@@ -50,6 +51,11 @@ export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes> exte
   readonly properties: readonly Property<T>[];
   /** The main file of a program that uses the API: JavaScript or TypeScript, as a path or a URL. */
   readonly program?: string | URL;
+  /**
+   * The service account of the program, as `name` or `namespace/name`. It has to be among the cluster's objects, and the
+   * program may do only what its roles allow. Left out: the program is an administrator.
+   */
+  readonly serviceAccount?: string;
   /** How many hosts run it [1]. They are called `operator-1`, `operator-2`, …, and find each other by these names. */
   readonly nodes?: number;
   /** The n-th request of a client, from 0, to the program's first port. Left out: there are no requests. */
@@ -77,6 +83,8 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
   const { manifests = [], objects = [], ...options } = cluster;
   const spec = specOf(options);
   const own = objectsOf(name, objects, [manifests].flat());
+  const { serviceAccount } = simulation;
+  const account = serviceAccount === undefined ? null : parseServiceAccount(serviceAccount, own ?? []);
   if (program !== undefined) checkPlatform();
   const bundle = program === undefined ? null : bundleProgram(program);
   const properties = simulation.properties.map(
@@ -91,16 +99,26 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
       peers: ids,
       ...applySettings(simulation, own, ids),
     };
-    return inClusterConfig(config, topologyOf(scenario.system).apiServers);
+    return inClusterConfig(config, topologyOf(scenario.system).apiServers, account);
   };
-  const setup = { suite: id, options, spec, ids, asked, settleMs, ...(faults && { faults }) };
+  const setup = {
+    suite: id,
+    options,
+    spec,
+    ids,
+    asked,
+    settleMs,
+    hasAccount: account !== null,
+    ...(faults && { faults }),
+  };
   const schema = Schema.Struct({
     ...clusterFields,
     suite: Schema.Literal(id),
     workload: withDefault(Schema.Array(Schema.Union([OperationSchema, requestSchema(asked)])), []),
   });
+  const base = CLUSTER_SUITE_BASE as unknown as OperatorSuite;
   return {
-    ...(CLUSTER_SUITE_BASE as unknown as OperatorSuite),
+    ...base,
     name: id,
     summary: name,
     schema: schema as unknown as OperatorSuite["schema"],
@@ -117,7 +135,13 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
       operatorSystem(
         scenario.system,
         ids.map((own) => configOf(own, scenario)),
+        account !== null,
       ),
+    *simplify(scenario) {
+      // Without its roles, a program would fail for another reason.
+      const count = ({ system }: OperatorScenario) => (account === null ? 0 : permissionObjectsIn(system));
+      for (const simpler of base.simplify(scenario)) if (count(simpler) === count(scenario)) yield simpler;
+    },
     perform(world, operation, index) {
       if (operation.kind === "request") world.request(operation.to, requestId(index, 0), request!(operation.n));
       else performOperation(world as unknown as World<ClusterTypes>, operation, index);

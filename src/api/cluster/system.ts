@@ -10,6 +10,7 @@ import { hashData } from "../../simulator/hash.ts";
 import type { System } from "../../simulator/system.ts";
 import { withHttpApi } from "./api-server.ts";
 import { type ContainerState, containerMachine, digestContainer } from "./container.ts";
+import { withAccountSettings } from "./service-account.ts";
 import type { ClusterView } from "./view.ts";
 import { WEBHOOK_PROCESS } from "./webhook-calls.ts";
 
@@ -44,14 +45,22 @@ export function isPacket(message: OperatorTypes["message"]): message is ProgramT
 
 const SERVER = apiServerWith({ strategyFor: strategyWithRules });
 
-/** A cluster whose API servers also speak http, and programs on hosts of their own. */
-export function operatorSystem(spec: ClusterSpec, programs: readonly ProgramConfig[]): System<OperatorTypes> {
+/**
+ * A cluster whose API servers also speak http, and programs on hosts of their own.
+ *
+ * @param hasAccount whether the programs have a service account
+ */
+export function operatorSystem(
+  spec: ClusterSpec,
+  programs: readonly ProgramConfig[],
+  hasAccount = false,
+): System<OperatorTypes> {
   const ids = programs.map(({ id }) => id);
   const isOfProgram = new Set<ProcessId>(ids);
   const machine = containerMachine as unknown as Machine<OperatorTypes>;
   const guests = programs.map((config) => ({ id: config.id, host: config.id, machine, config }));
-  const api = { machine: withHttpApi(SERVER, ids), webhooks: WEBHOOK_PROCESS };
-  const cluster = clusterWithGuests<OperatorTypes>(spec, api, guests);
+  const api = { machine: withHttpApi(SERVER, ids, hasAccount), webhooks: WEBHOOK_PROCESS };
+  const cluster = clusterWithGuests<OperatorTypes>(hasAccount ? withAccountSettings(spec) : spec, api, guests);
   const fields = [...cluster.fields!, PROGRAM_FIELD];
   const programBit = 1 << (fields.length - 1);
   const isTcp = (from: ProcessId, to: ProcessId) => isOfProgram.has(from) || isOfProgram.has(to);

@@ -5,6 +5,7 @@ import { isWatchErrorEvent, toHttpResponse, watchErrorLine, watchHeaders, watchL
 import type { AuthContext } from "./auth/context.ts";
 import type { ServedResource } from "./discovery/resources.ts";
 import { type HttpRequest, type HttpResponse, headerOf, toStatusResponse } from "./http.ts";
+import { bodyEncoding } from "./protobuf-writer.ts";
 import { parseApiRequest } from "./requests.ts";
 import { shiftTimestamps } from "./timestamps.ts";
 
@@ -47,8 +48,8 @@ interface Incoming {
 interface Outgoing {
   writeHead(status: number, headers: HttpResponse["headers"]): unknown;
   flushHeaders(): void;
-  write(text: string): unknown;
-  end(text?: string): unknown;
+  write(text: string, encoding: "latin1" | "utf8"): unknown;
+  end(text: string | undefined, encoding: "latin1" | "utf8"): unknown;
   destroy(): unknown;
   on(event: "close", listener: () => void): unknown;
 }
@@ -88,8 +89,9 @@ function onClientsClock(http: HttpRequest, response: HttpResponse, backend: ApiB
 
 function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth?: () => AuthContext): void {
   const send = ({ status, headers, body }: HttpResponse) => {
-    response.writeHead(status, { ...headers, "content-length": String(Buffer.byteLength(body)) });
-    response.end(http.method === "HEAD" ? undefined : body);
+    const encoding = bodyEncoding(headers);
+    response.writeHead(status, { ...headers, "content-length": String(Buffer.byteLength(body, encoding)) });
+    response.end(http.method === "HEAD" ? undefined : body, encoding);
   };
   const fail = (error: unknown) => toStatusResponse(internalErrorOf(error));
   const asked = attempt(
@@ -107,12 +109,14 @@ function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth
       });
       return;
     case "watch": {
+      const headers = watchHeaders(asked);
+      const encoding = bodyEncoding(headers);
       let isOpen = false;
       let isFirst = true;
       const open = () => {
         if (isOpen) return;
         isOpen = true;
-        response.writeHead(200, watchHeaders(asked));
+        response.writeHead(200, headers);
         response.flushHeaders();
       };
       const stop = backend.watch(http, asked.request, {
@@ -121,13 +125,16 @@ function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth
           open();
           if (events.length === 0) return;
           const lines = () => watchLines(asked, events, isFirst, backend.wallUs());
-          response.write(attempt(lines, (error) => watchErrorLine(internalErrorOf(error))));
+          response.write(
+            attempt(lines, (error) => watchErrorLine(internalErrorOf(error), asked)),
+            encoding,
+          );
           isFirst = false;
         },
         ended(status) {
           if (!isOpen && status !== null && !isWatchErrorEvent(status)) return send(toStatusResponse(status));
           open();
-          response.end(status === null ? undefined : watchErrorLine(status));
+          response.end(status === null ? undefined : watchErrorLine(status, asked), encoding);
         },
         broken: () => void response.destroy(),
       });

@@ -87,16 +87,18 @@ function route(
   }
   const isObject = (parts[0] === "api" && parts.length > 2) || (parts[0] === "apis" && parts.length > 3);
   const place = isObject ? parseResourcePath(parts, custom) : null;
-  if (place === null) return answered(nothingAt(parts, custom));
+  if (place === null) return answered(nothingAt(parts));
   const { resource, subresource } = place;
+  const lacksNamespace = resource.defined !== undefined && resource.namespaced && place.namespace === "";
+  if (lacksNamespace && (http.method === "POST" || http.method === "DELETE")) return answered(nothingAt(parts));
   if (REFUSED.includes(subresource))
     throw new StatusError(failure("", 501, `${resource.name}/${subresource} cannot be simulated`));
-  const form = parseAccept(http, query);
-  if (form === null)
+  const form = parseAccept(http, query, resource.defined === undefined && resource.group !== "metrics.k8s.io");
+  const review = resource.verbs.includes("create") && !resource.verbs.includes("get") && http.method === "POST";
+  if (form === null || (review && form.kind === "table"))
     throw new StatusError(
       failure("NotAcceptable", 406, "only the following media types are accepted: application/json"),
     );
-  const review = resource.verbs.includes("create") && !resource.verbs.includes("get") && http.method === "POST";
   const answer = review
     ? answerAuthReview(resource.kind, objectInBody(http, query, place).value, caller, place.namespace)
     : null;
@@ -120,10 +122,10 @@ const NOT_ALLOWED = new StatusError(
 
 const NOT_HERE = toStatusResponse(failure("NotFound", 404, "the server could not find the requested resource", {}));
 
-/** A group that the server has answers in JSON, everything else is a path without a handler. */
-function nothingAt([first, group, version]: readonly string[], custom: readonly ServedResource[]): HttpResponse {
+/** A built-in group answers in JSON, everything else is a path without a handler. */
+function nothingAt([first, group, version]: readonly string[]): HttpResponse {
   const apiVersion = first === "api" ? group : `${group}/${version}`;
-  const isServed = [...BUILT_IN_RESOURCES, ...custom].some((resource) => resource.apiVersion === apiVersion);
+  const isServed = BUILT_IN_RESOURCES.some((resource) => resource.apiVersion === apiVersion);
   return isServed || first === "api" ? NOT_HERE : textResponse(404, "404 page not found\n");
 }
 
@@ -177,7 +179,13 @@ function toApiRequest(
   const selection = { labelSelector: text("labelSelector"), fieldSelector };
   const resourceVersion = text("resourceVersion");
   const dryRun = isDryRun(query.getAll("dryRun"));
-  const fieldManager = managerOf(http, query);
+  const written = {
+    dryRun,
+    fieldManager: managerOf(http, query),
+    // Reading the body checks it.
+    fieldValidation: (text("fieldValidation") || "Warn") as "Warn",
+    ...(resource.group === "events.k8s.io" ? { apiVersion: resource.apiVersion } : {}),
+  };
   switch (http.method) {
     case "GET":
     case "HEAD": {
@@ -194,12 +202,12 @@ function toApiRequest(
     case "POST": {
       if ((name === "") !== (subresource === "")) break;
       const { value, warnings } = objectInBody(http, query, place);
-      return call({ verb: "create", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
+      return call({ verb: "create", ...at, subresource, object: value, ...written }, warnings);
     }
     case "PUT": {
       if (name === "") break;
       const { value, warnings } = objectInBody(http, query, place);
-      return call({ verb: "update", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
+      return call({ verb: "update", ...at, subresource, object: value, ...written }, warnings);
     }
     case "PATCH": {
       if (name === "") break;
@@ -212,7 +220,7 @@ function toApiRequest(
         throw forbiddenOption("PatchOptions", "force", "may not be specified for non-apply patch");
       const { value, warnings } = patchInBody(http, query, place, type);
       const force = isTrue(text("force"));
-      return call({ verb: "patch", ...at, subresource, type, patch: value, dryRun, fieldManager, force }, warnings);
+      return call({ verb: "patch", ...at, subresource, type, patch: value, ...written, force }, warnings);
     }
     case "DELETE": {
       if (subresource !== "") break;

@@ -42,7 +42,7 @@ function isDefaultClass(object: KubeObject): boolean {
   return object.kind === "StorageClass" && annotationOf(object, DEFAULT_STORAGE_CLASS_ANNOTATION) === "true";
 }
 
-/** A class as managed clusters have it: volumes are made where their pod runs. */
+/** A class as managed clusters have it: volumes are made where their pod runs, and may grow. */
 export function storageClass(name: string, isDefault: boolean): KubeObject {
   const made = {
     apiVersion: "storage.k8s.io/v1",
@@ -50,6 +50,7 @@ export function storageClass(name: string, isDefault: boolean): KubeObject {
     metadata: { name, ...(isDefault ? { annotations: { [DEFAULT_STORAGE_CLASS_ANNOTATION]: "true" } } : {}) },
     provisioner: "disks.example.com",
     volumeBindingMode: "WaitForFirstConsumer",
+    allowVolumeExpansion: true,
   };
   return made as unknown as StorageClass;
 }

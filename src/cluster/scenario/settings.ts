@@ -146,6 +146,10 @@ const kubelet = {
     Schema.Boolean,
     "Whether pods wait for the Secrets and ConfigMaps that they need. Left out: they do not, except beside an operator.",
   ),
+  readsCommands: optional(
+    Schema.Boolean,
+    "Whether a command that never ends, or states its exit code, decides how its container ends. Left out: it does not.",
+  ),
   checksHostPorts: optional(
     Schema.Boolean,
     "Whether a kubelet rejects a pod whose host port is taken. Left out: it does not, except beside an operator.",

@@ -32,7 +32,7 @@ export const manifestReader: ManifestReader = {
 };
 
 function assumedToExist({ kind, metadata }: KubeObject): string {
-  return `${kind} ${metadata.name} is not among the manifests: it is assumedToExist to exist`;
+  return `${kind} ${metadata.name} is not among the manifests: it is assumed to exist`;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,14 +1,14 @@
+import { withServiceAccounts } from "../../cluster/http/auth/settings.ts";
 import type { ClusterOptions } from "../../cluster/system/system.ts";
 
 /**
- * Gives the API servers the admission plugins and the objects of a real cluster.
+ * Gives a served cluster the admission plugins, the objects and the service accounts of a real one.
  *
  * @param authority the certificate of the cluster's authority, in PEM
  * @param isBare whether pods need no service account, as in envtest
+ * @param key a random text for the tokens in Secrets
  */
-export function withApiDefaults(system: ClusterOptions, authority: string, isBare: boolean): ClusterOptions {
-  const { config } = system;
-  const disableAdmissionPlugins = isBare ? ["ServiceAccount"] : [];
-  const apiServer = { ...config?.apiServer, disableAdmissionPlugins, defaultObjects: { authority } };
-  return { ...system, config: { ...config, apiServer } };
+export function withApiDefaults(system: ClusterOptions, authority: string, isBare: boolean, key = ""): ClusterOptions {
+  const apiServer = { ...system.config?.apiServer, disableAdmissionPlugins: isBare ? ["ServiceAccount"] : [] };
+  return withServiceAccounts({ ...system, config: { ...system.config, apiServer } }, { authority, key });
 }

@@ -54,9 +54,11 @@ export function accessReviewStatus({ user, auth }: Caller, review: AccessReview)
 function reviewErrors({ kind, metadata, spec = {} }: AccessReview): Errors {
   const { resourceAttributes: resource, nonResourceAttributes: other, user = "", groups = [] } = spec;
   const errors: Errors = [];
+  // Messages show the Go struct.
+  const shown = { Path: other?.path ?? "", Verb: other?.verb ?? "" };
   if (resource !== undefined && other !== undefined)
     errors.push(
-      invalid("spec.nonResourceAttributes", other, "cannot be specified in combination with resourceAttributes"),
+      invalid("spec.nonResourceAttributes", shown, "cannot be specified in combination with resourceAttributes"),
     );
   if (resource === undefined && other === undefined) {
     const detail = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
@@ -75,7 +77,7 @@ function reviewErrors({ kind, metadata, spec = {} }: AccessReview): Errors {
       invalid("spec.resourceAttributes.namespace", resource.namespace ?? "", "must match metadata.namespace"),
     );
   if (isLocal && other !== undefined)
-    errors.push(invalid("spec.nonResourceAttributes", other, "disallowed on this kind of request"));
+    errors.push(invalid("spec.nonResourceAttributes", shown, "disallowed on this kind of request"));
   return errors;
 }
 

@@ -36,8 +36,10 @@ export function impersonatedUser(objects: ObjectReader, sender: UserInfo, http: 
   if (wanted === null) return sender;
   const modes = [...constrainedModes(sender, wanted, access), unconstrainedMode(wanted)];
   const refusals = modes.map(({ needs }) => needs.map((need) => accessRefusal(objects, sender, need)).find(Boolean));
-  const mode = modes[refusals.indexOf(undefined)];
-  if (mode === undefined) throw new StatusError(refusals[0]!);
+  // No constrained mode makes an administrator.
+  const first = wanted.groups.includes(MASTERS_GROUP) ? modes.length - 1 : 0;
+  const mode = modes[refusals.indexOf(undefined, first)];
+  if (mode === undefined) throw new StatusError(refusals.find(Boolean)!);
   const { groups } = mode;
   const isAnonymous = wanted.username === ANONYMOUS.username || groups.includes(UNAUTHENTICATED_GROUP);
   const implied = isAnonymous ? UNAUTHENTICATED_GROUP : AUTHENTICATED_GROUP;
@@ -83,8 +85,7 @@ function constrainedModes(sender: UserInfo, wanted: UserInfo, access: Access): r
   const hasOnlyName = wanted.groups.length === 0 && wanted.uid === undefined && wanted.extra === undefined;
   const account = accountOf(wanted.username);
   if (account !== null) return hasOnlyName ? [mode("serviceaccount", parts, accountGroups(account.namespace))] : [];
-  if (!wanted.username.startsWith(NODE))
-    return wanted.groups.includes(MASTERS_GROUP) ? [] : [mode("user-info", parts, wanted.groups)];
+  if (!wanted.username.startsWith(NODE)) return [mode("user-info", parts, wanted.groups)];
   if (!hasOnlyName) return [];
   const node = wanted.username.slice(NODE.length);
   const nodeMode = (kind: string, name: string) =>

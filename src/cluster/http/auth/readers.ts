@@ -1,5 +1,6 @@
 /** The objects by which requests are authenticated and authorised. */
 import type { ObjectReader } from "../../../../models/apiserver/authorization/authorizer.ts";
+import { builtInPolicy } from "../../../../models/apiserver/authorization/policy.ts";
 import { storeKey } from "../../../../models/apiserver/storage/keys.ts";
 import type { ApiServerState } from "../../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
@@ -39,6 +40,23 @@ export function storedObjects(processes: () => readonly ProcessView<ClusterTypes
     get: (resource, namespace, name) => current(mapGet(keys(), storeKey(resource, keyFor(namespace, name)))),
     list: (resource, namespace) =>
       below(keys(), storeKey(resource, keyFor(namespace, ""))).flatMap((versions) => current(versions) ?? []),
+  };
+}
+
+let policy: ReturnType<typeof builtInPolicy> | undefined;
+
+/** The objects of a cluster that does not store the built-in roles and bindings, with those. */
+export function withBuiltInPolicy(stored: ObjectReader): ObjectReader {
+  const builtIn = (resource: ResourceName, namespace: string) => {
+    policy ??= builtInPolicy();
+    return (policy.get(resource) ?? []).filter(({ metadata }) => namespace === "" || metadata.namespace === namespace);
+  };
+  return {
+    get: (resource, namespace, name) =>
+      stored.get(resource, namespace, name) ??
+      builtIn(resource, namespace).find(({ metadata }) => metadata.name === name) ??
+      null,
+    list: (resource, namespace) => [...stored.list(resource, namespace), ...builtIn(resource, namespace)],
   };
 }
 

@@ -90,7 +90,7 @@ export function authenticateToken(
   if (claims["iss"] !== API_AUDIENCE) return rejected("");
   const dot = token.lastIndexOf(".");
   if (auth.key.sign(token.slice(0, dot)) !== token.slice(dot + 1))
-    return rejected("square/go-jose: error in cryptographic primitive");
+    return rejected("go-jose/go-jose: error in cryptographic primitive");
   return authenticateClaims(auth, claims as unknown as Claims, audiences);
 }
 

@@ -20,10 +20,12 @@ interface AccountKubeconfig extends AccountName {
   readonly file: string;
 }
 
-/** The credentials of one served cluster. They are random, and are not recorded. */
+/** The credentials of one served cluster. They are random. */
 export class Credentials {
   /** The token of the administrator. */
   readonly token = randomBytes(16).toString("hex");
+  /** For the tokens in Secrets. Unlike the others, it is a part of the scenario. */
+  readonly secretKey = randomBytes(16).toString("hex");
   readonly #key = hmacKey(randomBytes(32));
   readonly #kubeconfig: string;
   readonly #accounts: readonly AccountKubeconfig[];
