@@ -1,115 +1,81 @@
 /** Admission webhooks: which ones a request has to pass, what they are asked, and what follows from their answers (apiserver admission/plugin/webhook). */
-import type { ApiRequest, ReviewCall, ReviewOutcome, Status } from "../../machinery/api.ts";
+import type { ReviewCall, ReviewOutcome, Status } from "../../machinery/api.ts";
+import { deepEqual } from "../../machinery/equality.ts";
 import { jsonPatch } from "../../machinery/json-patch.ts";
-import type { Json, KubeObject, LabelSelector } from "../../machinery/kinds/index.ts";
-import { type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
-import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
+import type { Json, KubeObject } from "../../machinery/kinds/index.ts";
 import { failure, internalError } from "../../machinery/status.ts";
 import type { AdmissionContext } from "../strategy.ts";
+import { describeKind } from "./dynamic/bindings.ts";
+import { conditionsHold } from "./dynamic/evaluation.ts";
+import { inVersion, matchedVersion } from "./dynamic/matching.ts";
+import type { Reinvocation } from "./dynamic/reinvocation.ts";
+import { admissionRequestOf, forbiddenChange } from "./dynamic/request.ts";
+import { serviceFailure } from "./dynamic/services.ts";
+import {
+  type Answered,
+  type Change,
+  type Host,
+  type Outcome,
+  type Phase,
+  passed,
+  REGISTERED,
+  refused,
+  type Webhook,
+  type WebhookConfiguration,
+} from "./dynamic/types.ts";
+import { isPlainHttp, REVIEW_VERSIONS } from "./dynamic/webhook-validation.ts";
 
-export type Phase = "mutating" | "validating";
-export type Operation = "CREATE" | "UPDATE" | "DELETE";
-
-/** A webhook as it is configured (admissionregistration/v1). */
-export interface Webhook {
-  readonly name: string;
-  readonly clientConfig: { readonly url?: string; readonly caBundle?: string; readonly service?: object };
-  readonly rules?: readonly Rule[];
-  readonly failurePolicy?: "Fail" | "Ignore";
-  readonly namespaceSelector?: LabelSelector;
-  readonly objectSelector?: LabelSelector;
-  readonly timeoutSeconds?: number;
-  readonly matchConditions?: readonly { readonly name: string; readonly expression: string }[];
+/** Asks the webhooks of a phase one after the other, by the names of their configurations. */
+export function askWebhooks(host: Host, phase: Phase, first: Change, reinvocation: Reinvocation): Outcome<Change> {
+  const { context, isComplete } = host;
+  let change = first;
+  for (const { metadata, webhooks = [] } of context.list(
+    REGISTERED[phase].webhooks,
+    "",
+  ) as readonly WebhookConfiguration[])
+    for (const webhook of webhooks) {
+      const name = `${phase} ${isComplete ? metadata.name : ""} ${webhook.name}`;
+      if (!reinvocation.isDue(name) || (!isComplete && webhook.clientConfig.url === undefined)) continue;
+      const criteria = { ...webhook, resourceRules: webhook.rules ?? [] };
+      const apiVersion = matchedVersion(context, host.versions, isComplete ? change : first, criteria);
+      if (apiVersion === null) continue;
+      const seen = inVersion(host, change, apiVersion);
+      if (seen.kind !== "passed") return seen;
+      const applies = conditionsHold(host, seen.value, webhook);
+      if (applies === false) continue;
+      if (applies !== true && isComplete) return refused(forbiddenChange(change, applies));
+      const answered = ask(host, phase, webhook, seen.value, `${name} ${reinvocation.round}`);
+      if (answered.kind !== "passed") return answered;
+      const isChanged = !deepEqual(answered.value, seen.value.object);
+      reinvocation.ran(name, webhook, isChanged);
+      if (isChanged) change = { ...seen.value, object: answered.value };
+    }
+  return passed(change);
 }
 
-interface Rule {
-  readonly operations?: readonly string[];
-  readonly apiGroups?: readonly string[];
-  readonly apiVersions?: readonly string[];
-  readonly resources?: readonly string[];
-  readonly scope?: string;
-}
-
-/** What happens to an object, as a webhook sees it. */
-export interface Change {
-  readonly operation: Operation;
-  readonly request: ApiRequest;
-  /** Null for a deletion. */
-  readonly object: KubeObject | null;
-  /** Null for a create. */
-  readonly old: KubeObject | null;
-}
-
-const GROUP = "admissionregistration.k8s.io";
-/** No webhook can get in the way of its own removal (webhook/predicates/rules, IsExemptAdmissionConfigurationResource). */
-const EXEMPT = ["validatingwebhookconfigurations", "mutatingwebhookconfigurations"].map((name) => `${name}.${GROUP}`);
-
-/** The webhooks that a change has to pass, in the order of the names of their configurations. */
-export function webhooksFor(context: AdmissionContext, phase: Phase, change: Change): readonly Webhook[] {
-  const { request, object, old } = change;
-  if (EXEMPT.includes(request.resource)) return [];
-  const configurations = context.list(`${phase}webhookconfigurations.${GROUP}`, "");
-  if (configurations.length === 0) return [];
-  const subject = object ?? old!;
-  const { namespace = "" } = subject.metadata;
-  const home =
-    subject.kind === "Namespace" ? subject : namespace === "" ? null : context.get("namespaces", "", namespace);
-  return configurations
-    .flatMap(
-      (configuration) => (configuration as KubeObject & { readonly webhooks?: readonly Webhook[] }).webhooks ?? [],
-    )
-    .filter(({ rules = [], namespaceSelector, objectSelector, clientConfig }) => {
-      // The pods behind a service are simulated, and run no programs.
-      if (clientConfig.url === undefined) return false;
-      if (!rules.some((rule) => isRuleFor(rule, change))) return false;
-      if (home !== null && !isSelected(namespaceSelector, home)) return false;
-      return [object, old].some((one) => one !== null && isSelected(objectSelector, one));
-    });
-}
-
-function isSelected(selector: LabelSelector | undefined, { metadata }: KubeObject): boolean {
-  return selector === undefined || matchesLabels(selectorOf(selector), metadata.labels);
-}
-
-/**
- * Whether all conditions of a webhook hold (webhook/matchconditions/matcher.go). If one of them has no value, the real server refuses the
- * request unless failures are ignored; here, the webhook is asked.
- *
- * @param holds see `ApiRules`
- */
-export function meetsConditions(
-  { matchConditions = [], failurePolicy = "Fail" }: Webhook,
-  context: AdmissionContext,
-  change: Change,
-  holds: (expression: string, variables: Readonly<Record<string, Json>>) => boolean | undefined,
-): boolean {
-  if (matchConditions.length === 0) return true;
-  const { request } = reviewOf(context, "", change) as { readonly request: { readonly [key: string]: Json } };
-  const { object = null, oldObject = null } = request;
-  const values = matchConditions.map(({ expression }) => holds(expression, { object, oldObject, request }));
-  return !values.includes(false) && (failurePolicy === "Fail" || !values.includes(undefined));
-}
-
-/** webhook/predicates/rules/rules.go. */
-function isRuleFor(rule: Rule, { operation, request, object, old }: Change): boolean {
-  const { operations = [], apiGroups = [], apiVersions = [], resources = [], scope = "*" } = rule;
-  const subject = object ?? old!;
-  const info = resourceNamed(request.resource);
-  const matches = (wanted: readonly string[], value: string) => wanted.includes("*") || wanted.includes(value);
-  const isPlaced = subject.metadata.namespace !== undefined;
-  if (scope !== "*" && (scope === "Namespaced") !== isPlaced) return false;
-  const version = subject.apiVersion.split("/").at(-1)!;
-  if (!matches(operations, operation) || !matches(apiGroups, info.group) || !matches(apiVersions, version))
-    return false;
-  const subresource = "subresource" in request ? request.subresource : "";
-  return resources.some((resource) => {
-    const [name, part = ""] = resource.split("/");
-    return (name === "*" || name === pluralOf(info)) && (part === "*" || part === subresource);
-  });
-}
-
-function pluralOf({ name, group }: ResourceInfo): string {
-  return name.endsWith(`.${group}`) ? name.slice(0, -group.length - 1) : name;
+/** The object after one webhook. */
+function ask(host: Host, phase: Phase, webhook: Webhook, change: Change, key: string): Outcome<KubeObject | null> {
+  const { context } = host;
+  const { name, clientConfig, timeoutSeconds = 10 } = webhook;
+  let outcome: ReviewOutcome;
+  if (clientConfig.service !== undefined) {
+    const message = serviceFailure(context, clientConfig.service, timeoutSeconds);
+    if (message === null) {
+      context.warn?.(`admission webhook "${name}" was not called: the containers behind its Service run no code here`);
+      return passed(change.object);
+    }
+    outcome = { kind: "failed", message };
+  } else {
+    const asked = host.ask(key, callOf(webhook), (uid) => reviewOf(context, uid, change, reviewVersionOf(webhook)));
+    if (asked.kind !== "passed") return asked;
+    outcome = host.isComplete ? verified(webhook, phase, asked.value) : asked.value.outcome;
+  }
+  const decision = decisionOf(webhook, phase, outcome, change.object);
+  for (const warning of decision.warnings ?? []) context.warn?.(warning);
+  if (decision.kind === "refused") return refused(decision.status);
+  if (decision.object === change.object) return passed(change.object);
+  const object = host.complete(decision.object as unknown as Json);
+  return typeof object === "string" ? refused(internalError(object)) : passed(object);
 }
 
 export function callOf({ name, clientConfig, timeoutSeconds = 10 }: Webhook): ReviewCall {
@@ -117,49 +83,63 @@ export function callOf({ name, clientConfig, timeoutSeconds = 10 }: Webhook): Re
   return { name, url, timeoutSeconds, ...(caBundle === undefined ? {} : { caBundle }) };
 }
 
+function reviewVersionOf({ admissionReviewVersions = [] }: Webhook): string {
+  return `admission.k8s.io/${admissionReviewVersions.find((version) => REVIEW_VERSIONS.includes(version)) ?? "v1"}`;
+}
+
 /** The AdmissionReview that a webhook gets. */
-export function reviewOf(context: AdmissionContext, id: string, { operation, request, object, old }: Change): Json {
-  const subject = object ?? old!;
-  const info = resourceNamed(request.resource);
-  const slash = subject.apiVersion.indexOf("/");
-  const [group, version] = [subject.apiVersion.slice(0, Math.max(0, slash)), subject.apiVersion.slice(slash + 1)];
-  const kind = { group, version, kind: subject.kind };
-  const resource = { group, version, resource: pluralOf(info) };
-  const subresource = "subresource" in request ? request.subresource : "";
-  const part = subresource === "" ? {} : { subResource: subresource, requestSubResource: subresource };
-  const { name, namespace } = subject.metadata;
-  return {
-    kind: "AdmissionReview",
-    apiVersion: "admission.k8s.io/v1",
-    request: {
-      uid: id,
-      kind,
-      resource,
-      requestKind: kind,
-      requestResource: resource,
-      ...part,
-      ...(name === "" ? {} : { name }),
-      ...(namespace === undefined ? {} : { namespace }),
-      operation,
-      userInfo: { username: context.user, groups: ["system:authenticated"] },
-      object: object as unknown as Json,
-      oldObject: old as unknown as Json,
-      dryRun: "dryRun" in request && request.dryRun,
-      options: null,
-    },
-  };
+export function reviewOf(
+  context: AdmissionContext,
+  uid: string,
+  change: Change,
+  apiVersion = "admission.k8s.io/v1",
+): Json {
+  const objects = { object: change.object as unknown as Json, oldObject: change.old as unknown as Json };
+  return { kind: "AdmissionReview", apiVersion, request: { uid, ...admissionRequestOf(context, change), ...objects } };
 }
 
 /** What a webhook has decided. */
 export type Decision =
   | { readonly kind: "passed"; readonly object: KubeObject | null; readonly warnings: readonly string[] }
-  | { readonly kind: "refused"; readonly status: Status };
+  | { readonly kind: "refused"; readonly status: Status; readonly warnings?: readonly string[] };
+
+interface Answer {
+  readonly apiVersion?: string;
+  readonly kind?: string;
+  readonly response?: Response | null;
+}
 
 interface Response {
+  readonly uid?: string;
   readonly allowed?: boolean;
-  readonly status?: { readonly code?: number; readonly message?: string; readonly reason?: string };
-  readonly patch?: string;
-  readonly warnings?: readonly string[];
+  readonly status?: Partial<Status> | null;
+  readonly patch?: string | null;
+  readonly patchType?: string | null;
+  readonly warnings?: unknown;
+}
+
+function verified(webhook: Webhook, phase: Phase, { uid, outcome }: Answered): ReviewOutcome {
+  const flaw = outcome.kind === "answered" ? responseFlaw(webhook, phase, uid, outcome.review) : null;
+  return flaw === null ? outcome : { kind: "failed", message: `received invalid webhook response: ${flaw}` };
+}
+
+/** Version 1 of a review has to name its kind, its request and the type of its patch (VerifyAdmissionResponse). */
+function responseFlaw(webhook: Webhook, phase: Phase, uid: string, review: Json): string | null {
+  const { apiVersion = "", kind = "", response } = (review ?? {}) as Answer;
+  const wanted = { apiVersion: reviewVersionOf(webhook), kind: "AdmissionReview" };
+  if (!response || !wanted.apiVersion.endsWith("/v1") || isPlainHttp(webhook)) return null;
+  if (response.uid !== uid) return `expected response.uid="${uid}", got ${JSON.stringify(response.uid ?? "")}`;
+  if (apiVersion !== wanted.apiVersion || kind !== wanted.kind)
+    return `expected webhook response of ${describeKind(wanted)}, got ${describeKind({ apiVersion: String(apiVersion), kind })}`;
+  const patchType = response.patchType ?? undefined;
+  if (phase === "validating") {
+    const part = response.patch ? "patch" : patchType === undefined ? null : "patchType";
+    return part === null ? null : `validating webhook may not return response.${part}`;
+  }
+  if (!response.patch)
+    return patchType === undefined ? null : "webhook returned response.patchType but not response.patch";
+  if (patchType === undefined) return "webhook returned response.patch but not response.patchType";
+  return patchType === "JSONPatch" ? null : `unsupported patch type ${JSON.stringify(patchType)}`;
 }
 
 /** What follows from the answer of a webhook, or from a call without one. */
@@ -169,46 +149,52 @@ export function decisionOf(
   outcome: ReviewOutcome,
   object: KubeObject | null,
 ): Decision {
-  const { name, failurePolicy = "Fail" } = webhook;
-  const passed = (next: KubeObject | null, warnings: readonly string[] = []): Decision => ({
-    kind: "passed",
-    object: next,
-    warnings,
-  });
+  const name = JSON.stringify(webhook.name);
   const failed = (message: string): Decision =>
-    failurePolicy === "Ignore"
-      ? passed(object)
-      : { kind: "refused", status: internalError(`failed calling webhook ${JSON.stringify(name)}: ${message}`) };
+    webhook.failurePolicy === "Ignore"
+      ? { kind: "passed", object, warnings: [] }
+      : { kind: "refused", status: internalError(`failed calling webhook ${name}: ${message}`) };
   if (outcome.kind === "failed") return failed(outcome.message);
-  const { response } = (outcome.review ?? {}) as { readonly response?: Response };
-  if (response === undefined) return failed("received invalid webhook response: webhook response is absent");
-  if (response.allowed !== true) return { kind: "refused", status: denial(name, response) };
-  if (phase === "validating" || response.patch === undefined || object === null)
-    return passed(object, response.warnings);
-  const patched = patchedBy(response.patch, object);
-  return patched === undefined
-    ? failed("the patch in its response cannot be applied")
-    : passed(patched, response.warnings);
+  const { response } = (outcome.review ?? {}) as Answer;
+  if (!response) return failed("received invalid webhook response: webhook response was absent");
+  const warnings = Array.isArray(response.warnings) ? response.warnings.map(String) : [];
+  const refuse = (status: Status): Decision => ({ kind: "refused", status, warnings });
+  if (response.allowed !== true) return refuse(denial(name, response));
+  const operations = phase === "validating" || !response.patch ? [] : operationsIn(response.patch);
+  if (operations === null) return failed("received undecodable patch in webhook response");
+  if (operations.length === 0) return { kind: "passed", object, warnings };
+  // A patch that does not fit is no failure of the call, so it is never ignored.
+  if (object === null)
+    return refuse(
+      internalError(
+        `admission webhook ${name} attempted to modify the object, which is not supported for this operation`,
+      ),
+    );
+  const patched = jsonPatch(object as unknown as Json, operations) as unknown as KubeObject | undefined;
+  if (patched === undefined) return refuse(internalError(`the patch of admission webhook ${name} does not apply`));
+  return { kind: "passed", object: patched, warnings };
 }
 
 /** webhook/errors/statuserror.go, ToStatusErr. */
-function denial(name: string, { status = {} }: Response): Status {
-  const { code = 0, message = "", reason = "" } = status;
+function denial(name: string, { status }: Response): Status {
+  const { code = 0, message = "", reason = "", details } = status ?? {};
   const text = message || reason;
-  const denied = `admission webhook ${JSON.stringify(name)} denied the request`;
+  const denied = `admission webhook ${name} denied the request`;
+  const isError = Number.isInteger(code) && code >= 400 && code < 1000;
   return failure(
-    reason as Status["reason"],
-    code < 400 ? 400 : code,
+    reason,
+    isError ? code : 400,
     text === "" ? `${denied} without explanation` : `${denied}: ${text}`,
+    details ?? undefined,
   );
 }
 
-function patchedBy(patch: string, object: KubeObject): KubeObject | undefined {
+function operationsIn(patch: string): readonly Json[] | null {
   try {
     const bytes = Uint8Array.from(atob(patch), (character) => character.charCodeAt(0));
-    const operations = JSON.parse(new TextDecoder().decode(bytes)) as Json;
-    return jsonPatch(object as unknown as Json, operations) as unknown as KubeObject | undefined;
+    const operations: Json = JSON.parse(new TextDecoder().decode(bytes)) ?? [];
+    return Array.isArray(operations) ? operations : null;
   } catch {
-    return undefined;
+    return null;
   }
 }

@@ -19,6 +19,7 @@ import { answer, plainFailure, refusal, storeFailure } from "./answers.ts";
 import { admissionRefusal } from "./chain.ts";
 import { preconditionFailure } from "./deletion.ts";
 import { TRIES_MAX, unprocessed } from "./disruption.ts";
+import { askWebhook, reviewedAtOnce } from "./reviews.ts";
 import { attempt, beginWrite } from "./write.ts";
 
 const PODS = "pods";
@@ -28,7 +29,12 @@ export function startEviction(turn: ServerTurn, flight: FlightDraft, request: Cr
   if (request.object.metadata.name !== request.name)
     return refusal(badRequest("name in URL does not match name in Eviction object"));
   const refused = admissionRefusal(turn, flight, request.object, null);
-  return refused === null ? readPod(turn, flight) : refusal(refused);
+  if (refused !== null) return refusal(refused);
+  const said = reviewedAtOnce(turn, flight, request.object, null);
+  if (said.kind === "ask") return askWebhook(turn, flight, said.ask, { kind: "create" });
+  if (said.kind === "refused") return refusal(said.status);
+  flight.request = { ...request, object: said.object! };
+  return readPod(turn, flight);
 }
 
 function readPod(turn: ServerTurn, flight: FlightDraft): null {

@@ -1,6 +1,6 @@
 import type { ApiResponse } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
-import type { Asking } from "./reviews.ts";
+import type { Asking } from "../admission/dynamic/types.ts";
 
 /** What a request does to an object, given the object as it is. */
 export type Outcome =

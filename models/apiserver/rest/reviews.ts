@@ -1,37 +1,42 @@
 /**
- * Asks admission webhooks while a request is in progress. A rule that needs an answer which is not there yet ends with what to ask. When it
- * has come, the rule begins again, and finds it.
+ * Runs admission policies and asks admission webhooks while a request is in progress. A rule that needs an answer which
+ * is not there yet ends with what to ask. When it has come, the rule begins again, and finds it.
  */
 import { mapGet } from "../../kernel/index.ts";
-import type { ReviewCall, ReviewOutcome, Status } from "../../machinery/api.ts";
-import type { Json, KubeObject } from "../../machinery/kinds/index.ts";
+import type { ReviewOutcome } from "../../machinery/api.ts";
+import { deepEqual } from "../../machinery/equality.ts";
+import type { KubeObject, Scale } from "../../machinery/kinds/index.ts";
+import { mutateByPolicies } from "../admission/dynamic/mutating-policies.ts";
+import { Reinvocation } from "../admission/dynamic/reinvocation.ts";
+import { hasOwnKind } from "../admission/dynamic/request.ts";
 import {
-  callOf,
-  decisionOf,
-  meetsConditions,
+  type Asking,
+  type Change,
+  GROUP,
+  type Halt,
+  type Host,
   type Operation,
+  type Outcome,
   type Phase,
-  reviewOf,
-  webhooksFor,
-} from "../admission/webhooks.ts";
+  PLUGINS,
+  passed,
+  REGISTERED,
+} from "../admission/dynamic/types.ts";
+import { validateByPolicies } from "../admission/dynamic/validating-policies.ts";
+import { askWebhooks } from "../admission/webhooks.ts";
 import { note } from "../notes.ts";
 import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Flight, Review, Reviewing } from "../types.ts";
-import { contextOf } from "./chain.ts";
+import { hostOf } from "./admission-host.ts";
+import { refusal } from "./answers.ts";
+import { admit } from "./chain.ts";
+import type { Outcome as ObjectOutcome } from "./outcome.ts";
+import { scaled, scaleOf } from "./scale.ts";
 
-/** What the webhooks of a phase say to a change. */
-export type Reviewed =
-  | { readonly kind: "passed"; readonly object: KubeObject | null }
-  | { readonly kind: "refused"; readonly status: Status }
-  /** This one has to be asked first. */
-  | { readonly kind: "ask"; readonly ask: Asking };
+export type { Asking };
 
-/** A webhook that has to be asked about a change. */
-export interface Asking {
-  readonly key: string;
-  readonly call: ReviewCall;
-  review(id: string): Json;
-}
+/** What the policies and webhooks of a phase say to a change. */
+export type Reviewed = { readonly kind: "passed"; readonly object: KubeObject | null } | Halt;
 
 export function reviewed(
   turn: ServerTurn,
@@ -41,31 +46,96 @@ export function reviewed(
   object: KubeObject | null,
   old: KubeObject | null,
 ): Reviewed {
-  // Without anybody who calls them, webhooks are only stored.
-  if (turn.state.config.webhooks === undefined) return { kind: "passed", object };
-  const context = contextOf(turn, flight);
-  let current = object;
   const { request } = flight;
-  const { holds } = turn.rules;
-  for (const webhook of webhooksFor(context, phase, { operation, request, object, old })) {
-    const change = { operation, request, object: current, old };
-    if (holds !== undefined && !meetsConditions(webhook, context, change, holds)) continue;
-    // An answer counts only for the version of the object for which it was given.
-    const key = `${phase} ${webhook.name} ${old?.metadata.resourceVersion ?? ""}`;
-    const review = flight.reviews?.find((one) => one.key === key);
-    if (review === undefined)
-      return { kind: "ask", ask: { key, call: callOf(webhook), review: (id) => reviewOf(context, id, change) } };
-    const decision = decisionOf(webhook, phase, review.outcome, current);
-    if (decision.kind === "refused") {
-      turn.note(note.refusedByWebhook);
-      return decision;
-    }
-    current = decision.object;
-  }
-  return { kind: "passed", object: current };
+  if (!runs(turn, phase, "policies") && !runs(turn, phase, "webhooks")) return { kind: "passed", object };
+  // Nothing can get in the way of its own removal (webhook/predicates/rules, IsExemptAdmissionConfigurationResource).
+  if (request.resource.endsWith(`.${GROUP}`)) return { kind: "passed", object };
+  const isScale = "subresource" in request && request.subresource === "scale";
+  const paths = isScale ? turn.strategyFor(request.resource, old!).scale : null;
+  const shown = (one: KubeObject | null) => (isScale ? scaleOf(one!, paths) : one);
+  const change: Change = { operation, request, object: shown(object), old: shown(old) };
+  const host = hostOf(turn, flight, change);
+  const outcome = phase === "mutating" ? mutated(turn, flight, host, change) : validated(turn, host, change);
+  if (outcome.kind !== "passed") return outcome;
+  if (outcome.value === change.object) return { kind: "passed", object };
+  return { kind: "passed", object: isScale ? scaled(object!, outcome.value as Scale, paths) : outcome.value };
 }
 
-/** Asks a webhook. `then` is where the request goes on. */
+/**
+ * Both phases at once, for a change that is not validated between them: a deletion, an eviction or a binding. Without
+ * the default plugins, only validating webhooks are asked, and only about the deletion of one object.
+ */
+export function reviewedAtOnce(
+  turn: ServerTurn,
+  flight: Flight,
+  object: KubeObject | null,
+  old: KubeObject | null,
+): Reviewed {
+  const operation = object === null ? "DELETE" : "CREATE";
+  if (turn.state.config.disableAdmissionPlugins === undefined)
+    return flight.request.verb === "delete"
+      ? reviewed(turn, flight, "validating", operation, object, old)
+      : { kind: "passed", object };
+  const changed = reviewed(turn, flight, "mutating", operation, object, old);
+  return changed.kind === "passed" ? reviewed(turn, flight, "validating", operation, changed.object, old) : changed;
+}
+
+/** Why the deletion of an object does not go on for now, or null. An eviction has been reviewed as such. */
+export function deletionHalt(turn: ServerTurn, flight: Flight, existing: KubeObject | null): ObjectOutcome | null {
+  if (existing === null || flight.request.verb === "create") return null;
+  const said = reviewedAtOnce(turn, flight, null, existing);
+  return said.kind === "passed" ? null : said.kind === "ask" ? said : refusal(said.status);
+}
+
+/** Whether a plugin is enabled, and has objects to go by. Without anybody who calls them, webhooks are only stored. */
+function runs(turn: ServerTurn, phase: Phase, part: "policies" | "webhooks"): boolean {
+  const { webhooks, disableAdmissionPlugins: disabled } = turn.state.config;
+  const isPossible =
+    part === "webhooks" ? webhooks !== undefined : disabled !== undefined && turn.rules.dynamicAdmission !== undefined;
+  if (!isPossible || disabled?.includes(PLUGINS[phase][part])) return false;
+  return (turn.cacheOf(REGISTERED[phase][part])?.objects.size ?? 0) > 0;
+}
+
+function byWebhooks(
+  turn: ServerTurn,
+  host: Host,
+  phase: Phase,
+  change: Change,
+  reinvocation: Reinvocation,
+): Outcome<Change> {
+  if (!runs(turn, phase, "webhooks")) return passed(change);
+  const outcome = askWebhooks(host, phase, change, reinvocation);
+  if (outcome.kind === "refused") turn.note(note.refusedByWebhook);
+  return outcome;
+}
+
+function validated(turn: ServerTurn, host: Host, change: Change): Outcome<KubeObject | null> {
+  const halt = runs(turn, "validating", "policies") ? validateByPolicies(host, change) : null;
+  if (halt?.kind === "refused") turn.note(note.refusedByAdmission);
+  const outcome = halt ?? byWebhooks(turn, host, "validating", change, new Reinvocation());
+  return outcome.kind === "passed" ? passed(change.object) : outcome;
+}
+
+/** Policies run before webhooks. If either changes the object, the built-in plugins see it again, and a second round follows. */
+function mutated(turn: ServerTurn, flight: Flight, host: Host, change: Change): Outcome<KubeObject | null> {
+  const reinvocation = new Reinvocation();
+  const round = (object: KubeObject | null): Outcome<KubeObject | null> => {
+    const first = { ...change, object };
+    const patched = runs(turn, "mutating", "policies") ? mutateByPolicies(host, first, reinvocation) : passed(first);
+    const last = patched.kind === "passed" ? byWebhooks(turn, host, "mutating", patched.value, reinvocation) : patched;
+    if (last.kind !== "passed") return last;
+    if (object === null) return passed(null);
+    return host.convert(flight.request.resource, last.value.object!, object.apiVersion);
+  };
+  const once = round(change.object);
+  if (once.kind !== "passed" || !reinvocation.isNeeded || !host.isComplete) return once;
+  const admitted = hasOwnKind(flight.request) ? once.value : admit(turn, flight, once.value!, change.old);
+  if (!deepEqual(admitted, once.value)) reinvocation.changed();
+  reinvocation.round++;
+  return round(admitted);
+}
+
+/** Asks a webhook. `after` is where the request goes on. */
 export function askWebhook(
   turn: ServerTurn,
   flight: FlightDraft,

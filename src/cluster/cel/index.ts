@@ -1,2 +1,3 @@
+export { EXPRESSIONS } from "./admission/expressions.ts";
 export { checkRules } from "./rules/definition.ts";
 export { validateByRules } from "./rules/validate.ts";

@@ -27,6 +27,10 @@ export interface Uncompiled {
   readonly message: string;
 }
 
+export function describeUncompiled({ kind, message }: Uncompiled): string {
+  return `${kind === "compilation" ? kind : "program instantiation"} failed: ${message}`;
+}
+
 export function compile(source: string, environment: Environment): Program | Uncompiled {
   try {
     const checked = check(parse(source), environment);

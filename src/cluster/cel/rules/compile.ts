@@ -1,6 +1,6 @@
 /** Compiles the rules of a schema (apiextensions-apiserver apiserver/schema/cel/compilation.go). */
 import type { Schema } from "../../../../models/apiserver/kinds/custom/schema.ts";
-import { compile, type Program } from "../language/program.ts";
+import { compile, describeUncompiled, type Program } from "../language/program.ts";
 import { BOOL, optionalOf, STRING } from "../language/types.ts";
 import { environmentWith } from "../library/environment.ts";
 import { type Declared, declare } from "../schema/declarations.ts";
@@ -54,8 +54,7 @@ function compileRule(rule: Rule, self: Declared): CompiledRule {
   const { rule: source = "", messageExpression = "" } = rule;
   const program = compile(source, environment);
   const broken = (why: string): CompiledRule => ({ rule, program: why, message: null });
-  if (program.kind !== "program")
-    return broken(`${program.kind === "compilation" ? "" : "program "}${program.kind} failed: ${program.message}`);
+  if (program.kind !== "program") return broken(describeUncompiled(program));
   if (program.type.name !== BOOL.name) return broken("cel expression must evaluate to a bool");
   if (messageExpression === "") return { rule, program, message: null };
   const message = compile(messageExpression, environment);

@@ -8,7 +8,12 @@ import type { Json } from "../../../../models/machinery/kinds/index.ts";
 const LOOPBACK = ["localhost", "127.0.0.1", "[::1]"];
 
 /** Calls an admission webhook that runs on this machine, such as that of an operator's test. */
-export function callWebhook({ url, caBundle, timeoutSeconds }: ReviewCall, review: Json): Promise<ReviewOutcome> {
+export function callWebhook(
+  { url: plain, caBundle, timeoutSeconds }: ReviewCall,
+  review: Json,
+): Promise<ReviewOutcome> {
+  // The webhook learns how long the server waits.
+  const url = `${plain}${plain.includes("?") ? "&" : "?"}timeout=${timeoutSeconds}s`;
   const failed = (why: string): ReviewOutcome => ({
     kind: "failed",
     message: `failed to call webhook: Post ${JSON.stringify(url)}: ${why}`,
@@ -23,7 +28,12 @@ export function callWebhook({ url, caBundle, timeoutSeconds }: ReviewCall, revie
     const trust = { ca: Buffer.from(caBundle ?? "", "base64"), allowPartialTrustChain: true };
     const ca = caBundle === undefined ? {} : trust;
     const signal = AbortSignal.timeout(timeoutSeconds * 1000);
-    const options = { method: "POST", headers: { "content-type": "application/json" }, signal, ...ca };
+    const options = {
+      method: "POST",
+      headers: { "content-type": "application/json", accept: "application/json, */*" },
+      signal,
+      ...ca,
+    };
     const request = (to.protocol === "https:" ? https : http)(to, options, (response) => {
       let text = "";
       response.setEncoding("utf8");

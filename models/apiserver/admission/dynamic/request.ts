@@ -1,0 +1,89 @@
+/** A change as an AdmissionRequest (apiserver admission/plugin/webhook/request/admissionreview.go). */
+import type { ApiRequest, Status } from "../../../machinery/api.ts";
+import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
+import { parseApiVersion, resourceNamed } from "../../../machinery/resources.ts";
+import { forbidden } from "../../../machinery/status.ts";
+import { userInfoOf } from "../../../machinery/users.ts";
+import type { AdmissionContext } from "../../strategy.ts";
+import type { Change } from "./types.ts";
+
+/** The object that is changed. */
+export function subjectOf({ object, old }: Change): KubeObject {
+  return object ?? old!;
+}
+
+/** Whether the objects of a request are of another kind than its resource, with only one version. */
+export function hasOwnKind(request: ApiRequest): boolean {
+  return "subresource" in request && ["scale", "binding", "eviction"].includes(request.subresource);
+}
+
+/** The version of the resource in the request's URL. */
+export function requestedVersion(change: Change): string {
+  const { apiVersion, resource } = change.request;
+  return apiVersion ?? (resourceNamed(resource).apiVersion || subjectOf(change).apiVersion);
+}
+
+function subresourceOf({ request }: Change): string {
+  return "subresource" in request ? request.subresource : "";
+}
+
+/** What a change is about. A namespace counts as being in itself. */
+export function attributesOf(change: Change, apiVersion = change.apiVersion ?? requestedVersion(change)) {
+  const { request } = change;
+  const { metadata, kind } = subjectOf(change);
+  const subresource = subresourceOf(change);
+  const namespace = hasOwnKind(request) ? request.namespace : metadata.namespace;
+  return {
+    ...parseApiVersion(apiVersion),
+    resource: request.resource.split(".")[0]!,
+    subresource,
+    namespace: kind === "Namespace" ? metadata.name : (namespace ?? ""),
+    name: request.verb === "deletecollection" ? "" : metadata.name,
+  };
+}
+
+function isDryRun({ request }: Change): boolean {
+  return "dryRun" in request && request.dryRun === true;
+}
+
+function optionsOf(change: Change): Json {
+  const { operation, request } = change;
+  const kind = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" }[operation];
+  const given = "options" in request ? (request.options as object) : {};
+  return { ...given, kind, apiVersion: "meta.k8s.io/v1", ...(isDryRun(change) ? { dryRun: ["All"] } : {}) };
+}
+
+/** The request without its UID and its objects. */
+export function admissionRequestOf(context: AdmissionContext, change: Change): { readonly [key: string]: Json } {
+  const { group, version, resource, subresource, namespace, name } = attributesOf(change);
+  const asked = parseApiVersion(requestedVersion(change));
+  const subject = subjectOf(change);
+  const kind = { ...parseApiVersion(subject.apiVersion), kind: subject.kind };
+  return {
+    kind,
+    resource: { group, version, resource },
+    requestKind: hasOwnKind(change.request) ? kind : { ...asked, kind: subject.kind },
+    requestResource: { ...asked, resource },
+    ...(subresource === "" ? {} : { subResource: subresource, requestSubResource: subresource }),
+    ...(name === "" ? {} : { name }),
+    ...(namespace === "" ? {} : { namespace }),
+    operation: change.operation,
+    userInfo: userInfoOf(context.user, change.request) as unknown as Json,
+    dryRun: isDryRun(change),
+    options: optionsOf(change),
+  };
+}
+
+/** The namespace whose labels decide about a change; null: the object is in none. */
+export function namespaceOf(context: AdmissionContext, change: Change): KubeObject | null {
+  const subject = subjectOf(change);
+  const { namespace } = attributesOf(change);
+  if (subject.kind === "Namespace") return subject;
+  return namespace === "" ? null : context.get("namespaces", "", namespace);
+}
+
+/** The answer 403 to a change (apiserver admission/errors.go, NewForbidden). */
+export function forbiddenChange(change: Change, why: string): Status {
+  const { name, generateName } = subjectOf(change).metadata;
+  return forbidden(change.request.resource, name || generateName || "Unknown", why);
+}

@@ -1,0 +1,95 @@
+/** What a server does for the policies and webhooks of a request. */
+import type { ReviewCall } from "../../machinery/api.ts";
+import { structType } from "../../machinery/apply/index.ts";
+import { uidFrom } from "../../machinery/hash.ts";
+import type { Json, KubeObject } from "../../machinery/kinds/index.ts";
+import { structNamed, structOfKind } from "../../machinery/types/index.ts";
+import type { Expressions } from "../admission/dynamic/expressions.ts";
+import { hasOwnKind } from "../admission/dynamic/request.ts";
+import { servedBy } from "../admission/dynamic/resources.ts";
+import { type Answered, type Change, type Host, type Outcome, passed } from "../admission/dynamic/types.ts";
+import { type Definition, isObject } from "../kinds/custom/schema.ts";
+import { typeErrorsOf } from "../kinds/decoding.ts";
+import type { ApiRules, ServerTurn } from "../turn.ts";
+import type { Flight } from "../types.ts";
+import { contextOf } from "./chain.ts";
+import { converted } from "./versions.ts";
+
+/** A UID that stays the same each time a request begins again. `purpose` tells it from others of the request. */
+function uidOfFlight({ state }: ServerTurn, { id, deadline }: Flight, purpose: string): string {
+  return uidFrom(`${state.config.id}@${state.bootedAt}/${id}@${deadline}/${purpose}`);
+}
+
+/** The UID of a new object. Webhooks see the UID and the generated name with which the object is then stored. */
+export function uidFor(turn: ServerTurn, flight: Flight): string {
+  return turn.state.config.disableAdmissionPlugins === undefined ? turn.newUid() : uidOfFlight(turn, flight, "object");
+}
+
+export function hostOf(turn: ServerTurn, flight: Flight, { object, old }: Change): Host {
+  const { resource } = flight.request;
+  const { dynamicAdmission: libraries, holds } = turn.rules;
+  const definition = turn.definitionOf(resource) as Definition | undefined;
+  const isComplete = turn.state.config.disableAdmissionPlugins !== undefined;
+  const subject = object ?? old!;
+  const builtInVersions = isComplete ? (libraries?.versionsOf(resource) ?? []) : [];
+
+  const ask = (step: string, call: ReviewCall, review: (uid: string) => Json): Outcome<Answered> => {
+    // An answer counts only for the version of the object for which it was given.
+    const key = `${step} ${old?.metadata.resourceVersion ?? ""}`;
+    const uid = uidOfFlight(turn, flight, key);
+    const outcome = flight.reviews?.find((one) => one.key === key)?.outcome;
+    return outcome === undefined
+      ? { kind: "ask", ask: { key, call, review: () => review(uid) } }
+      : passed({ uid, outcome });
+  };
+
+  const convert: Host["convert"] = (resource, object, apiVersion) => {
+    if (object.apiVersion === apiVersion) return passed(object);
+    if (turn.definitionOf(resource) === undefined)
+      return passed(libraries?.convert(resource, object, apiVersion) ?? object);
+    // Parameters are of another resource than the request.
+    const outcome = converted(turn, { ...flight, request: { ...flight.request, resource } }, object, apiVersion);
+    return outcome.kind === "converted" ? passed(outcome.object) : outcome;
+  };
+
+  const complete = (patched: Json): KubeObject | string => {
+    if (!isObject(patched) || !isObject(patched["metadata"]) || patched["kind"] !== subject.kind)
+      return `the patched object is no ${subject.kind}`;
+    const next = patched as unknown as KubeObject;
+    const struct = structOfKind(String(next.apiVersion), next.kind) ?? structNamed("meta.v1.PartialObjectMetadata");
+    const [error] = typeErrorsOf(struct, next);
+    if (error !== undefined) return `${error.field}: ${error.message}`;
+    const isOfResource =
+      !hasOwnKind(flight.request) && (definition !== undefined || next.apiVersion === subject.apiVersion);
+    return isOfResource ? turn.strategyFor(resource, next).defaults(next) : next;
+  };
+
+  return {
+    context: contextOf(turn, flight),
+    expressions: libraries?.expressions ?? conditionsOnly(holds),
+    isComplete,
+    versions:
+      definition !== undefined && isComplete
+        ? servedBy(definition).map(({ apiVersion }) => apiVersion)
+        : builtInVersions,
+    typeOf(object) {
+      const struct = structOfKind(object.apiVersion, object.kind);
+      return struct === undefined ? turn.strategyFor(resource, object).type : structType(struct);
+    },
+    ask,
+    convert,
+    complete,
+  };
+}
+
+/** For a server without CEL. It runs no policies, and calls a webhook unless `holds` says that a condition is false. */
+function conditionsOnly(holds: ApiRules["holds"]): Pick<Expressions, "evaluator"> {
+  return {
+    evaluator:
+      (_scope, { object, oldObject, request }) =>
+      (expression) => {
+        const value = holds === undefined || holds(expression, { object, oldObject, request } as Record<string, Json>);
+        return value === undefined ? { error: `expression '${expression}' has no value`, cost: 0 } : { value, cost: 0 };
+      },
+  };
+}

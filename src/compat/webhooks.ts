@@ -1,0 +1,48 @@
+import { matchedVersion } from "../../models/apiserver/admission/dynamic/matching.ts";
+import { admissionRequestOf } from "../../models/apiserver/admission/dynamic/request.ts";
+import {
+  type Change,
+  GROUP,
+  type Phase,
+  REGISTERED,
+  type Webhook,
+  type WebhookConfiguration,
+} from "../../models/apiserver/admission/dynamic/types.ts";
+import type { AdmissionContext } from "../../models/apiserver/strategy.ts";
+import type { Json } from "../../models/machinery/kinds/index.ts";
+import { compile } from "../cluster/cel/language/program.ts";
+import { DYN } from "../cluster/cel/language/types.ts";
+import { fromJson } from "../cluster/cel/language/values.ts";
+import { environmentWith } from "../cluster/cel/library/environment.ts";
+
+type Variables = Readonly<Record<string, Json>>;
+
+/** @deprecated The webhooks with a URL that a change has to pass. A server now matches each one when its turn comes. */
+export function webhooksFor(context: AdmissionContext, phase: Phase, change: Change): readonly Webhook[] {
+  if (change.request.resource.endsWith(`.${GROUP}`)) return [];
+  return (context.list(REGISTERED[phase].webhooks, "") as readonly WebhookConfiguration[])
+    .flatMap(({ webhooks = [] }) => webhooks)
+    .filter(({ clientConfig }) => clientConfig.url !== undefined)
+    .filter(
+      (webhook) => matchedVersion(context, [], change, { ...webhook, resourceRules: webhook.rules ?? [] }) !== null,
+    );
+}
+
+/** @deprecated Whether no condition of a webhook is false. A server now refuses a request if one has no value. */
+export function meetsConditions(
+  { matchConditions = [], failurePolicy }: Webhook,
+  context: AdmissionContext,
+  change: Change,
+  evaluate: typeof holds,
+): boolean {
+  const variables = { object: change.object, oldObject: change.old, request: admissionRequestOf(context, change) };
+  const values = matchConditions.map(({ expression }) => evaluate(expression, variables as Variables));
+  return !values.includes(false) && (failurePolicy !== "Ignore" || !values.includes(undefined));
+}
+
+/** @deprecated The value of a condition in CEL; undefined: it has none. */
+export function holds(expression: string, variables: Variables): boolean | undefined {
+  const program = compile(expression, environmentWith(Object.keys(variables).map((name) => [name, DYN])));
+  const result = program.kind === "program" ? program.run((name) => fromJson(variables[name]!)) : undefined;
+  return result?.kind === "value" && typeof result.value === "boolean" ? result.value : undefined;
+}
