@@ -43,11 +43,13 @@ export interface Strategy {
   /** Whether an update creates the object if there is none (AllowCreateOnUpdate). */
   readonly createsOnUpdate?: boolean;
   /**
-   * Sets the times that the server adds to what a client from outside writes, after the preparation.
+   * Adds what the server adds to a prepared object that a client has sent over http, such as times.
    *
    * @param old null: the object is created
    */
   stamp?(object: KubeObject, old: KubeObject | null, now: Time): KubeObject;
+  /** Checks an object that a client has sent over http for errors that no component of the cluster makes. */
+  validateSent?(object: KubeObject, old: KubeObject | null, sent: SentAs): readonly FieldError[];
   /** What the client is told about a valid object (WarningsOnCreate, WarningsOnUpdate). */
   warnings?(object: KubeObject, old: KubeObject | null): readonly string[];
   /**
@@ -61,6 +63,13 @@ export interface Strategy {
   unknownFields(object: KubeObject): readonly string[];
   /** The fields that field selectors can use: `metadata.name`, `spec.nodeName`, `status.phase`. */
   fields(object: KubeObject): Readonly<Record<string, string>>;
+}
+
+/** Where a client has sent an object. */
+export interface SentAs {
+  readonly subresource: string;
+  /** The version in the URL. */
+  readonly apiVersion: string;
 }
 
 /** The rules of an update through a subresource. */

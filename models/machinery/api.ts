@@ -182,6 +182,7 @@ export type StatusReason =
   | "TooManyRequests"
   | "MethodNotAllowed"
   | "NotAcceptable"
+  | "RequestEntityTooLarge"
   | "UnsupportedMediaType"
   | "InternalError"
   | "ServiceUnavailable";

@@ -130,6 +130,50 @@ export function formatQuantity(milli: number, isBinary: boolean): Quantity {
   return `${whole}`;
 }
 
+const NANO = -9;
+const INT64_MAX = 2n ** 63n - 1n;
+
+/**
+ * A valid quantity as the API writes it: `0.5` is `500m` (quantity.go, ParseQuantity and CanonicalizeBytes).
+ *
+ * @param finest the power of ten to which it is rounded, away from zero: -3 in lists of resources
+ */
+export function canonicalQuantity(quantity: Quantity, finest = NANO): string {
+  const text = String(quantity).trim();
+  const { isNegative, digits, binary, exponent: written } = writtenQuantity(text);
+  if (written >= finest && isKept(digits, written, binary)) return text;
+  let [mantissa, exponent] = [BigInt(digits) * BigInt(binary), written];
+  if (mantissa === 0n) return "0";
+  if (exponent < finest) {
+    // A larger divisor would give the same result.
+    const divisor = 10n ** BigInt(Math.min(finest - exponent, String(mantissa).length));
+    [mantissa, exponent] = [(mantissa + divisor - 1n) / divisor, finest];
+  }
+  for (; mantissa % 10n === 0n; mantissa /= 10n) exponent++;
+  const minus = isNegative ? "-" : "";
+  if (binary > 1 && exponent >= 0 && mantissa * 10n ** BigInt(exponent) >= 1024n)
+    return minus + inBinaryUnits(mantissa * 10n ** BigInt(exponent));
+  for (; exponent % 3 !== 0; exponent--) mantissa *= 10n;
+  if (/[eE][-+]?\d+$/.test(text)) return `${minus}${mantissa}${exponent === 0 ? "" : `e${exponent}`}`;
+  const unit = Object.keys(DECIMAL_EXPONENT).find((name) => DECIMAL_EXPONENT[name] === exponent);
+  return `${minus}${mantissa}${unit ?? ""}`;
+}
+
+/** Whether the parser takes a text for canonical, and keeps it. That is also true of `1.500`. */
+function isKept(digits: string, exponent: number, binary: number): boolean {
+  if (binary === 1) return digits.length <= 18 && exponent % 3 === 0 && !digits.endsWith("000") && digits[0] !== "0";
+  return exponent === 0 && digits.length <= 14 - (Math.log2(binary) * 3) / 10 && Number(digits) % 8 !== 0;
+}
+
+function inBinaryUnits(amount: bigint): string {
+  let [rest, unit] = [amount > INT64_MAX ? INT64_MAX : amount, ""];
+  for (const name of Object.keys(BINARY)) {
+    if (rest % 1024n !== 0n) break;
+    [rest, unit] = [rest / 1024n, name];
+  }
+  return `${rest}${unit}`;
+}
+
 function scaled(quantity: Quantity | undefined, power: number): number {
   if (typeof quantity === "number" && Number.isInteger(quantity)) return quantity * 10 ** power;
   const parts = quantity === undefined ? null : partsOf(String(quantity));

@@ -20,6 +20,8 @@ import { dnsSubdomain, pathSegment } from "./names.ts";
 export interface KindRules<O extends KubeObject = KubeObject> {
   /** Checks the name [a DNS subdomain]. */
   readonly name?: NameCheck;
+  /** Whether a finalizer may have a name without a domain [false]. */
+  readonly hasPlainFinalizers?: boolean;
   /** Whether a change increases the generation [objects have no generation]. */
   readonly generation?: (object: O, old: O) => boolean;
   readonly defaults?: (object: O) => O;
@@ -38,13 +40,17 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   /** Restores further fields that an update of the status cannot change. The spec is always restored. */
   readonly updateStatus?: (object: O, old: O) => O;
   readonly validateStatus?: (object: O, old: O, errors: Errors) => void;
+  /** Further checks of a status that a client has sent over http. Statuses of components are spared them. */
+  readonly validateSentStatus?: (object: O, old: O, errors: Errors) => void;
+  /** Checks an object that a client has sent over http, in this version. `old` is null for a new one. */
+  readonly validateVersion?: (apiVersion: string, object: O, old: O | null, errors: Errors) => void;
   /** Further subresources that write the whole object, by their names. */
   readonly subresources?: Readonly<Record<string, SubresourceRules<O>>>;
   /** Whether an update creates the object if there is none [false]. */
   readonly createsOnUpdate?: boolean;
   /** Whether an update must have a resourceVersion, for a kind that is not in `resources.ts` [false]. */
   readonly needsVersion?: boolean;
-  /** Sets times that a client has left out. `old` is null for a new object. */
+  /** Completes an object that a client has sent over http, for instance with times. `old` is null for a new object. */
   readonly stamp?: (object: O, old: O | null, now: Time) => O;
   /** What the client is told about a valid object. `old` is null for a new one. */
   readonly warnings?: (object: O, old: O | null) => readonly string[];
@@ -68,6 +74,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
   const struct = structOfKind(resource.apiVersion, resource.kind)!;
   const generation = rules.generation as ((object: KubeObject, old: KubeObject) => boolean) | undefined;
   const name = rules.name ?? dnsSubdomain;
+  const finalizer = rules.hasPlainFinalizers === true ? validateCustomFinalizerName : validateFinalizerName;
   const mistyped = (object: KubeObject, old: KubeObject | null) => typeErrorsOf(struct, object, old);
   return {
     resource,
@@ -87,7 +94,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       const wrong = mistyped(object, null);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
-      validateObjectMeta(object.metadata, resource.namespaced, name, errors);
+      validateObjectMeta(object.metadata, resource.namespaced, name, errors, finalizer);
       rules.validate?.(object as O, errors);
       rules.validateCreate?.(object as O, errors);
       return errors;
@@ -101,10 +108,10 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       const wrong = mistyped(object, old);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
-      validateObjectMetaUpdate(object, old, errors);
+      validateObjectMetaUpdate(object, old, errors, finalizer);
       rules.validateUpdate?.(object as O, old as O, errors);
       // Most updates change only the metadata. A spec that does not change was valid before.
-      if (errors.length === 0 && !isSameButMeta(object, old)) rules.validate?.(object as O, errors);
+      if (!isSameButMeta(object, old)) rules.validate?.(object as O, errors);
       return errors;
     },
     prepareForStatusUpdate(object, old) {
@@ -115,7 +122,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       const wrong = mistyped(object, old);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
-      validateObjectMetaUpdate(object, old, errors);
+      validateObjectMetaUpdate(object, old, errors, finalizer);
       rules.validateStatus?.(object as O, old as O, errors);
       return errors;
     },
@@ -128,7 +135,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
           const wrong = mistyped(object, old);
           if (wrong.length > 0) return wrong;
           const errors: FieldError[] = [];
-          validateObjectMetaUpdate(object, old, errors);
+          validateObjectMetaUpdate(object, old, errors, finalizer);
           own.validate(object as O, old as O, errors);
           return errors;
         },
@@ -136,6 +143,12 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
     },
     createsOnUpdate: rules.createsOnUpdate === true,
     stamp: (object, old, now) => rules.stamp?.(object as O, old as O | null, now) ?? object,
+    validateSent(object, old, { subresource, apiVersion }) {
+      const errors: FieldError[] = [];
+      if (subresource === "status") rules.validateSentStatus?.(object as O, old as O, errors);
+      if (subresource === "") rules.validateVersion?.(apiVersion, object as O, old as O | null, errors);
+      return errors;
+    },
     warnings: (object, old) => rules.warnings?.(object as O, old as O | null) ?? [],
     gracePeriodSeconds(object, requested) {
       return rules.gracePeriodSeconds === undefined ? null : rules.gracePeriodSeconds(object as O, requested);
@@ -286,11 +299,21 @@ export function specChanged(object: KubeObject, old: KubeObject): boolean {
 }
 
 /** The object with a list or a map of its old metadata. */
-export function withMetaOf<O extends KubeObject>(object: O, old: O, name: "labels" | "ownerReferences"): O {
+export function withMetaOf<O extends KubeObject>(
+  object: O,
+  old: O,
+  name: "labels" | "annotations" | "finalizers" | "ownerReferences",
+): O {
   const before = old.metadata[name];
   if (object.metadata[name] === before) return object;
   const { [name]: _, ...metadata } = object.metadata;
   return { ...object, metadata: before === undefined ? metadata : { ...metadata, [name]: before } };
+}
+
+/** The object with the metadata of the old one, apart from what a write of a status may change (ResetObjectMetaForStatus). */
+export function withMetaForStatus<O extends KubeObject>(object: O, old: O): O {
+  const names = ["labels", "annotations", "finalizers", "ownerReferences"] as const;
+  return names.reduce((result, name) => withMetaOf(result, old, name), object);
 }
 
 function isSameButMeta(object: KubeObject, old: KubeObject): boolean {

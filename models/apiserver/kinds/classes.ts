@@ -1,36 +1,49 @@
 /** StorageClasses and PriorityClasses (kubernetes pkg/apis/storage, pkg/apis/scheduling). */
-import { deepEqual } from "../../machinery/equality.ts";
+
 import type { PriorityClass, StorageClass } from "../../machinery/kinds/index.ts";
 import type { KindRules } from "./base.ts";
 import { validateOneOf } from "./common.ts";
-import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
+import { type Errors, forbidden, tooLong } from "./fields.ts";
 import { filled } from "./fill.ts";
 import { qualifiedName } from "./names.ts";
+import { immutableFields, type Place, top } from "./place.ts";
 import { validateImmutable } from "./pod-template.ts";
 
 export const STORAGE_CLASS: KindRules<StorageClass> = {
   // By default, a volume is deleted with its claim, and bound at once (storage/v1 SetDefaults_StorageClass).
   defaults: (storage) => filled(storage, { reclaimPolicy: "Delete", volumeBindingMode: "Immediate" }),
   validate: validateStorageClass,
-  validateUpdate: (storage, old, errors) => {
-    if (!deepEqual(storage.parameters ?? {}, old.parameters ?? {}))
-      errors.push(forbidden("parameters", "updates to parameters are forbidden."));
-    for (const name of ["provisioner", "reclaimPolicy"] as const)
-      if (storage[name] !== old[name]) errors.push(forbidden(name, `updates to ${name} are forbidden.`));
-    validateImmutable(storage.volumeBindingMode, old.volumeBindingMode, "volumeBindingMode", errors);
-  },
+  validateUpdate: immutableFields("parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"),
 };
 
 /**
  * Checks the provisioner, the parameters and the policies of a StorageClass (storage/validation ValidateStorageClass).
  */
 function validateStorageClass(storage: StorageClass, errors: Errors): void {
-  if (!storage.provisioner) errors.push(required("provisioner"));
-  else invalidAll(errors, "provisioner", storage.provisioner, qualifiedName(storage.provisioner.toLowerCase()));
-  for (const key of Object.keys(storage.parameters ?? {}))
-    if (key === "") errors.push(invalid("parameters", key, "field can not be empty."));
-  validateOneOf(storage.reclaimPolicy, ["Delete", "Retain"], "reclaimPolicy", errors);
+  const place = top(storage, errors);
+  validateProvisioner(place.at("provisioner"), place.at("parameters"));
+  if (storage.reclaimPolicy) validateOneOf(storage.reclaimPolicy, ["Delete", "Retain"], "reclaimPolicy", errors);
   validateOneOf(storage.volumeBindingMode, ["Immediate", "WaitForFirstConsumer"], "volumeBindingMode", errors);
+  const terms = new Set<string>();
+  for (const term of place.at("allowedTopologies").items) {
+    const expressions = term.at("matchLabelExpressions");
+    expressions.unique("key");
+    for (const expression of expressions.items) {
+      if (expression.at("values").require()) expression.at("values").unique();
+      expression.at("key").check(qualifiedName);
+    }
+    const texts = expressions.items.map((one) =>
+      JSON.stringify([one.at("key").text, one.at("values").texts.toSorted()]),
+    );
+    expressions.addTo(terms, texts.toSorted().join(), "");
+  }
+}
+
+/** Checks the name of a driver, and the parameters that a class gives it (validateProvisioner, validateParameters). */
+export function validateProvisioner(name: Place, parameters: Place): void {
+  name.requireValid((text) => qualifiedName(text.toLowerCase()));
+  if (parameters.entries.length > 512) parameters.errors.push(tooLong(parameters.path, 512));
+  if (parameters.at("").isSet) parameters.invalid("field can not be empty.", "");
 }
 
 /** The built-in priority classes with their values (scheduling/v1 helpers.go). */

@@ -2,14 +2,16 @@ import type {
   IntOrString,
   LabelSelector,
   LabelSelectorRequirement,
+  Quantity,
   ResourceList,
   StringMap,
 } from "../../machinery/kinds/index.ts";
 import { milliValue, quantityError, value } from "../../machinery/quantity.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { type Errors, forbidden, invalid, invalidAll, notSupported, required } from "./fields.ts";
-import { validateLabels } from "./meta.ts";
-import { labelValue, percent, qualifiedName } from "./names.ts";
+import { validateAnnotations, validateLabels } from "./meta.ts";
+import { dnsSubdomain, labelValue, matching, percent, portName, portNumber, qualifiedName } from "./names.ts";
+import type { Place } from "./place.ts";
 
 const NOT_NEGATIVE = "must be greater than or equal to 0";
 
@@ -30,9 +32,8 @@ export function validateOneOf(
 /** A value must be a percentage or a number that is not negative (core/validation ValidatePositiveIntOrPercent). */
 export function validatePositiveIntOrPercent(value: IntOrString | undefined, field: string, errors: Errors): void {
   if (value === undefined) return;
-  if (typeof value === "string") {
-    if (percent(value).length > 0) errors.push(invalid(field, value, "must be an integer or percentage (e.g '5%')"));
-  } else validateNotNegative(value, field, errors);
+  if (typeof value === "string") invalidAll(errors, field, value, percent(value));
+  else validateNotNegative(value, field, errors);
 }
 
 /** A percentage must be at most 100% (core/validation IsNotMoreThan100Percent). */
@@ -48,7 +49,7 @@ export function percentOf(value: IntOrString | undefined): number | null {
 
 /** Whether a number or a percentage is zero (apps/validation getIntOrPercentValue). */
 export function isZero(value: IntOrString | undefined): boolean {
-  return (percentOf(value) ?? value ?? 0) === 0;
+  return (percentOf(value) ?? (Number(value) || 0)) === 0;
 }
 
 /** Checks the labels and the requirements of a selector (meta/v1/validation ValidateLabelSelector). */
@@ -99,31 +100,133 @@ export function selects(selector: LabelSelector, labels: StringMap | undefined):
 }
 
 /** Resources whose names need no domain (core/helper IsStandardContainerResourceName). */
-const STANDARD_RESOURCES = ["cpu", "memory", "ephemeral-storage"];
+const OF_CONTAINERS = ["cpu", "memory", "ephemeral-storage"];
+
+/** Objects that a quota can count (core/helper IsIntegerResourceName). */
+const COUNTED: readonly string[] = [
+  ...["pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "persistentvolumeclaims"],
+  ...["configmaps", "services.nodeports", "services.loadbalancers"],
+];
+
+/** Whether a quota can limit a resource of this name, which has no domain (IsStandardQuotaResourceName). */
+export function isOfQuota(name: string): boolean {
+  const amount = /^((requests\.|limits\.)?(cpu|memory|ephemeral-storage)|requests\.storage|(requests\.)?hugepages-.*)$/;
+  return COUNTED.includes(name) || amount.test(name);
+}
+
+/** Whether Kubernetes itself defines a resource (IsNativeResource). */
+export function isNativeResource(name: string): boolean {
+  return !name.includes("/") || name.includes("kubernetes.io/");
+}
+
+/** Whether a device plugin may have a resource of this name (IsExtendedResourceName). */
+export function isExtendedResource(name: string): boolean {
+  return !isNativeResource(name) && !name.startsWith("requests.") && qualifiedName(`requests.${name}`).length === 0;
+}
+
+/** Whether a request may be less than its limit (IsOvercommitAllowed). */
+export function isOvercommitted(name: string): boolean {
+  return isNativeResource(name) && !name.startsWith("hugepages-");
+}
+
+/** The name of any resource (core/validation validateResourceName). */
+export function resourceName(name: string): readonly string[] {
+  const messages = qualifiedName(name);
+  if (messages.length > 0 || name.includes("/") || name === "storage" || isOfQuota(name)) return messages;
+  return ["must be a standard resource type or fully qualified"];
+}
+
+/** The name of a container's resource (validateContainerResourceName). */
+export function containerResourceName(name: string): readonly string[] {
+  if (OF_CONTAINERS.includes(name)) return [];
+  if (!name.includes("/") && !name.startsWith("hugepages-"))
+    return [...resourceName(name), "must be a standard resource for containers"];
+  if (isNativeResource(name) || isExtendedResource(name)) return resourceName(name);
+  return [...resourceName(name), "doesn't follow extended resource name standard"];
+}
+
+/** An amount is not negative, and a whole number if it counts things (ValidateResourceQuantityValue). */
+export function validateAmount(name: string, quantity: Quantity, field: string, errors: Errors): boolean {
+  const isValid = validateQuantity(quantity, field, errors);
+  if (milliValue(quantity) % 1000 !== 0 && (COUNTED.includes(name) || isExtendedResource(name)))
+    errors.push(invalid(field, String(quantity), "must be an integer"));
+  return isValid;
+}
 
 /**
- * Checks the names and the amounts of resources (core/validation validateContainerResourceName,
- * ValidateResourceQuantityValue).
+ * Checks the names and the amounts of a container's resources (validateResourceRequirements).
+ *
+ * @param names further names that need no domain
  */
 export function validateResourceList(
   list: ResourceList | undefined,
   field: string,
   errors: Errors,
-  names: readonly string[] = STANDARD_RESOURCES,
+  names: readonly string[] = OF_CONTAINERS,
 ): void {
   if (list === undefined) return;
   for (const name of Object.keys(list)) {
     const at = `${field}[${name}]`;
-    invalidAll(errors, at, name, qualifiedName(name));
-    if (!name.includes("/") && !names.includes(name) && !name.startsWith("hugepages-"))
-      errors.push(invalid(at, name, "must be a standard resource for containers"));
-    if (!validateQuantity(list[name]!, at, errors)) continue;
-    if (name.includes("/") && milliValue(list[name]!) % 1000 !== 0)
-      errors.push(invalid(at, String(list[name]), "must be an integer"));
-    const page = name.startsWith("hugepages-") ? value(name.slice("hugepages-".length)) : 0;
-    if (page > 0 && value(list[name]!) % page !== 0)
+    if (!names.includes(name)) invalidAll(errors, at, name, containerResourceName(name));
+    if (!validateAmount(name, list[name]!, at, errors) || !name.startsWith("hugepages-")) continue;
+    const page = value(name.slice("hugepages-".length));
+    if (page <= 0 || value(list[name]!) % page !== 0)
       errors.push(invalid(at, String(list[name]), `${list[name]} is not positive integer multiple of ${name}`));
   }
+}
+
+/** Checks a selector at a cursor. */
+export function validateSelectorAt({ value: selector, path, errors }: Place): void {
+  validateLabelSelector(selector as LabelSelector | undefined, path, errors);
+}
+
+/** Whether a selector has no errors. Only then is it compared with labels (LabelSelectorAsSelector). */
+export function isValidSelector(selector: LabelSelector | undefined): boolean {
+  const errors: Errors = [];
+  validateLabelSelector(selector, "", errors);
+  return errors.length === 0;
+}
+
+const conditionReason = matching(
+  "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?",
+  "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'",
+  ["my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"],
+);
+
+/** Checks conditions of the common type (meta/v1/validation ValidateConditions). */
+export function validateConditions(conditions: Place): void {
+  conditions.unique("type");
+  for (const condition of conditions.items) {
+    condition.at("type").check(qualifiedName);
+    const status = condition.at("status");
+    if (!["False", "True", "Unknown"].includes(status.text)) status.unsupported(["False", "True", "Unknown"]);
+    condition.at("observedGeneration").atLeast(0, "must be greater than or equal to zero");
+    condition.at("lastTransitionTime").require();
+    condition.at("reason").requireValid(conditionReason);
+    condition.at("reason").maxBytes(1024);
+    condition.at("message").maxBytes(32 * 1024);
+  }
+}
+
+/** Checks a port that is a number or a name (core/validation ValidatePortNumOrName). */
+export function validatePortAt({ value: port = 0, path, errors }: Place): void {
+  invalidAll(errors, path, port, typeof port === "string" ? portName(port) : portNumber(port as number));
+}
+
+/** The name of a CSI or DRA driver (core/validation ValidateCSIDriverName). */
+export function validateDriverName(name: Place): void {
+  if (!name.require()) return;
+  name.maxBytes(63);
+  name.check((text) => dnsSubdomain(text.toLowerCase()));
+}
+
+/** The metadata of a template for claims has only labels and annotations (ValidateTemplateObjectMeta). */
+export function validateTemplateMeta(meta: Place): void {
+  validateAnnotations(meta.at("annotations").value as StringMap | undefined, `${meta.path}.annotations`, meta.errors);
+  validateLabels(meta.at("labels").value as StringMap | undefined, `${meta.path}.labels`, meta.errors);
+  for (const [name] of meta.entries)
+    if (name !== "labels" && name !== "annotations")
+      meta.at(name, name === "uid" ? "uID" : name).forbid("cannot be set");
 }
 
 /** Whether a quantity is valid and not negative (core/validation ValidateNonnegativeQuantity). */

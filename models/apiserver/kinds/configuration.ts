@@ -27,6 +27,8 @@ export const CONFIG_MAP: KindRules<ConfigMap> = {
   },
 };
 
+const ACCOUNT_ANNOTATION = "kubernetes.io/service-account.name";
+
 /** The keys that a Secret of a type must have. */
 const KEYS_OF_TYPE: Readonly<Record<string, readonly string[]>> = {
   "kubernetes.io/dockercfg": [".dockercfg"],
@@ -43,6 +45,13 @@ export const SECRET: KindRules<Secret> = {
     validateSize(sizeOf(data, base64Length), "data", errors);
     for (const key of KEYS_OF_TYPE[secret.type ?? ""] ?? [])
       if (data[key] === undefined) errors.push(required(`data[${key}]`));
+    for (const key of secret.type?.startsWith("kubernetes.io/docker") ? (KEYS_OF_TYPE[secret.type] ?? []) : [])
+      if (data[key] !== undefined && !isJsonObject(data[key]))
+        errors.push(invalid(`data[${key}]`, "<secret contents redacted>", "must be a JSON object"));
+    if (secret.type === "kubernetes.io/ssh-auth" && data["ssh-privatekey"] === "")
+      errors.push(required("data[ssh-privatekey]"));
+    if (secret.type === "kubernetes.io/service-account-token" && !secret.metadata.annotations?.[ACCOUNT_ANNOTATION])
+      errors.push(required(`metadata.annotations[${ACCOUNT_ANNOTATION}]`));
     if (secret.type === "kubernetes.io/basic-auth" && data["username"] === undefined && data["password"] === undefined)
       errors.push(required("data[username]"), required("data[password]"));
   },
@@ -65,6 +74,15 @@ function withStringData(secret: Secret): Secret {
   if (stringData === undefined) return secret;
   const encoded = Object.fromEntries(Object.entries(stringData).map(([key, text]) => [key, base64(text)]));
   return { ...rest, data: { ...secret.data, ...encoded } };
+}
+
+function isJsonObject(encoded: string): boolean {
+  try {
+    const value: unknown = JSON.parse(atob(encoded));
+    return typeof value === "object" && !Array.isArray(value);
+  } catch {
+    return false;
+  }
 }
 
 function validateData(data: StringMap, field: string, errors: Errors): void {

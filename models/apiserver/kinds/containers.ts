@@ -4,15 +4,18 @@
 import type {
   Container,
   ContainerPort,
-  Json,
+  PodSpec,
   ResourceList,
   ResourceRequirements,
 } from "../../machinery/kinds/index.ts";
 import { compareQuantities } from "../../machinery/quantity.ts";
-import { validateOneOf, validateResourceList } from "./common.ts";
+import { isOvercommitted, validateOneOf, validateResourceList } from "./common.ts";
+import { validateEnvironment, validateEnvironmentSources } from "./environment.ts";
 import { duplicate, type Errors, forbidden, invalid, invalidAll, notFound, required, tooMany } from "./fields.ts";
-import { configKey, dnsLabel, dnsSubdomain, environmentName, portName, portNumber } from "./names.ts";
+import { descendingPath, dnsLabel, noBacksteps, portName, portNumber } from "./names.ts";
+import { Place, top } from "./place.ts";
 import { validateProbes } from "./probes.ts";
+import { validateContainerSecurity } from "./security.ts";
 
 /** The names in a pod that its containers refer to, or must not use again. */
 export interface Surroundings {
@@ -21,6 +24,8 @@ export interface Surroundings {
   readonly names: Set<string>;
   /** The grace period of the pod. */
   readonly graceSeconds: number | undefined;
+  /** The whole pod spec, for rules that few containers need. */
+  readonly spec?: PodSpec;
 }
 
 export function validateContainers(
@@ -36,6 +41,7 @@ export function validateContainers(
     validateContainer(container, at, around, errors);
     if (isInit && container.restartPolicy !== "Always") validateNoProbes(container, at, errors);
     else validateProbes(container, around.graceSeconds, at, errors);
+    if (isInit && container.restartPolicy !== "Always") validateNoRestartOnResize(new Place(container, at, errors));
     if (isInit) validateHostPorts([container], field, errors);
   });
   if (!isInit) validateHostPorts(containers, field, errors);
@@ -71,8 +77,6 @@ function validateName(container: Container, field: string, around: Surroundings,
 function validateContainer(container: Container, field: string, around: Surroundings, errors: Errors): void {
   const image = container.image ?? "";
   if (image === "") errors.push(required(`${field}.image`));
-  else if (image !== image.trim())
-    errors.push(invalid(`${field}.image`, image, "must not have leading or trailing whitespace"));
   validateOneOf(
     container.terminationMessagePolicy,
     ["File", "FallbackToLogsOnError"],
@@ -81,11 +85,83 @@ function validateContainer(container: Container, field: string, around: Surround
   );
   validateRestarts(container, field, errors);
   validatePorts(container.ports ?? [], `${field}.ports`, errors);
-  validateEnvironment(container.env ?? [], `${field}.env`, errors);
-  validateEnvironmentSources(container.envFrom ?? [], `${field}.envFrom`, errors);
-  validateMounts(container.volumeMounts ?? [], `${field}.volumeMounts`, around, errors);
+  const place = new Place(container, field, errors);
+  if (container.env !== undefined) validateEnvironment(place.at("env"));
+  if (container.envFrom !== undefined) validateEnvironmentSources(place.at("envFrom"));
+  if (container.volumeMounts !== undefined) validateMounts(place, around);
+  if ("volumeDevices" in container) validateDevices(place, around);
   validateOneOf(container.imagePullPolicy, ["Always", "IfNotPresent", "Never"], `${field}.imagePullPolicy`, errors);
   validateResources(container.resources, `${field}.resources`, errors);
+  if (container.resources !== undefined && "claims" in container.resources) validateClaims(place, around);
+  if ("resizePolicy" in container) validateResizePolicy(place.at("resizePolicy"), around);
+  if ("securityContext" in container)
+    validateContainerSecurity(place.at("securityContext"), top(around.spec ?? {}).at("hostUsers").value !== false);
+}
+
+const NOT_EPHEMERAL = ["ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules"];
+
+/** A container that is added to a running pod takes nothing that the pod would have to provide (validateEphemeralContainers). */
+export function validateEphemeralContainers(containers: Place, around: Surroundings): void {
+  const targets = new Set(around.names);
+  for (const container of containers.items) {
+    const { path, errors } = container;
+    const { restartPolicy: _, restartPolicyRules: __, ...common } = container.value as Container;
+    validateName(common, path, around, errors);
+    validateContainer(common, path, around, errors);
+    const target = container.at("targetContainerName");
+    if (!target.isEmpty && !targets.has(target.text)) errors.push(notFound(target.path, target.text));
+    const ofMounts = container
+      .at("volumeMounts")
+      .items.flatMap((mount) => [mount.at("subPath"), mount.at("subPathExpr")]);
+    const own = NOT_EPHEMERAL.map((name) => container.at(name));
+    const refused = [...own, ...ofMounts].filter(({ isEmpty }) => !isEmpty);
+    for (const field of [...refused, ...container.present(...PROBES).map((name) => container.at(name))])
+      field.forbid("cannot be set for an Ephemeral Container");
+  }
+}
+
+/** CPU and memory each have at most one policy (validateResizePolicy). */
+function validateResizePolicy(policies: Place, { spec }: Surroundings): void {
+  const seen = new Set<string>();
+  for (const policy of policies.items) {
+    const [name, restart] = [policy.at("resourceName"), policy.at("restartPolicy").shownAt(policies.path)];
+    policy.addTo(seen, name.text);
+    name.shownAt(policies.path).requireOneOf(["cpu", "memory"]);
+    restart.requireOneOf(["NotRequired", "RestartContainer"]);
+    if (spec?.restartPolicy === "Never" && restart.text !== "NotRequired")
+      restart.invalid("must be 'NotRequired' when pod `restartPolicy` is 'Never'");
+  }
+}
+
+function validateNoRestartOnResize(container: Place): void {
+  for (const restart of container.at("resizePolicy").items.map((policy) => policy.at("restartPolicy")))
+    if (restart.text === "RestartContainer")
+      restart.invalid("must not be set to 'RestartContainer' for non-sidecar initContainers");
+}
+
+/** A container uses each claim of its pod, or each request of one, at most once (validateResourceClaimNames). */
+function validateClaims(container: Place, { spec }: Surroundings): void {
+  const names = top(spec ?? {})
+    .at("resourceClaims")
+    .items.map((claim) => claim.at("name").text)
+    .filter(Boolean)
+    .toSorted();
+  const used: (readonly [name: string, request: string])[] = [];
+  for (const claim of container.at("resources").at("claims").items) {
+    const [name, request] = [claim.at("name").text, claim.at("request").text];
+    if (!claim.at("name").shownAt(claim.path).require()) continue;
+    claim.at("request").checkUnlessEmpty(dnsLabel);
+    if (used.some(([other, part]) => other === name && (part === request || part === "" || request === "")))
+      claim.errors.push(duplicate(claim.path, name));
+    used.push([name, request]);
+    if (names.includes(name)) continue;
+    const error = notFound(claim.path, name);
+    const list = names.length === 0 ? " which is empty" : `: ${names.join(", ")}`;
+    claim.errors.push({
+      ...error,
+      message: `${error.message}: must be one of the names in pod.spec.resourceClaims${list}`,
+    });
+  }
 }
 
 const RULES_MAX = 20;
@@ -139,97 +215,75 @@ function validatePorts(ports: readonly ContainerPort[], field: string, errors: E
   });
 }
 
-interface EnvironmentVariable {
-  readonly name?: string;
-  readonly value?: string;
-  readonly valueFrom?: { readonly [source: string]: Json | undefined };
-}
-
-/** Checks the names of variables and their sources (ValidateEnv). */
-function validateEnvironment(variables: readonly Json[], field: string, errors: Errors): void {
-  variables.forEach((value, index) => {
-    const { name, value: text, valueFrom } = value as EnvironmentVariable;
-    const at = `${field}[${index}]`;
-    if (!name) errors.push(required(`${at}.name`));
-    else invalidAll(errors, `${at}.name`, name, environmentName(name));
-    if (valueFrom === undefined) return;
-    const sources = Object.keys(valueFrom);
-    if (sources.length === 0)
-      errors.push(
-        invalid(
-          `${at}.valueFrom`,
-          "",
-          "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`",
-        ),
-      );
-    if (text !== undefined && text !== "" && sources.length > 0)
-      errors.push(invalid(`${at}.valueFrom`, "", "may not be specified when `value` is not empty"));
-    if (sources.length > 1)
-      errors.push(invalid(`${at}.valueFrom`, "", "may not have more than one field specified at a time"));
-    for (const source of ["configMapKeyRef", "secretKeyRef"])
-      validateKey(valueFrom[source], `${at}.valueFrom.${source}`, errors);
-  });
-}
-
-function validateKey(reference: Json | undefined, field: string, errors: Errors): void {
-  if (reference === undefined) return;
-  const { name, key } = reference as { readonly name?: string; readonly key?: string };
-  if (!name) errors.push(required(`${field}.name`));
-  if (!key) errors.push(required(`${field}.key`));
-  else invalidAll(errors, `${field}.key`, key, configKey(key));
-}
-
-/** Checks ConfigMaps and Secrets that provide all their keys as variables (ValidateEnvFrom). */
-function validateEnvironmentSources(sources: readonly Json[], field: string, errors: Errors): void {
-  sources.forEach((value, index) => {
-    const { configMapRef, secretRef } = value as {
-      readonly configMapRef?: { readonly name?: string };
-      readonly secretRef?: { readonly name?: string };
-    };
-    const at = `${field}[${index}]`;
-    if (configMapRef === undefined && secretRef === undefined)
-      errors.push(invalid(at, "", "must specify one of: `configMapRef` or `secretRef`"));
-    if (configMapRef !== undefined && secretRef !== undefined)
-      errors.push(invalid(at, "", "may not have more than one field specified at a time"));
-    if (configMapRef !== undefined) validateReference(configMapRef.name, `${at}.configMapRef.name`, errors);
-    if (secretRef !== undefined) validateReference(secretRef.name, `${at}.secretRef.name`, errors);
-  });
-}
-
-function validateReference(name: string | undefined, field: string, errors: Errors): void {
-  if (!name) errors.push(required(field));
-  else invalidAll(errors, field, name, dnsSubdomain(name));
-}
-
 /** A mount needs a volume of the pod and a path of its own (ValidateVolumeMounts). */
-function validateMounts(mounts: readonly Json[], field: string, around: Surroundings, errors: Errors): void {
+function validateMounts(container: Place, around: Surroundings): void {
+  const mounts = container.at("volumeMounts");
   const paths = new Set<string>();
-  mounts.forEach((value, index) => {
-    const { name, mountPath, subPath } = value as {
-      readonly name?: string;
-      readonly mountPath?: string;
-      readonly subPath?: string;
-    };
-    const at = `${field}[${index}]`;
-    if (!name) errors.push(required(`${at}.name`));
-    else if (around.volumes !== null && !around.volumes.has(name)) errors.push(notFound(`${at}.name`, name));
-    if (!mountPath) errors.push(required(`${at}.mountPath`));
-    else {
-      if (paths.has(mountPath)) errors.push(invalid(`${at}.mountPath`, mountPath, "must be unique"));
-      paths.add(mountPath);
+  for (const mount of mounts.items) {
+    const [name, path] = [mount.at("name"), mount.at("mountPath")];
+    name.require();
+    if (around.volumes?.has(name.text) === false) name.errors.push(notFound(name.path, name.text));
+    path.require();
+    if (paths.has(path.text)) path.invalid("must be unique");
+    paths.add(path.text);
+    // Most mounts have nothing else.
+    if (Object.keys(mount.value as object).some((field) => !PLAIN_MOUNT.includes(field)))
+      validateMountOptions(mount, mounts, container);
+  }
+}
+
+const PLAIN_MOUNT = ["name", "mountPath", "readOnly"];
+
+/** Most of these errors have the path of the list, without a position. */
+function validateMountOptions(mount: Place, mounts: Place, container: Place): void {
+  const option = (name: string) => mount.at(name).shownAt(`${mounts.path}.${name}`);
+  option("subPath").check(descendingPath);
+  option("subPathExpr").check(descendingPath);
+  if (!option("subPath").isEmpty && !option("subPathExpr").isEmpty)
+    mount.at("subPathExpr").invalid("subPathExpr and subPath are mutually exclusive");
+  const [propagation, recursive] = [option("mountPropagation"), option("recursiveReadOnly")];
+  propagation.oneOf(["Bidirectional", "HostToContainer", "None"]);
+  if (propagation.text === "Bidirectional" && container.at("securityContext").at("privileged").value !== true)
+    propagation.forbid("Bidirectional mount propagation is available only to privileged containers");
+  recursive.oneOf(["Disabled", "Enabled", "IfPossible"]);
+  if (recursive.text !== "Enabled" && recursive.text !== "IfPossible") return;
+  if (mount.at("readOnly").value !== true) recursive.forbid("may only be specified when readOnly is true");
+  if (propagation.isSet && propagation.text !== "None")
+    recursive.forbid("may only be specified when mountPropagation is None or not specified");
+}
+
+/** A block device is a claim that the container does not also mount (ValidateVolumeDevices). */
+function validateDevices(container: Place, { volumes, spec }: Surroundings): void {
+  const [names, paths] = [new Set<string>(), new Set<string>()];
+  for (const device of container.at("volumeDevices").items) {
+    const [name, path] = [device.at("name"), device.at("devicePath")];
+    if (name.require() && names.has(name.text)) name.invalid("must be unique");
+    const volume = spec?.volumes?.find((one) => one.name === name.text);
+    if (volumes?.has(name.text) === false) name.errors.push(notFound(name.path, name.text));
+    else if (volume !== undefined && volume.persistentVolumeClaim === undefined && volume.ephemeral === undefined)
+      name.invalid("can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode");
+    path.require();
+    if (paths.has(path.text)) path.invalid("must be unique");
+    if (noBacksteps(path.text).length > 0) path.invalid("can not contain backsteps ('..')");
+    names.add(name.text);
+    paths.add(path.text);
+    for (const mount of container.at("volumeMounts").items) {
+      if (mount.at("name").text === name.text) {
+        mount.at("name").invalid("must not already exist in volumeDevices");
+        name.invalid("must not already exist in volumeMounts");
+      }
+      if (mount.at("mountPath").text !== path.text) continue;
+      mount.at("mountPath").invalid("must not already exist as a path in volumeDevices");
+      path.invalid("must not already exist as a path in volumeMounts");
     }
-    if (subPath?.startsWith("/")) errors.push(invalid(`${at}.subPath`, subPath, "must be a relative path"));
-    if (subPath?.split("/").includes("..")) errors.push(invalid(`${at}.subPath`, subPath, "must not contain '..'"));
-  });
+  }
 }
 
 /** Checks the amounts. A request must not exceed its limit (ValidateContainerResourceRequirements). */
 export function validateResources(resources: ResourceRequirements | undefined, field: string, errors: Errors): void {
   if (resources === undefined) return;
-  const before = errors.length;
   validateResourceList(resources.limits, `${field}.limits`, errors);
   validateResourceList(resources.requests, `${field}.requests`, errors);
-  if (errors.length > before) return;
   const { requests = {}, limits = {} } = resources;
   validateRequestsWithinLimits(requests, limits, field, errors);
   const names = [...Object.keys(requests), ...Object.keys(limits)];
@@ -246,7 +300,7 @@ function validateRequestsWithinLimits(
   for (const name of Object.keys(requests)) {
     const limit = limits[name];
     const request = requests[name]!;
-    const isExtended = name.includes("/") || name.startsWith("hugepages-");
+    const isExtended = !isOvercommitted(name);
     if (limit === undefined) {
       if (isExtended) errors.push(required(`${field}.limits`, "Limit must be set for non overcommitable resources"));
     } else if (isExtended && compareQuantities(request, limit) !== 0)

@@ -4,13 +4,15 @@ import { validateNotNegative, validateOneOf } from "./common.ts";
 import { scheduleError } from "./cron-schedule.ts";
 import { type Errors, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import { validateJobSpec } from "./job.ts";
-import { validateAnnotations, validateLabels } from "./meta.ts";
+import { jobTemplateDefaults, validateJobSpec } from "./job.ts";
 import { dnsSubdomain } from "./names.ts";
-import { podTemplateDefaults } from "./pod-defaults.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
 
 /** The names of the jobs add 11 characters, and must have at most 63 (batch/validation ValidateCronJobCreate). */
 const NAME_CHARACTERS_MAX = 52;
+
+/** The form of the names in the time zone database, which is not at hand: `Europe/Berlin`, `Etc/GMT+1`, `UTC`. */
+const ZONE = /^[A-Z][\w+-]{1,13}(\/[A-Z][\w+-]{1,13}){0,2}$/;
 
 export const CRON_JOB: KindRules<CronJob> = {
   name: (name) =>
@@ -21,6 +23,7 @@ export const CRON_JOB: KindRules<CronJob> = {
   defaults: (job) => mapped(job, "spec", cronJobDefaults),
   create: (job) => ({ ...job, status: {} }),
   validate: validateCronJob,
+  warnings: (job, old) => workloadWarnings(job, old, ["spec", "jobTemplate", "spec", "template"]),
 };
 
 /** By default, three successful and one failed job are kept (batch/v1 SetDefaults_CronJob). */
@@ -32,9 +35,7 @@ function cronJobDefaults(spec: CronJobSpec): CronJobSpec {
     failedJobsHistoryLimit: 1,
   });
   // Only the pod template gets defaults here. The other defaults of a job are set when it is created.
-  return mapped(result, "jobTemplate", (template) =>
-    mapped(template, "spec", (job) => mapped(job, "template", podTemplateDefaults)),
-  );
+  return mapped(result, "jobTemplate", (template) => mapped(template, "spec", jobTemplateDefaults));
 }
 
 /** Checks the schedule, the policies, the limits and the job template (batch/validation validateCronJobSpec). */
@@ -46,8 +47,6 @@ function validateCronJob(job: CronJob, errors: Errors): void {
   validateNotNegative(spec.successfulJobsHistoryLimit, "spec.successfulJobsHistoryLimit", errors);
   validateNotNegative(spec.failedJobsHistoryLimit, "spec.failedJobsHistoryLimit", errors);
   const template: Partial<JobSpec> = spec.jobTemplate?.spec ?? {};
-  validateLabels(spec.jobTemplate?.metadata?.labels, "spec.jobTemplate.labels", errors);
-  validateAnnotations(spec.jobTemplate?.metadata?.annotations, "spec.jobTemplate.annotations", errors);
   validateJobSpec(template, "spec.jobTemplate.spec", errors);
   if (template.selector !== undefined)
     errors.push(invalid("spec.jobTemplate.spec.selector", template.selector, "`selector` will be auto-generated"));
@@ -63,11 +62,11 @@ function validateSchedule({ schedule, timeZone }: Partial<CronJobSpec>, errors: 
   }
   const error = scheduleError(schedule);
   if (error !== null) errors.push(invalid("spec.schedule", schedule, error));
-  if (schedule.includes("TZ") && timeZone !== undefined)
-    errors.push(invalid("spec.schedule", schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule"));
-  else if (schedule.includes("TZ"))
+  if (schedule.includes("TZ"))
     errors.push(invalid("spec.schedule", schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
   if (timeZone === "") errors.push(invalid("spec.timeZone", timeZone, "timeZone must be nil or non-empty string"));
+  else if (timeZone !== undefined && timeZone.toLowerCase() !== "local" && !ZONE.test(timeZone))
+    errors.push(invalid("spec.timeZone", timeZone, `unknown time zone ${timeZone}`));
   else if (timeZone?.toLowerCase() === "local")
     errors.push(
       invalid(

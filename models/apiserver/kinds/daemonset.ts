@@ -1,15 +1,19 @@
+import { deepEqual } from "../../machinery/equality.ts";
 import type { DaemonSet, DaemonSetSpec } from "../../machinery/kinds/index.ts";
+import { withMeta } from "../../machinery/meta.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { isZero, validateNotMoreThan100Percent, validateNotNegative, validatePositiveIntOrPercent } from "./common.ts";
 import { type Errors, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
 import { podTemplateDefaults } from "./pod-defaults.ts";
 import {
+  validateCounts,
   validateImmutable,
   validateLastingTemplate,
   validateSelectedTemplate,
   validateSelector,
 } from "./pod-template.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
 
 const NO_STATUS = { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 };
 
@@ -18,9 +22,22 @@ export const DAEMON_SET: KindRules<DaemonSet> = {
   defaults: (set) => mapped(set, "spec", daemonSetDefaults),
   create: (set) => ({ ...set, status: NO_STATUS }),
   validate: validateDaemonSet,
+  validateSentStatus: validateCounts,
+  stamp: withTemplateGeneration,
+  warnings: workloadWarnings,
   validateUpdate: (set, old, errors) =>
     validateImmutable(set.spec.selector, old.spec.selector, "spec.selector", errors),
 };
+
+const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
+
+/** An annotation counts the changes of the template (apps/daemonset strategy; apps/v1 conversion.go). */
+function withTemplateGeneration(set: DaemonSet, old: DaemonSet | null): DaemonSet {
+  const before = Number((old ?? set).metadata.annotations?.[TEMPLATE_GENERATION]) || 0;
+  if (old !== null && before === 0) return set;
+  const count = old === null ? Math.max(1, before) : before + Number(!deepEqual(set.spec.template, old.spec.template));
+  return withMeta(set, { annotations: { ...set.metadata.annotations, [TEMPLATE_GENERATION]: String(count) } });
+}
 
 /** The default is a rolling update that replaces one pod at a time (apps/v1 SetDefaults_DaemonSet). */
 function daemonSetDefaults(spec: DaemonSetSpec): DaemonSetSpec {
@@ -43,7 +60,7 @@ function validateDaemonSet(set: DaemonSet, errors: Errors): void {
   const spec: Partial<DaemonSetSpec> = set.spec ?? {};
   validateSelector(spec.selector, "daemonset", "spec.selector", errors);
   validateSelectedTemplate(spec.template, spec.selector, "spec.template", errors);
-  validateLastingTemplate(spec.template, "spec.template", errors);
+  validateLastingTemplate(spec.template, "spec.template", errors, "DaemonSet");
   validateNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   validateNotNegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
   const { type, rollingUpdate } = spec.updateStrategy ?? {};

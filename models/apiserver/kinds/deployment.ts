@@ -6,11 +6,13 @@ import { type Errors, forbidden, invalid, notSupported, required } from "./field
 import { filled, mapped } from "./fill.ts";
 import { podTemplateDefaults } from "./pod-defaults.ts";
 import {
+  validateCounts,
   validateImmutable,
   validateLastingTemplate,
   validateSelectedTemplate,
   validateSelector,
 } from "./pod-template.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
 
 export const DEPLOYMENT: KindRules<Deployment> = {
   // A change of the annotations also increases the generation (apps/deployment strategy PrepareForUpdate).
@@ -21,6 +23,8 @@ export const DEPLOYMENT: KindRules<Deployment> = {
   // An update of the status cannot change the labels (apps/deployment status strategy PrepareForUpdate).
   updateStatus: (deployment, old) => withMetaOf(deployment, old, "labels"),
   validate: validateDeployment,
+  validateSentStatus: validateDeploymentStatus,
+  warnings: workloadWarnings,
   validateUpdate: (deployment, old, errors) =>
     validateImmutable(deployment.spec.selector, old.spec.selector, "spec.selector", errors),
 };
@@ -93,4 +97,17 @@ function validateRollingUpdate(
   if (isZero(maxUnavailable) && isZero(maxSurge))
     errors.push(invalid(`${field}.maxUnavailable`, maxUnavailable, "may not be 0 when `maxSurge` is 0"));
   validateNotMoreThan100Percent(maxUnavailable, `${field}.maxUnavailable`, errors);
+}
+
+/** No count of pods can exceed the number of replicas (apps/validation ValidateDeploymentStatus). */
+function validateDeploymentStatus(deployment: Deployment, old: Deployment, errors: Errors): void {
+  validateCounts(deployment, old, errors);
+  const { status = {} } = deployment;
+  for (const name of ["updatedReplicas", "readyReplicas", "availableReplicas"] as const)
+    if ((status[name] ?? 0) > (status.replicas ?? 0))
+      errors.push(invalid(`status.${name}`, status[name] ?? 0, "cannot be greater than status.replicas"));
+  if ((status.availableReplicas ?? 0) > (status.readyReplicas ?? 0))
+    errors.push(
+      invalid("status.availableReplicas", status.availableReplicas ?? 0, "cannot be greater than readyReplicas"),
+    );
 }

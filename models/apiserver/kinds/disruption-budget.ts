@@ -1,6 +1,7 @@
 import type { PodDisruptionBudget } from "../../machinery/kinds/index.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import {
+  validateConditions,
   validateLabelSelector,
   validateNotMoreThan100Percent,
   validateNotNegative,
@@ -8,11 +9,16 @@ import {
   validatePositiveIntOrPercent,
 } from "./common.ts";
 import { type Errors, invalid } from "./fields.ts";
+import { pathSegment } from "./names.ts";
+import { top } from "./place.ts";
 
 const NO_STATUS = { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 };
 
 export const POD_DISRUPTION_BUDGET: KindRules<PodDisruptionBudget> = {
+  name: pathSegment,
+  hasPlainFinalizers: true,
   generation: specChanged,
+  validateSentStatus: (budget, _old, errors) => validateConditions(top(budget, errors).at("status").at("conditions")),
   create: (budget) => ({ ...budget, status: NO_STATUS }),
   validate: validateBudget,
   validateStatus: ({ status }, _old, errors) => {

@@ -38,3 +38,16 @@ export function mappedList<T>(list: readonly T[], change: (item: T) => T): reado
   }
   return copy ?? list;
 }
+
+/** Any fields of an object whose kind has no TypeScript type. */
+export type Fields = Readonly<Record<string, unknown>>;
+
+/** Replaces the structs at a path by the results of a function. `*` stands for each item of a list. */
+export function mappedAt<T>(value: T, path: string, change: (fields: Fields) => Fields): T {
+  const below = (inner: unknown, [name, ...rest]: readonly string[]): unknown => {
+    if (name === undefined) return change(inner as Fields);
+    if (name === "*") return mappedList(inner as readonly unknown[], (item) => below(item, rest));
+    return mapped(inner as Fields, name, (field) => below(field, rest));
+  };
+  return below(value, path.split(".")) as T;
+}

@@ -1,9 +1,12 @@
 /** HorizontalPodAutoscalers (kubernetes pkg/apis/autoscaling/v2/defaults.go, pkg/apis/autoscaling/validation). */
 import type { HorizontalPodAutoscaler, MetricSpec, ScalingRules } from "../../machinery/kinds/index.ts";
+import { compareQuantities } from "../../machinery/quantity.ts";
 import type { KindRules } from "./base.ts";
-import { validateNotNegative, validateQuantity } from "./common.ts";
+import { containerResourceName, validateNotNegative, validateQuantity } from "./common.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
+import { dnsLabel, pathSegment } from "./names.ts";
+import { Place } from "./place.ts";
 
 const CPU: readonly MetricSpec[] = [
   { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 80 } } },
@@ -34,6 +37,15 @@ export const HORIZONTAL_POD_AUTOSCALER: KindRules<HorizontalPodAutoscaler> = {
       ),
     ),
   validate,
+  // The version of an unchanged target is not checked again (validationOptionsForHorizontalPodAutoscaler).
+  validateVersion(_version, { spec }, old, errors) {
+    const { apiVersion, kind } = spec.scaleTargetRef ?? {};
+    if (old !== null && old.spec.scaleTargetRef.apiVersion === apiVersion && old.spec.scaleTargetRef.kind === kind)
+      return;
+    new Place(apiVersion, "spec.scaleTargetRef.apiVersion", errors).check((text) =>
+      groupVersion(text, kind !== "ReplicationController"),
+    );
+  },
   validateStatus: ({ status }, _old, errors) => {
     validateNotNegative(status?.currentReplicas, "status.currentReplicas", errors);
     validateNotNegative(status?.desiredReplicas, "status.desiredReplicas", errors);
@@ -47,49 +59,90 @@ function validate({ spec }: HorizontalPodAutoscaler, errors: Errors): void {
   if (!maxReplicas) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
   else if (maxReplicas < minReplicas)
     errors.push(invalid("spec.maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`"));
-  for (const name of ["kind", "name"] as const)
-    if (!scaleTargetRef?.[name]) errors.push(required(`spec.scaleTargetRef.${name}`));
-  metrics.forEach((metric, index) => {
-    validateMetric(metric, `spec.metrics[${index}]`, errors);
-  });
+  validateTargetNames(new Place(scaleTargetRef, "spec.scaleTargetRef", errors));
+  new Place(metrics, "spec.metrics", errors).items.forEach(validateMetric);
+  if (minReplicas === 0 && !metrics.some(({ type }) => type === "Object" || type === "External"))
+    errors.push(
+      forbidden(
+        "spec.metrics",
+        "must specify at least one Object or External metric to support scaling to zero replicas",
+      ),
+    );
   for (const name of ["scaleUp", "scaleDown"] as const)
     if (behavior?.[name] !== undefined) validateRules(behavior[name], `spec.behavior.${name}`, errors);
 }
 
-const SOURCES = {
-  ContainerResource: "containerResource",
-  External: "external",
+function validateTargetNames(reference: Place): void {
+  reference.at("kind").requireValid(pathSegment);
+  reference.at("name").requireValid(pathSegment);
+}
+
+/** ValidateAPIVersion. */
+function groupVersion(text: string, needsGroup: boolean): readonly string[] {
+  if (text.split("/").length > 2) return [`unexpected GroupVersion string: ${text}`];
+  return needsGroup && text.indexOf("/") <= 0 ? ["apiVersion must specify API group"] : [];
+}
+
+/** The fields for the types of metrics, in the order in which the API looks at them. */
+const SOURCES: Readonly<Record<string, string>> = {
   Object: "object",
+  External: "external",
   Pods: "pods",
   Resource: "resource",
-} as const;
+  ContainerResource: "containerResource",
+};
 
-function validateMetric(metric: MetricSpec, field: string, errors: Errors): void {
-  const source = SOURCES[metric.type];
-  if (source === undefined) {
-    errors.push(notSupported(`${field}.type`, metric.type ?? "", Object.keys(SOURCES)));
+/** A metric has the source of its type, and no other (validateMetricSpec). */
+function validateMetric(metric: Place): void {
+  const type = metric.at("type");
+  const source = Object.hasOwn(SOURCES, type.text) ? SOURCES[type.text] : undefined;
+  type.require("must specify a metric source type");
+  if (source === undefined) type.unsupported(Object.keys(SOURCES).toSorted());
+  const given = metric.present(...Object.values(SOURCES));
+  if (given[0] !== undefined) validateSource(metric.at(given[0]), given[0]);
+  if (source !== undefined && !given.includes(source))
+    metric.at(source).missing("must populate information for the given metric source");
+  if (given.length > 1)
+    for (const other of given)
+      if (other !== source) metric.at(other).forbid("must populate the given metric source only");
+}
+
+function validateSource(source: Place, kind: string): void {
+  const target = source.at("target");
+  const [value, average, utilization] = [
+    target.at("value"),
+    target.at("averageValue"),
+    target.at("averageUtilization"),
+  ];
+  target.at("type").require("must specify a metric target type");
+  if (!["Utilization", "Value", "AverageValue"].includes(target.at("type").text))
+    target.at("type").invalid("must be either Utilization, Value, or AverageValue");
+  for (const amount of [value, average])
+    if (amount.isSet && compareQuantities(amount.text, 0) <= 0) amount.invalid("must be positive");
+  utilization.atLeast(1, "must be greater than 0");
+  if (kind === "resource" || kind === "containerResource") {
+    if (source.at("name").require("must specify a resource name") && kind !== "resource")
+      source.at("name").check(containerResourceName);
+    if (kind !== "resource") source.at("container").requireValid(dnsLabel, "must specify a container");
+    if (!utilization.isSet && !average.isSet)
+      utilization.missing("must set either a target raw value or a target utilization");
+    if (utilization.isSet && average.isSet)
+      average.forbid("may not set both a target raw value and a target utilization");
     return;
   }
-  if (metric[source] === undefined)
-    errors.push(required(`${field}.${source}`, "must populate information for the given metric source"));
-  for (const other of Object.values(SOURCES))
-    if (other !== source && metric[other] !== undefined)
-      errors.push(forbidden(`${field}.${other}`, "must populate the given metric source only"));
-  if (source !== "resource" && source !== "containerResource") return;
-  const { name, target } = metric[source] ?? {};
-  const at = `${field}.${source}`;
-  if (metric[source] !== undefined && !name) errors.push(required(`${at}.name`, "must specify a resource name"));
-  if (target === undefined) return;
-  const { averageUtilization, averageValue } = target;
-  if (averageUtilization === undefined && averageValue === undefined)
-    errors.push(
-      required(`${at}.target.averageUtilization`, "must set either a target raw value or a target utilization"),
-    );
-  else if (averageUtilization !== undefined && averageValue !== undefined)
-    errors.push(forbidden(`${at}.target.averageValue`, "may not set both a target raw value and a target utilization"));
-  if (averageUtilization !== undefined && averageUtilization < 1)
-    errors.push(invalid(`${at}.target.averageUtilization`, averageUtilization, "must be greater than 0"));
-  if (averageValue !== undefined) validateQuantity(averageValue, `${at}.target.averageValue`, errors);
+  source.at("metric").at("name").requireValid(pathSegment, "must specify a metric name");
+  if (kind === "pods" && !average.isSet) average.missing("must specify a positive target averageValue");
+  if (kind === "object") {
+    validateTargetNames(source.at("describedObject"));
+    source
+      .at("describedObject")
+      .at("apiVersion")
+      .check((text) => groupVersion(text, false));
+    if (!value.isSet && !average.isSet) average.missing("must set either a target value or averageValue");
+  }
+  if (kind !== "external") return;
+  if (!value.isSet && !average.isSet) average.missing("must set either a target value for metric or a per-pod target");
+  if (value.isSet && average.isSet) value.forbid("may not set both a target value for metric and a per-pod target");
 }
 
 const WINDOW_MAX = 3600;
@@ -103,6 +156,8 @@ function validateRules(rules: ScalingRules, field: string, errors: Errors): void
   if (window > WINDOW_MAX) errors.push(invalid(at, window, `must be less than or equal to ${WINDOW_MAX}`));
   if (!["Disabled", "Max", "Min"].includes(selectPolicy))
     errors.push(notSupported(`${field}.selectPolicy`, selectPolicy, ["Disabled", "Max", "Min"]));
+  const tolerance = new Place(rules, field, errors).at("tolerance");
+  if (tolerance.isSet) validateQuantity(tolerance.text, tolerance.path, errors);
   if (policies.length === 0) errors.push(required(`${field}.policies`, "must specify at least one Policy"));
   policies.forEach(({ type, value, periodSeconds }, index) => {
     const place = `${field}.policies[${index}]`;

@@ -30,6 +30,7 @@ import { SERVICE } from "./service.ts";
 import { SERVICE_ACCOUNT } from "./service-account.ts";
 import { CONTROLLER_REVISION, ENDPOINT_SLICE, EVENT, LEASE } from "./small-kinds.ts";
 import { STATEFUL_SET } from "./statefulset.ts";
+import { STORED_KINDS } from "./stored-kinds.ts";
 
 const STRATEGIES: ReadonlyMap<string, Strategy> = new Map(
   [
@@ -76,6 +77,7 @@ const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([
   other(CLUSTER_ROLE_BINDINGS, `${RBAC_GROUP}/v1`, "ClusterRoleBinding", CLUSTER_ROLE_BINDING),
   other("serviceaccounts", "v1", "ServiceAccount", SERVICE_ACCOUNT),
   other(SIGNING_REQUESTS, "certificates.k8s.io/v1", "CertificateSigningRequest", SIGNING_REQUEST),
+  ...STORED_KINDS.map((row) => other(...row)),
   other("ingresses.networking.k8s.io", "networking.k8s.io/v1", "Ingress", INGRESS),
 ]);
 

@@ -1,8 +1,11 @@
 /** The rules for Ingresses (networking/validation ValidateIngress). */
+
 import type { KubeObject } from "../../machinery/kinds/index.ts";
+import { legacyIpFlaws } from "../../machinery/net/index.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { type Errors, invalid, invalidAll, notSupported, required } from "./fields.ts";
-import { dnsLabel, dnsSubdomain, ipAddress, portName, portNumber, wildcardSubdomain } from "./names.ts";
+import { dnsLabel, dnsSubdomain, ipAddress, pathSegment, portName, portNumber, wildcardSubdomain } from "./names.ts";
+import { Place, top } from "./place.ts";
 
 interface Backend {
   readonly service?: { readonly name?: string; readonly port?: { readonly name?: string; readonly number?: number } };
@@ -24,6 +27,7 @@ interface Ingress extends KubeObject {
   };
 }
 
+const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const NOT_IN_PATH = ["//", "/./", "/../", "%2f", "%2F"];
 const NOT_AT_END = ["/..", "/."];
@@ -46,13 +50,42 @@ export const INGRESS: KindRules<Ingress> = {
     tls.forEach(({ hosts = [] }, i) => {
       for (const [j, host] of hosts.entries()) validateName(host, `spec.tls[${i}].hosts[${j}]`, errors);
     });
+    for (const one of new Place(tls, "spec.tls", errors).items) one.at("secretName").checkUnlessEmpty(dnsSubdomain);
     if (ingressClassName !== undefined)
       invalidAll(errors, "spec.ingressClassName", ingressClassName, dnsSubdomain(ingressClassName));
   },
+  validateCreate({ metadata, spec }, errors) {
+    const annotated = metadata.annotations?.[CLASS_ANNOTATION];
+    if (annotated !== undefined && annotated !== (spec?.ingressClassName ?? annotated))
+      errors.push(
+        invalid(`annotations.${CLASS_ANNOTATION}`, annotated, "must match `ingressClassName` when both are specified"),
+      );
+  },
+  validateSentStatus: (ingress, _old, errors) =>
+    top(ingress, errors).at("status").at("loadBalancer").at("ingress").items.forEach(validateBalancer),
+  warnings: ({ metadata, spec }, old) =>
+    old === null && metadata.annotations?.[CLASS_ANNOTATION] !== undefined && spec?.ingressClassName === undefined
+      ? [`annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`]
+      : [],
 };
 
+/** Checks the address or the name of a load balancer in a status (ValidateIngressLoadBalancerStatus). */
+export function validateBalancer(balancer: Place): void {
+  balancer.at("ip").checkUnlessEmpty(ipAddress);
+  const host = balancer.at("hostname");
+  host.checkUnlessEmpty(dnsSubdomain);
+  if (legacyIpFlaws(host.text, false).length === 0) host.invalid("must be a DNS name, not an IP address");
+}
+
+/** Checks a reference to an object of any kind (validateIngressTypedLocalObjectReference). */
+export function validateReference(reference: Place): void {
+  reference.at("apiGroup").checkIfSet(dnsSubdomain);
+  reference.at("kind").requireValid(pathSegment);
+  reference.at("name").requireValid(pathSegment);
+}
+
 function validateHost(host: string, at: string, errors: Errors): void {
-  if (ipAddress(host).length === 0) errors.push(invalid(at, host, "must be a DNS name, not an IP address"));
+  if (legacyIpFlaws(host, false).length === 0) errors.push(invalid(at, host, "must be a DNS name, not an IP address"));
   validateName(host, at, errors);
 }
 
@@ -62,8 +95,11 @@ function validateName(host: string, at: string, errors: Errors): void {
 
 /** validateHTTPIngressPath */
 function validatePath({ path = "", pathType, backend = {} }: Path, at: string, errors: Errors): void {
-  if (pathType === undefined) errors.push(required(`${at}.pathType`, "pathType must be specified"));
-  else if (!PATH_TYPES.includes(pathType)) errors.push(notSupported(`${at}.pathType`, pathType, PATH_TYPES));
+  if (pathType === undefined) {
+    errors.push(required(`${at}.pathType`, "pathType must be specified"));
+    return;
+  }
+  if (!PATH_TYPES.includes(pathType)) errors.push(notSupported(`${at}.pathType`, pathType, PATH_TYPES));
   else if (pathType === "ImplementationSpecific") {
     if (path !== "" && !path.startsWith("/")) errors.push(invalid(`${at}.path`, path, "must be an absolute path"));
   } else {
@@ -82,10 +118,8 @@ function validatePath({ path = "", pathType, backend = {} }: Path, at: string, e
 function validateBackend({ service, resource }: Backend, at: string, errors: Errors): void {
   if (service !== undefined && resource !== undefined)
     errors.push(invalid(at, "", "cannot set both resource and service backends"));
-  else if (resource !== undefined) {
-    for (const field of ["kind", "name"] as const)
-      if (!resource[field]) errors.push(required(`${at}.resource.${field}`));
-  } else if (service !== undefined) {
+  else if (resource !== undefined) validateReference(new Place(resource, `${at}.resource`, errors));
+  else if (service !== undefined) {
     const { name = "", port: { name: portOf = "", number = 0 } = {} } = service;
     if (name === "") errors.push(required(`${at}.service.name`));
     else invalidAll(errors, `${at}.service.name`, name, dnsLabel(name));

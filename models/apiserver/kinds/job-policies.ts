@@ -114,7 +114,7 @@ export function validateSuccessPolicy(
 }
 
 /** How many indexes a text such as `0,2-4` names, or what is wrong with it (validateIndexesFormat). */
-function countIndexes(text: string, completions: number): number | string {
+export function countIndexes(text: string, completions: number): number | string {
   let [total, before] = [0, -1];
   for (const part of text === "" ? [] : text.split(",")) {
     const limits = part.split("-");

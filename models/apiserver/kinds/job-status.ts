@@ -1,10 +1,13 @@
 /** Checks the status of a Job (kubernetes pkg/apis/batch/validation/validation.go, validateJobStatus). */
+
 import { isConditionTrue } from "../../machinery/conditions.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Job, JobStatus } from "../../machinery/kinds/index.ts";
 import { wallOf } from "../../machinery/time.ts";
 import { validateNotNegative } from "./common.ts";
 import { type Errors, invalid, required, withoutValue } from "./fields.ts";
+import { countIndexes } from "./job-policies.ts";
+import { Place } from "./place.ts";
 
 const END = ["Complete", "Failed"] as const;
 const COUNTS = ["active", "succeeded", "failed", "ready", "terminating"] as const;
@@ -94,4 +97,29 @@ function validateEnd({ spec, status = {} }: Job, isLookedAt: (name: keyof JobSta
     errors.push(invalid("status.uncountedTerminatedPods", uncounted, "must be empty for finished job"));
   if (isLookedAt("terminating") && terminating > 0)
     errors.push(invalid("status.terminating", terminating, "terminating>0 is invalid for finished job"));
+}
+
+/** The rules for a status that the controller of the cluster never breaks (validateJobStatus). */
+export function validateSentJobStatus({ spec, status = {} }: Job, { status: old = {} }: Job, errors: Errors): void {
+  const place = new Place(status, "status", errors);
+  const uncounted = place.at("uncountedTerminatedPods");
+  const seen = new Set<string>();
+  for (const uid of [...uncounted.at("succeeded").items, ...uncounted.at("failed").items])
+    if (uid.isEmpty) uid.invalid("must not be empty");
+    else uid.addTo(seen);
+  for (const name of ["completedIndexes", "failedIndexes"] as const) {
+    const indexes = place.at(name);
+    if (!indexes.isSet || status[name] === old[name]) continue;
+    const count = spec.completions === undefined ? 0 : countIndexes(indexes.text, spec.completions);
+    if (typeof count === "string" && (name === "completedIndexes" || spec.backoffLimitPerIndex !== undefined))
+      indexes.invalid(`error parsing ${name}: ${count}`);
+    if (name === "completedIndexes" && spec.completionMode !== "Indexed")
+      indexes.invalid("cannot set non-empty completedIndexes when non-indexed completion mode");
+    if (name === "failedIndexes" && spec.backoffLimitPerIndex === undefined)
+      indexes.invalid("cannot set non-null failedIndexes when backoffLimitPerIndex is null");
+  }
+  if (!has(status, "SuccessCriteriaMet")) return;
+  for (const type of ["Failed", "FailureTarget"])
+    if (has(status, type))
+      errors.push(withoutValue("status.conditions", `cannot set SuccessCriteriaMet=True and ${type}=true conditions`));
 }

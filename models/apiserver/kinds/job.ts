@@ -1,4 +1,4 @@
-import type { Job, JobSpec, StringMap } from "../../machinery/kinds/index.ts";
+import type { Job, JobSpec, PodFailurePolicyRule, StringMap } from "../../machinery/kinds/index.ts";
 import {
   LEGACY_JOB_NAME_LABEL,
   LEGACY_JOB_UID_LABEL,
@@ -6,15 +6,17 @@ import {
   JOB_UID_LABEL as UID_LABEL,
 } from "../../machinery/well-known.ts";
 import { type KindRules, specChanged } from "./base.ts";
-import { selects, validateLabelSelector, validateNotNegative, validateOneOf } from "./common.ts";
+import { isValidSelector, selects, validateLabelSelector, validateNotNegative, validateOneOf } from "./common.ts";
 import { type Errors, invalid, notSupported, required } from "./fields.ts";
-import { filled, mapped } from "./fill.ts";
+import { filled, mapped, mappedList } from "./fill.ts";
 import { validateFailurePolicy, validateJobTemplateUpdate, validateSuccessPolicy } from "./job-policies.ts";
-import { validateJobStatus } from "./job-status.ts";
-import { dnsLabel } from "./names.ts";
+import { validateJobStatus, validateSentJobStatus } from "./job-status.ts";
+import { dnsLabel, domainPrefixedPath } from "./names.ts";
+import { Place } from "./place.ts";
 import { podTemplateDefaults } from "./pod-defaults.ts";
 import { validatePodTemplate } from "./pod-spec.ts";
 import { validateImmutable } from "./pod-template.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
 
 export const JOB: KindRules<Job> = {
   generation: specChanged,
@@ -22,6 +24,12 @@ export const JOB: KindRules<Job> = {
   // The Job takes its labels from the template again, which now has the generated ones.
   create: (job) => labelled(generateSelector({ ...job, status: {} })),
   validate: validateJob,
+  validateCreate(job, errors) {
+    validateGeneratedSelector(job, errors);
+    validateHostname(job, errors);
+  },
+  validateSentStatus: validateSentJobStatus,
+  warnings: workloadWarnings,
   validateUpdate: validateJobUpdate,
   validateStatus: validateJobStatus,
   // A deletion that names no propagation leaves the pods of a Job (batch/job strategy DefaultGarbageCollectionPolicy).
@@ -53,6 +61,18 @@ function jobSpecDefaults(spec: JobSpec): JobSpec {
     podReplacementPolicy: spec.podFailurePolicy === undefined ? "TerminatingOrFailed" : "Failed",
     manualSelector: false,
   });
+  return jobTemplateDefaults(result);
+}
+
+/** The defaults that a Job shares with the template of a CronJob (SetDefaults_PodFailurePolicyOnPodConditionsPattern). */
+export function jobTemplateDefaults(spec: JobSpec): JobSpec {
+  const complete = (rule: PodFailurePolicyRule) =>
+    mapped(rule, "onPodConditions", (patterns) =>
+      mappedList(patterns, (pattern) => (pattern.status ? pattern : { ...pattern, status: "True" })),
+    );
+  const result = mapped(spec, "podFailurePolicy", (policy) =>
+    mapped(policy, "rules", (rules) => mappedList(rules, complete)),
+  );
   return mapped(result, "template", podTemplateDefaults);
 }
 
@@ -84,16 +104,11 @@ function generateSelector(job: Job): Job {
 /** Checks a Job with its name, selector and template (batch/validation ValidateJob). */
 function validateJob(job: Job, errors: Errors): void {
   const spec: Partial<JobSpec> = job.spec ?? {};
-  validateGeneratedSelector(job, errors);
   validateJobSpec(spec, "spec", errors);
-  validateHostname(job, errors);
-  if (spec.selector === undefined) {
-    errors.push(required("spec.selector"));
-    return;
-  }
+  if (spec.selector === undefined) errors.push(required("spec.selector"));
   validateLabelSelector(spec.selector, "spec.selector", errors);
   const labels = spec.template?.metadata?.labels;
-  if (!selects(spec.selector, labels))
+  if (spec.selector === undefined || (isValidSelector(spec.selector) && !selects(spec.selector, labels)))
     errors.push(invalid("spec.template.metadata.labels", labels ?? {}, "`selector` does not match template `labels`"));
 }
 
@@ -117,6 +132,8 @@ function validateGeneratedSelector(job: Job, errors: Errors): void {
   }
   const labels = job.spec.template?.metadata?.labels ?? {};
   for (const [label, expected] of [
+    [LEGACY_JOB_UID_LABEL, uid],
+    [LEGACY_JOB_NAME_LABEL, name],
     [UID_LABEL, uid],
     [NAME_LABEL, name],
   ] as const)
@@ -124,9 +141,10 @@ function validateGeneratedSelector(job: Job, errors: Errors): void {
       errors.push(
         labels[label] === undefined
           ? required(`spec.template.metadata.labels[${label}]`, `must be '${expected}'`)
-          : invalid("spec.template.metadata.labels", labels, `must be '${expected}'`),
+          : invalid(`spec.template.metadata.labels[${label}]`, labels, `must be '${expected}'`),
       );
   if (
+    isValidSelector(job.spec.selector) &&
     !selects(job.spec.selector, {
       [UID_LABEL]: uid,
       [NAME_LABEL]: name,
@@ -165,6 +183,9 @@ export function validateJobSpec(spec: Partial<JobSpec>, field: string, errors: E
       );
   }
   validateIndexLimits(spec, field, errors);
+  const manager = new Place(spec.managedBy, `${field}.managedBy`, errors);
+  if (manager.isSet) manager.requireValid(domainPrefixedPath);
+  manager.maxBytes(63);
   const replacements = spec.podFailurePolicy === undefined ? ["Failed", "TerminatingOrFailed"] : ["Failed"];
   validateOneOf(spec.podReplacementPolicy, replacements, `${field}.podReplacementPolicy`, errors);
   validateFailurePolicy(spec, `${field}.podFailurePolicy`, errors);
@@ -192,6 +213,7 @@ function validateIndexLimits(spec: Partial<JobSpec>, field: string, errors: Erro
   if (spec.completionMode === "Indexed") {
     if (completions !== undefined && maxFailedIndexes !== undefined && maxFailedIndexes > completions)
       errors.push(invalid(`${field}.maxFailedIndexes`, maxFailedIndexes, "must be less than or equal to completions"));
+    if (backoffLimitPerIndex !== undefined) validateLargeJob(new Place(spec, field, errors));
     validateSuccessPolicy(spec, `${field}.successPolicy`, errors);
     return;
   }
@@ -200,6 +222,18 @@ function validateIndexLimits(spec: Partial<JobSpec>, field: string, errors: Erro
     errors.push(invalid(`${field}.backoffLimitPerIndex`, backoffLimitPerIndex, only));
   if (maxFailedIndexes !== undefined) errors.push(invalid(`${field}.maxFailedIndexes`, maxFailedIndexes, only));
   if (successPolicy !== undefined) errors.push(invalid(`${field}.successPolicy`, successPolicy, only));
+}
+
+/** The failed indexes of a Job must fit into its status. */
+function validateLargeJob(spec: Place): void {
+  const atMost = (name: string, most: number, when = "") =>
+    spec.at(name).between(Number.NEGATIVE_INFINITY, most, `must be less than or equal to ${most}${when}`);
+  atMost("maxFailedIndexes", 100_000);
+  if (spec.at("completions").number <= 100_000) return;
+  if (!spec.at("maxFailedIndexes").isSet)
+    spec.at("maxFailedIndexes").missing("must be specified when completions is above 100000");
+  for (const name of ["parallelism", "maxFailedIndexes"])
+    atMost(name, 10_000, " when completions are above 100000 and used with backoff limit per index");
 }
 
 /**

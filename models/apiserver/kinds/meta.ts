@@ -1,7 +1,7 @@
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, ObjectMeta, OwnerReference, StringMap } from "../../machinery/kinds/index.ts";
 import { type Errors, forbidden, IMMUTABLE, invalid, invalidAll, required, tooLong } from "./fields.ts";
-import { dnsLabel, labelValue, qualifiedName } from "./names.ts";
+import { asPrefix, dnsLabel, labelValue, qualifiedName } from "./names.ts";
 
 /** Checks a name, and returns the error messages. */
 export type NameCheck = (name: string) => readonly string[];
@@ -31,7 +31,7 @@ export function validateAnnotations(annotations: StringMap | undefined, field: s
 /** All fields of an owner reference are required (apimachinery api/validation validateOwnerReference). */
 function validateOwnerReference(reference: OwnerReference, field: string, errors: Errors): void {
   const at = (name: string) => `${field}.${name}`;
-  if (!reference.apiVersion || reference.apiVersion.endsWith("/"))
+  if (!reference.apiVersion || !/^([^/]*\/)?[^/]+$/.test(reference.apiVersion))
     errors.push(invalid(at("apiVersion"), reference.apiVersion ?? "", "version must not be empty"));
   if (!reference.kind) errors.push(invalid(at("kind"), reference.kind ?? "", "must not be empty"));
   if (!reference.name) errors.push(invalid(at("name"), reference.name ?? "", "must not be empty"));
@@ -74,7 +74,9 @@ export function validateFinalizers(
   check: FinalizerCheck = validateFinalizerName,
 ): void {
   if (finalizers === undefined) return;
-  for (const finalizer of finalizers) check(finalizer, field, errors);
+  for (const finalizer of finalizers) validateCustomFinalizerName(finalizer, field, errors);
+  if (check !== validateCustomFinalizerName)
+    finalizers.forEach((finalizer, index) => void validateQualified(finalizer, `${field}[${index}]`, errors));
   if (finalizers.includes("orphan") && finalizers.includes("foregroundDeletion"))
     errors.push(invalid(field, finalizers, "finalizer orphan and foregroundDeletion cannot be both set"));
 }
@@ -88,7 +90,12 @@ export const validateCustomFinalizerName: FinalizerCheck = (finalizer, field, er
 /** core/validation ValidateFinalizerName. */
 export function validateFinalizerName(finalizer: string, field: string, errors: Errors): void {
   validateCustomFinalizerName(finalizer, field, errors);
-  if (qualifiedName(finalizer).length === 0 && !finalizer.includes("/") && !STANDARD_FINALIZERS.includes(finalizer))
+  validateQualified(finalizer, field, errors);
+}
+
+/** core/validation validateKubeFinalizerName. */
+function validateQualified(finalizer: string, field: string, errors: Errors): void {
+  if (!finalizer.includes("/") && !STANDARD_FINALIZERS.includes(finalizer))
     errors.push(invalid(field, finalizer, "name is neither a standard finalizer name nor is it fully qualified"));
 }
 
@@ -100,6 +107,8 @@ export function validateObjectMeta(
   errors: Errors,
   finalizer?: FinalizerCheck,
 ): void {
+  const prefix = meta.generateName;
+  if (prefix) invalidAll(errors, "metadata.generateName", prefix, name(asPrefix(prefix)));
   if (!meta.name) errors.push(required("metadata.name", "name or generateName is required"));
   else invalidAll(errors, "metadata.name", meta.name, name(meta.name));
   if (namespaced) {

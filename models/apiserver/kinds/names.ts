@@ -68,7 +68,8 @@ function check(
 
 /** Lowercase letters, digits and `-`, at most 63 characters (IsDNS1123Label). */
 export function dnsLabel(value: string): readonly string[] {
-  return check(value, LABEL, LABEL_MESSAGE, 63);
+  const isDotted = value.includes(".") && SUBDOMAIN.test(value);
+  return check(value, LABEL, isDotted ? "must not contain dots" : LABEL_MESSAGE, 63);
 }
 
 /** DNS labels with dots between them, at most 253 characters (IsDNS1123Subdomain). */
@@ -99,7 +100,7 @@ export function qualifiedName(value: string): readonly string[] {
   const parts = value.split("/");
   if (parts.length > 2)
     return [
-      `${regexMessage(`a qualified name ${QUALIFIED_WORDS}`, QUALIFIED_FORMAT, QUALIFIED_EXAMPLES)} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+      `${regexMessage(`a valid label key ${QUALIFIED_WORDS}`, QUALIFIED_FORMAT, QUALIFIED_EXAMPLES)} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
   const messages: string[] = [];
   if (parts.length === 2) {
@@ -186,4 +187,48 @@ export function percent(value: string): readonly string[] {
 /** An IPv4 or IPv6 address, with the tolerance of older fields (IsValidIPForLegacyField). */
 export function ipAddress(value: string): readonly string[] {
   return legacyIpFlaws(value);
+}
+
+/** A check of the whole text by a pattern, with the message of util/validation. */
+export function matching(
+  format: string,
+  message: string,
+  examples: readonly string[],
+): (value: string) => readonly string[] {
+  const pattern = new RegExp(`^${format}$`);
+  return (value) => (pattern.test(value) ? NONE : [regexMessage(message, format, examples)]);
+}
+
+/** The beginning of a name, which may end with a dash (api/validation, maskTrailingDash). */
+export function asPrefix(prefix: string): string {
+  return prefix.length > 1 && prefix.endsWith("-") ? `${prefix.slice(0, -2)}a` : prefix;
+}
+
+const PATH_FORMAT = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
+const PATH = new RegExp(`^${PATH_FORMAT}$`);
+
+/** A DNS subdomain, a slash and a path (IsDomainPrefixedPath). */
+export function domainPrefixedPath(value: string): readonly string[] {
+  const slash = value.indexOf("/");
+  if (slash <= 0 || slash === value.length - 1) return ['must be a domain-prefixed path (such as "acme.io/foo")'];
+  const ofPath = PATH.test(value.slice(slash + 1))
+    ? []
+    : [`Invalid path (regex used for validation is '${PATH_FORMAT}')`];
+  return [...dnsSubdomain(value.slice(0, slash)), ...ofPath];
+}
+
+/** A path without `..` (core/validation validatePathNoBacksteps). */
+export function noBacksteps(path: string): readonly string[] {
+  return path.split("/").includes("..") ? ["must not contain '..'"] : NONE;
+}
+
+/** A path below a folder (validateLocalDescendingPath). */
+export function descendingPath(path: string): readonly string[] {
+  return path.startsWith("/") ? ["must be a relative path", ...noBacksteps(path)] : noBacksteps(path);
+}
+
+/** The path of a file in a volume. Names that begin with `..` are the kubelet's (ValidateLocalNonReservedPath). */
+export function filePath(path: string): readonly string[] {
+  const isReserved = path.startsWith("..") && !path.startsWith("../");
+  return isReserved ? [...descendingPath(path), "must not start with '..'"] : descendingPath(path);
 }

@@ -1,6 +1,7 @@
 import type { Namespace } from "../../machinery/kinds/index.ts";
 import { NAMESPACE_NAME_LABEL as NAME_LABEL } from "../../machinery/well-known.ts";
 import type { KindRules } from "./base.ts";
+import { type Errors, invalid } from "./fields.ts";
 import { mapped } from "./fill.ts";
 import { validateFinalizerName } from "./meta.ts";
 import { dnsLabel } from "./names.ts";
@@ -8,13 +9,22 @@ import { dnsLabel } from "./names.ts";
 export const NAMESPACE: KindRules<Namespace> = {
   name: dnsLabel,
   defaults: namespaceDefaults,
-  create: newNamespace,
+  create: (namespace) => newNamespace(namespaceDefaults(namespace)),
   // Only the subresource `finalize` can change the finalizers of the spec (core/namespace strategy PrepareForUpdate).
   update: (namespace, old) => (old.spec === undefined ? namespace : { ...namespace, spec: old.spec }),
-  validate: ({ spec }, errors) =>
-    (spec?.finalizers ?? []).forEach((finalizer, index) => {
-      validateFinalizerName(finalizer, `spec.finalizers[${index}]`, errors);
-    }),
+  validate: ({ spec }, errors) => {
+    for (const finalizer of spec?.finalizers ?? []) validateFinalizerName(finalizer, "spec.finalizers", errors);
+  },
+  validateSentStatus: validatePhase,
+  subresources: {
+    finalize: {
+      update: (namespace, { status }) => (status === undefined ? namespace : { ...namespace, status }),
+      validate: ({ spec }, _old, errors) =>
+        (spec?.finalizers ?? []).forEach((finalizer, index) => {
+          validateFinalizerName(finalizer, `spec.finalizers[${index}]`, errors);
+        }),
+    },
+  },
   fields: ({ status }) => ({ "status.phase": status?.phase ?? "" }),
 };
 
@@ -36,4 +46,11 @@ function newNamespace(namespace: Namespace): Namespace {
   const finalizers = namespace.spec?.finalizers ?? [];
   const spec = finalizers.includes("kubernetes") ? { finalizers } : { finalizers: [...finalizers, "kubernetes"] };
   return { ...namespace, spec, status: { phase: "Active" } };
+}
+
+/** The phase follows from the deletion timestamp (core/validation ValidateNamespaceStatusUpdate). */
+function validatePhase({ metadata, status }: Namespace, _old: Namespace, errors: Errors): void {
+  const [phase, state] = metadata.deletionTimestamp === undefined ? ["Active", "empty"] : ["Terminating", "not empty"];
+  if ((status?.phase ?? "Active") !== phase)
+    errors.push(invalid("status.Phase", status?.phase, `may only be '${phase}' if \`deletionTimestamp\` is ${state}`));
 }

@@ -1,10 +1,12 @@
+import { deepEqual } from "../../machinery/equality.ts";
 import type { Node, NodeSpec, Taint } from "../../machinery/kinds/index.ts";
 import { legacyCidrFlaws } from "../../machinery/net/index.ts";
 import type { KindRules } from "./base.ts";
-import { validateOneOf, validateQuantity } from "./common.ts";
+import { validateAmount, validateOneOf } from "./common.ts";
 import { duplicate, type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
 import { mapped } from "./fill.ts";
 import { labelValue, qualifiedName } from "./names.ts";
+import { top } from "./place.ts";
 
 export const NODE: KindRules<Node> = {
   // A kubelet sends the status when it registers its node.
@@ -17,15 +19,42 @@ export const NODE: KindRules<Node> = {
         : status,
     ),
   validate: (node, errors) => {
-    validateTaints(node.spec?.taints ?? [], "spec.taints", errors);
+    validateTaints(node.spec?.taints ?? [], "metadata.taints", errors);
     validateBlocks(node.spec, errors);
-    for (const list of ["capacity", "allocatable"] as const)
-      for (const [name, quantity] of Object.entries(node.status?.[list] ?? {}))
-        validateQuantity(quantity, `status.${list}[${name}]`, errors);
   },
+  validateCreate: validateNodeStatus,
   validateUpdate: validateNodeUpdate,
+  validateSentStatus(node, _old, errors) {
+    validateNodeStatus(node, errors);
+    const seen = new Set<string>();
+    for (const one of top(node, errors).at("status").at("addresses").items)
+      one.addTo(seen, `${one.at("type").text}/${one.at("address").text}`, one.value);
+  },
+  warnings: (node) =>
+    top(node).at("spec").at("externalID").isSet
+      ? ["spec.externalID: this field is deprecated, and is unused by Kubernetes"]
+      : [],
   fields: ({ spec }) => ({ "spec.unschedulable": String(spec?.unschedulable ?? false) }),
 };
+
+/** Checks the resources, and the sorted list of features (core/validation ValidateNodeResources, validateNodeDeclaredFeatures). */
+function validateNodeStatus(node: Node, errors: Errors): void {
+  for (const list of ["capacity", "allocatable"] as const)
+    for (const [name, quantity] of Object.entries(node.status?.[list] ?? {}))
+      validateAmount(name, quantity, `status.${list}.${name}`, errors);
+  const status = top(node, errors).at("status");
+  const swap = status.at("nodeInfo").at("swap").at("capacity");
+  if (swap.isSet) swap.shownAt("metadata.nodeSwapStatus.capacity").positive();
+  const features = status.at("declaredFeatures");
+  features.unique();
+  features.items.forEach((feature, index) => {
+    if (!/^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/.test(feature.text))
+      feature.invalid(
+        `invalid feature name ${JSON.stringify(feature.text)}: must start with an UpperCamelCase segment`,
+      );
+    if (feature.text < (features.texts[index - 1] ?? "")) feature.invalid("list must be sorted alphabetically");
+  });
+}
 
 /**
  * A node has at most one block of addresses of each family. `podCIDR` counts only if `podCIDRs` is empty
@@ -69,8 +98,12 @@ function validateTaints(taints: readonly Taint[], field: string, errors: Errors)
 function validateNodeUpdate(node: Node, old: Node, errors: Errors): void {
   const before = old.spec ?? {};
   const after = node.spec ?? {};
-  if (before.podCIDR && after.podCIDR !== before.podCIDR)
+  const isMoved =
+    before.podCIDRs !== undefined && after.podCIDRs !== undefined && !deepEqual(after.podCIDRs, before.podCIDRs);
+  if (before.podCIDR && (after.podCIDR !== before.podCIDR || isMoved))
     errors.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
   if (before.providerID && after.providerID !== before.providerID)
     errors.push(forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'));
+  if (top(after).at("externalID").text !== top(before).at("externalID").text)
+    errors.push(forbidden("spec.externalID", "may not be updated"));
 }

@@ -1,12 +1,19 @@
 import { deepEqual } from "../../machinery/equality.ts";
-import type { PersistentVolume, PersistentVolumeSpec } from "../../machinery/kinds/index.ts";
+import type { NodeSelector, PersistentVolume, PersistentVolumeSpec, Time } from "../../machinery/kinds/index.ts";
+import { compareQuantities } from "../../machinery/quantity.ts";
 import type { KindRules } from "./base.ts";
-import { validateOneOf, validateQuantity } from "./common.ts";
-import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
+import { validateQuantity } from "./common.ts";
+import { type Errors, forbidden, invalid } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
 import { dnsSubdomain } from "./names.ts";
-import { validateAccessModes } from "./persistent-volume-claim.ts";
+import { classAnnotationWarnings, validateAccessModes } from "./persistent-volume-claim.ts";
+import { type Place, top } from "./place.ts";
 import { validateNodeSelector } from "./scheduling.ts";
+import { SOURCES, validateSource } from "./volume-sources.ts";
+import { oldSourceWarnings } from "./warnings/pods.ts";
+
+const NO_RECYCLING =
+  "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.";
 
 export const PERSISTENT_VOLUME: KindRules<PersistentVolume> = {
   // By default, a volume is kept after its claim is deleted (core/v1 SetDefaults_PersistentVolume).
@@ -15,74 +22,77 @@ export const PERSISTENT_VOLUME: KindRules<PersistentVolume> = {
       filled(spec, { persistentVolumeReclaimPolicy: "Retain", volumeMode: "Filesystem" }),
     ),
   create: (volume) => ({ ...volume, status: { phase: "Pending" } }),
-  validate: validateVolume,
+  validate: (volume, errors) => validateVolume(top(volume, errors).at("spec")),
   validateUpdate: validateVolumeUpdate,
+  stamp: withTransitionTime,
+  warnings: (volume) => [
+    ...classAnnotationWarnings(volume),
+    ...(top(volume.spec).at("persistentVolumeReclaimPolicy").text === "Recycle" ? [NO_RECYCLING] : []),
+    ...oldSourceWarnings(top(volume).at("spec")),
+  ],
 };
 
-/** Fields of the spec that do not name a source. */
-const COMMON = [
-  "capacity",
-  "accessModes",
-  "claimRef",
-  "persistentVolumeReclaimPolicy",
-  "storageClassName",
-  "mountOptions",
-  "volumeMode",
-  "nodeAffinity",
-  "volumeAttributesClassName",
-];
-
-function sourceOf(spec: PersistentVolumeSpec): readonly [string, unknown][] {
-  return Object.entries(spec).filter(([name]) => !COMMON.includes(name));
+/** The status says when its phase has last changed (core/persistentvolume strategy). */
+function withTransitionTime(volume: PersistentVolume, old: PersistentVolume | null, now: Time): PersistentVolume {
+  const [given, before] = [volume, old].map((one) => top(one?.status ?? {}).at("lastPhaseTransitionTime").value);
+  const status = { phase: "Pending", ...volume.status };
+  const time =
+    status.phase === old?.status?.phase ? (given ?? before) : given === undefined || given === before ? now : given;
+  return time === given
+    ? volume
+    : ({ ...volume, status: { ...status, lastPhaseTransitionTime: time } } as PersistentVolume);
 }
 
 /** A volume needs a capacity, access modes and exactly one source (core/validation ValidatePersistentVolumeSpec). */
-function validateVolume(volume: PersistentVolume, errors: Errors): void {
-  const spec: PersistentVolumeSpec = volume.spec ?? {};
-  validateAccessModes(spec.accessModes, "spec.accessModes", errors);
-  const storage = spec.capacity?.["storage"];
-  if (Object.keys(spec.capacity ?? {}).length === 0) errors.push(required("spec.capacity"));
-  else if (storage === undefined) errors.push(required("spec.capacity", "storage capacity is required"));
-  else validateQuantity(storage, "spec.capacity[storage]", errors);
-  validateOneOf(
-    spec.persistentVolumeReclaimPolicy,
-    ["Delete", "Recycle", "Retain"],
-    "spec.persistentVolumeReclaimPolicy",
-    errors,
-  );
-  if (spec.nodeAffinity !== undefined) {
-    if (spec.nodeAffinity.required === undefined)
-      errors.push(required("spec.nodeAffinity.required", "must specify required node constraints"));
-    else validateNodeSelector(spec.nodeAffinity.required, "spec.nodeAffinity.required", errors);
-  }
-  const sources = sourceOf(spec);
-  if (sources.length === 0) errors.push(required("spec", "must specify a volume type"));
-  for (const [name] of sources.slice(1))
-    errors.push(forbidden(`spec.${name}`, "may not specify more than 1 volume type"));
-  for (const name of ["hostPath", "local"] as const) {
-    const source = spec[name] as { readonly path?: string } | undefined;
-    if (source !== undefined && !source.path) errors.push(required(`spec.${name}.path`));
-  }
-  if (spec.local !== undefined && spec.nodeAffinity?.required === undefined)
-    errors.push(required("spec.nodeAffinity", "Local volume requires node affinity"));
-  if (spec.storageClassName)
-    invalidAll(errors, "spec.storageClassName", spec.storageClassName, dnsSubdomain(spec.storageClassName));
-  validateOneOf(spec.volumeMode, ["Block", "Filesystem"], "spec.volumeMode", errors);
+function validateVolume(spec: Place): void {
+  const capacity = spec.at("capacity");
+  capacity.require();
+  if (capacity.entries.length !== 1 || !capacity.at("storage").isSet)
+    capacity.unsupported(["storage"], capacity.value ?? null);
+  for (const [, amount] of capacity.entries)
+    if (validateQuantity(amount.text, amount.path, amount.errors) && compareQuantities(amount.text, 0) === 0)
+      amount.invalid("must be greater than zero");
+  const policy = spec.at("persistentVolumeReclaimPolicy");
+  policy.oneOf(["Delete", "Recycle", "Retain"]);
+  if (policy.text === "Recycle" && /^(\/+\.?)+$/.test(spec.at("hostPath").at("path").text))
+    policy.forbid("may not be 'recycle' for a hostPath mount of '/'");
+  const affinity = spec.at("nodeAffinity");
+  const required = affinity.at("required");
+  if (required.isSet) validateNodeSelector(required.value as NodeSelector, required.path, spec.errors);
+  else if (affinity.isSet) required.missing("must specify required node constraints");
+  if (validateAccess(spec) === "local" && !affinity.isSet) affinity.missing("Local volume requires node affinity");
+  spec.at("storageClassName").checkUnlessEmpty(dnsSubdomain);
+  spec.at("volumeMode").oneOf(["Block", "Filesystem"]);
+  const attributes = spec.at("volumeAttributesClassName");
+  if (!attributes.isSet) return;
+  attributes.requireValid(dnsSubdomain, "an empty string is disallowed");
+  if (!spec.at("csi").isSet) spec.at("csi").missing("has to be specified when using volumeAttributesClassName");
+}
+
+/** Checks the access modes and the source. Returns the name of the source. */
+export function validateAccess(spec: Place): string | undefined {
+  const modes = spec.at("accessModes");
+  if (modes.require()) validateAccessModes(modes.texts, modes.path, spec.errors);
+  return validateSource(spec, SOURCES, true);
+}
+
+/** A CSI volume can get the secret for its expansion later. */
+function sourceOf(spec: PersistentVolumeSpec, old: PersistentVolumeSpec): object {
+  const source = Object.fromEntries(Object.entries(spec).filter(([name]) => Object.hasOwn(SOURCES, name)));
+  if (spec.csi === undefined || top(old).at("csi").at("controllerExpandSecretRef").isSet) return source;
+  return { ...source, csi: { ...(spec.csi as object), controllerExpandSecretRef: null } };
 }
 
 /** Source, volume mode and node affinity of a volume cannot change (core/validation ValidatePersistentVolumeUpdate). */
-function validateVolumeUpdate(volume: PersistentVolume, old: PersistentVolume, errors: Errors): void {
-  if (volume.spec === old.spec) return;
-  if (!deepEqual(sourceOf(volume.spec), sourceOf(old.spec)))
+function validateVolumeUpdate({ spec }: PersistentVolume, { spec: old }: PersistentVolume, errors: Errors): void {
+  if (spec === old) return;
+  if (!deepEqual(sourceOf(spec, old), sourceOf(old, old)))
     errors.push(forbidden("spec.persistentvolumesource", "spec.persistentvolumesource is immutable after creation"));
-  if (!deepEqual(volume.spec.volumeMode, old.spec.volumeMode))
-    errors.push(invalid("spec.volumeMode", volume.spec.volumeMode, "field is immutable"));
-  if (old.spec.nodeAffinity !== undefined && !deepEqual(volume.spec.nodeAffinity, old.spec.nodeAffinity))
+  if (spec.volumeMode !== old.volumeMode) errors.push(invalid("volumeMode", spec.volumeMode, "field is immutable"));
+  if (old.nodeAffinity !== undefined && !deepEqual(spec.nodeAffinity, old.nodeAffinity))
     errors.push(
-      invalid(
-        "spec.nodeAffinity",
-        volume.spec.nodeAffinity,
-        "field is immutable, except for updating from beta label to GA",
-      ),
+      invalid("nodeAffinity", spec.nodeAffinity, "field is immutable, except for updating from beta label to GA"),
     );
+  if ("volumeAttributesClassName" in old && !("volumeAttributesClassName" in spec))
+    errors.push(forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden"));
 }

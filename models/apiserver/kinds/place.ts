@@ -43,6 +43,11 @@ export class Place {
     return new Place(this.value, path, this.errors);
   }
 
+  /** Another value, whose errors are reported at this path. */
+  holding(value: unknown): Place {
+    return new Place(value, this.path, this.errors);
+  }
+
   get isSet(): boolean {
     return this.value !== undefined;
   }
@@ -127,8 +132,8 @@ export class Place {
     if (this.require(detail)) this.oneOf(supported);
   }
 
-  unsupported(supported: readonly string[]): void {
-    this.errors.push(notSupported(this.path, this.value ?? "", supported));
+  unsupported(supported: readonly string[], shown: unknown = this.value ?? ""): void {
+    this.errors.push(notSupported(this.path, shown, supported));
   }
 
   /** A number that is set must be in a range. */
@@ -177,4 +182,12 @@ export class Place {
 /** The cursor at the top of an object. */
 export function top(object: object, errors: Errors = []): Place {
   return new Place(object, "", errors);
+}
+
+/** The check of an update that must leave these fields alone. A path has dots: `spec.controller`. */
+export function immutableFields(...paths: readonly string[]): (object: object, old: object, errors: Errors) => void {
+  const below = (start: Place, path: string) => path.split(".").reduce((place, name) => place.at(name), start);
+  return (object, old, errors) => {
+    for (const path of paths) below(top(object, errors), path).immutable(below(top(old), path));
+  };
 }

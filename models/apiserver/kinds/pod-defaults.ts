@@ -5,24 +5,26 @@ import type {
   Json,
   LifecycleHandler,
   PersistentVolumeClaimSpec,
-  Pod,
   PodSpec,
   PodTemplateSpec,
   Probe,
-  Quantity,
   ResourceList,
   ResourceRequirements,
   Volume,
 } from "../../machinery/kinds/index.ts";
-import { podRequests } from "../../machinery/pods.ts";
 import { filled, mapped, mappedList } from "./fill.ts";
+import { isOfWholePod, ofAllContainers } from "./pod-totals.ts";
 
-/** Whether an image has the tag `latest`, or neither a tag nor a digest (util/parsers ParseImageName). */
-function isLatest(image: string): boolean {
-  if (image.includes("@")) return false;
-  const name = image.slice(image.lastIndexOf("/") + 1);
-  const colon = name.indexOf(":");
-  return colon < 0 || name.slice(colon + 1) === "latest";
+/** An image reference: name, tag and digest (distribution/reference, ReferenceRegexp). */
+const IMAGE =
+  /^(?:[\w-]*[.:][\w.:-]*\/)?[a-z0-9]+(?:(?:[./]|__?|-+)[a-z0-9]+)*(?::(\w[\w.-]{0,127}))?(@[A-Za-z][\w+.-]*:[0-9a-fA-F]{32,})?$/;
+
+/** An image is always pulled if it has the tag `latest`, or neither a tag nor a digest (util/parsers ParseImageName). */
+export function pullPolicyFor(image: string): "Always" | "IfNotPresent" {
+  // Most images have another tag.
+  if (/:[\w.-]*\d$/.test(image) && !image.includes("@")) return "IfNotPresent";
+  const match = IMAGE.exec(image);
+  return match !== null && (match[1] ?? match[2] ?? "latest") === "latest" ? "Always" : "IfNotPresent";
 }
 
 const PROBE: Probe = { timeoutSeconds: 1, periodSeconds: 10, successThreshold: 1, failureThreshold: 3 };
@@ -69,7 +71,7 @@ function environmentDefaults(variable: Json): Json {
 /** SetDefaults_Container. An image with the tag `latest` is always pulled. */
 function containerDefaults(container: Container): Container {
   let result = filled(container, {
-    imagePullPolicy: isLatest(container.image ?? "") ? "Always" : "IfNotPresent",
+    imagePullPolicy: container.imagePullPolicy ?? pullPolicyFor(container.image ?? ""),
     terminationMessagePath: "/dev/termination-log",
     terminationMessagePolicy: "File",
     resources: {},
@@ -151,7 +153,9 @@ function podSpecDefaults(spec: PodSpec): PodSpec {
   result = mapped(result, "volumes", (volumes) => mappedList(volumes, volumeDefaults));
   result = mapped(result, "initContainers", (containers) => mappedList(containers, containerDefaults));
   result = mapped(result, "containers", (containers) => mappedList(containers, containerDefaults));
-  return result;
+  if (!("ephemeralContainers" in result)) return result;
+  const debugged = result as PodSpec & { readonly ephemeralContainers: readonly Container[] };
+  return mapped(debugged, "ephemeralContainers", (containers) => mappedList(containers, containerDefaults));
 }
 
 export function podTemplateDefaults(template: PodTemplateSpec): PodTemplateSpec {
@@ -182,51 +186,27 @@ export function podDefaults(spec: PodSpec): PodSpec {
     result = mapped(result, list, (containers) => mappedList(containers, containerOfPod));
     if (result.hostNetwork === true) result = mapped(result, list, (containers) => mappedList(containers, hostPorts));
   }
-  return mapped(result, "resources", (resources) =>
-    isMapping(resources) ? podLevelRequests(resources, result) : resources,
-  );
+  return mapped(result, "resources", (resources) => podLevelResources(resources, result));
 }
 
 /**
- * For CPU and memory, the pod requests the sum of its containers' requests or, if there are none, its own limit
- * (defaults.go, setDefaultPodRequests).
+ * A pod with resources of its own gets the limits of its containers' huge pages. If it has any limit, it requests what
+ * its containers request or else its own limit (defaults.go, defaultHugePagePodLimits, defaultPodRequests).
  */
-function podLevelRequests(resources: ResourceRequirements, spec: PodSpec): ResourceRequirements {
-  const requests = listIn(resources, "requests");
-  const limits = listIn(resources, "limits");
-  if (Object.keys(requests).length === 0 && Object.keys(limits).length === 0) return resources;
-  const containers = askingAlone(spec.containers);
-  const initContainers = askingAlone(spec.initContainers);
-  const { milliCpu, memoryBytes } = podRequests({
-    metadata: { name: "" },
-    spec: { containers, initContainers },
-  } as Pod);
-  const together: Record<string, Quantity> = { cpu: `${milliCpu}m`, memory: `${memoryBytes}` };
-  const added: Record<string, Quantity> = {};
-  for (const name of ["cpu", "memory"]) {
-    if (requests[name] !== undefined) continue;
-    const isAsked = [...containers, ...initContainers].some((one) => one.resources?.requests?.[name] !== undefined);
-    const amount = isAsked ? together[name] : limits[name];
-    if (amount !== undefined) added[name] = amount;
-  }
-  return Object.keys(added).length === 0 ? resources : { ...resources, requests: { ...requests, ...added } };
-}
-
-/** The containers with only their requests. They are not validated yet. */
-function askingAlone(containers: readonly Container[] | undefined): readonly Container[] {
-  if (!Array.isArray(containers)) return [];
-  return (containers as readonly Container[]).filter(isMapping).map((container) => {
-    const { name, restartPolicy, resources } = container;
-    const requests = isMapping(resources) ? listIn(resources, "requests") : {};
-    return { name, resources: { requests }, ...(restartPolicy !== undefined && { restartPolicy }) };
-  });
-}
-
-function listIn(resources: ResourceRequirements, name: "requests" | "limits"): ResourceList {
-  const list = resources[name];
-  return isMapping(list) ? (list as ResourceList) : {};
-}
-
-function isMapping(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+function podLevelResources(resources: ResourceRequirements, spec: PodSpec): ResourceRequirements {
+  const { requests = {}, limits = {} } = resources;
+  if (Object.keys({ ...requests, ...limits }).length === 0) return resources;
+  const some = (list: ResourceList, wanted: (name: string) => boolean) =>
+    Object.fromEntries(Object.entries(list).filter(([name]) => isOfWholePod(name) && wanted(name)));
+  const isPages = (name: string) => name.startsWith("hugepages-");
+  const allLimits = filled(
+    limits,
+    some(ofAllContainers(spec, "limits"), (name) => isPages(name) && !(name in requests)),
+  );
+  if (Object.keys(allLimits).length === 0) return resources;
+  const asked = some(ofAllContainers(spec, "requests"), (name) => !isPages(name));
+  const allRequests = filled(requests, { ...some(allLimits, () => true), ...asked });
+  return allLimits === limits && allRequests === requests
+    ? resources
+    : { ...resources, limits: allLimits, requests: allRequests };
 }

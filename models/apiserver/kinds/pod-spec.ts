@@ -1,10 +1,14 @@
-import type { PodSpec, PodTemplateSpec } from "../../machinery/kinds/index.ts";
-import { validateOneOf, validateResourceList } from "./common.ts";
-import { type Surroundings, validateContainers, validateResources } from "./containers.ts";
+import type { Container, PodSpec, PodTemplateSpec } from "../../machinery/kinds/index.ts";
+import { validateOneOf } from "./common.ts";
+import { type Surroundings, validateContainers, validateEphemeralContainers, validateResources } from "./containers.ts";
 import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
-import { validateAnnotations, validateFinalizers, validateLabels } from "./meta.ts";
+import { validateAnnotations, validateLabels } from "./meta.ts";
 import { dnsLabel, dnsSubdomain, qualifiedName } from "./names.ts";
+import { Place, top } from "./place.ts";
+import { validatePodAnnotations, validateProfilesAgree } from "./pod-annotations.ts";
+import { validateFileVariables, validatePodOptions } from "./pod-options.ts";
 import { validateScheduling } from "./scheduling.ts";
+import { validatePodSecurity } from "./security.ts";
 import { validateVolumes } from "./volumes.ts";
 
 const RESTART_POLICIES = ["Always", "OnFailure", "Never"];
@@ -23,11 +27,14 @@ export function validatePodSpec(spec: PodSpec, field: string, errors: Errors, pl
     volumes: place.volumes === undefined ? own : new Set([...own, ...place.volumes]),
     names: new Set<string>(),
     graceSeconds: spec.terminationGracePeriodSeconds,
+    spec,
   };
   const containers = spec.containers ?? [];
   if (containers.length === 0) errors.push(required(`${field}.containers`));
   validateContainers(containers, `${field}.containers`, around, false, errors);
   validateContainers(spec.initContainers ?? [], `${field}.initContainers`, around, true, errors);
+  const whole = new Place(spec, field, errors);
+  if ("ephemeralContainers" in spec) validateEphemeralContainers(whole.at("ephemeralContainers"), around);
   if (!spec.restartPolicy) errors.push(required(`${field}.restartPolicy`));
   else validateOneOf(spec.restartPolicy, RESTART_POLICIES, `${field}.restartPolicy`, errors);
   if (!spec.dnsPolicy) errors.push(required(`${field}.dnsPolicy`));
@@ -35,13 +42,27 @@ export function validatePodSpec(spec: PodSpec, field: string, errors: Errors, pl
   validateScheduling(spec, field, errors);
   validateNames(spec, field, errors);
   validateTimes(spec, field, errors);
-  validateResources(spec.resources, `${field}.resources`, errors);
-  validateResourceList(spec.overhead, `${field}.overhead`, errors);
+  if (spec.overhead !== undefined) validateResources({ limits: spec.overhead }, `${field}.overhead`, errors);
+  validatePodOptions(whole);
+  if (hasSecuritySettings(spec)) validatePodSecurity(whole);
+  if (containersOf(spec).some(({ env }) => env !== undefined)) validateFileVariables(whole);
   (spec.readinessGates ?? []).forEach(({ conditionType }, index) => {
     const at = `${field}.readinessGates[${index}].conditionType`;
     invalidAll(errors, at, conditionType ?? "", qualifiedName(conditionType ?? ""));
   });
   validateHostNetwork(spec, field, errors);
+}
+
+function containersOf({ containers = [], initContainers = [] }: PodSpec): readonly Container[] {
+  return initContainers.length === 0 ? containers : [...initContainers, ...containers];
+}
+
+/** Most pods have none. */
+function hasSecuritySettings(spec: PodSpec): boolean {
+  if ("os" in spec || "hostUsers" in spec || "shareProcessNamespace" in spec) return true;
+  return (
+    !top(spec).at("securityContext").isEmpty || containersOf(spec).some((container) => "securityContext" in container)
+  );
 }
 
 function validateNames(spec: PodSpec, field: string, errors: Errors): void {
@@ -90,8 +111,15 @@ export function validatePodTemplate(
   const meta = template?.metadata;
   validateLabels(meta?.labels, `${field}.labels`, errors);
   validateAnnotations(meta?.annotations, `${field}.annotations`, errors);
-  validateFinalizers(meta?.finalizers, `${field}.finalizers`, errors);
   const spec = template?.spec ?? { containers: [] };
+  if (meta?.annotations !== undefined) {
+    const places = [
+      new Place(meta.annotations, `${field}.annotations`, errors),
+      new Place(spec, `${field}.spec`, errors),
+    ] as const;
+    validatePodAnnotations(...places);
+    validateProfilesAgree(...places);
+  }
   validatePodSpec(spec, `${field}.spec`, errors, place);
   if ((spec as { ephemeralContainers?: readonly unknown[] }).ephemeralContainers?.length)
     errors.push(forbidden(`${field}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template"));

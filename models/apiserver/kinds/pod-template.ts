@@ -2,10 +2,12 @@
  * Checks that are common to the templates and selectors of workloads (kubernetes
  * pkg/apis/apps/validation/validation.go).
  */
+
 import { deepEqual } from "../../machinery/equality.ts";
 import type { LabelSelector, PodSpec, PodTemplateSpec } from "../../machinery/kinds/index.ts";
-import { isEmptySelector, selects, validateLabelSelector } from "./common.ts";
+import { isEmptySelector, isValidSelector, selects, validateLabelSelector } from "./common.ts";
 import { type Errors, forbidden, IMMUTABLE, invalid, notSupported, required } from "./fields.ts";
+import { Place, top } from "./place.ts";
 import { type PodSpecPlace, validatePodTemplate } from "./pod-spec.ts";
 
 const NOT_MATCHING = "`selector` does not match template `labels`";
@@ -18,14 +20,17 @@ export function validateSelector(
   errors: Errors,
 ): void {
   if (selector === undefined) {
-    errors.push(required(field));
+    if (kind !== "daemonset") errors.push(required(field));
     return;
   }
+  const before = errors.length;
   validateLabelSelector(selector, field, errors);
+  if (errors.length > before && kind !== "daemonset")
+    errors.push(invalid(field, selector, kind === "deployment" ? "invalid label selector" : ""));
   if (isEmptySelector(selector)) errors.push(invalid(field, selector, `empty selector is invalid for ${kind}`));
 }
 
-/** Checks a pod template. The selector must match its labels. */
+/** Checks a pod template. The selector must match its labels; a missing one matches nothing. */
 export function validateSelectedTemplate(
   template: PodTemplateSpec | undefined,
   selector: LabelSelector | undefined,
@@ -34,21 +39,38 @@ export function validateSelectedTemplate(
   place: PodSpecPlace = {},
 ): void {
   const labels = template?.metadata?.labels;
-  if (selector !== undefined && !isEmptySelector(selector) && !selects(selector, labels))
+  if (selector === undefined || (isValidSelector(selector) && !selects(selector, labels)))
     errors.push(invalid(`${field}.metadata.labels`, labels ?? {}, NOT_MATCHING));
   validatePodTemplate(template, field, errors, place);
 }
 
 /** Pods that run for ever must always restart (ValidatePodTemplateSpecForReplicaSet and similar functions). */
-export function validateLastingTemplate(template: PodTemplateSpec | undefined, field: string, errors: Errors): void {
+export function validateLastingTemplate(
+  template: PodTemplateSpec | undefined,
+  field: string,
+  errors: Errors,
+  kind = "ReplicaSet",
+): void {
   const spec: Partial<PodSpec> = template?.spec ?? {};
   if (spec.restartPolicy !== "Always" && spec.restartPolicy !== undefined)
     errors.push(notSupported(`${field}.spec.restartPolicy`, spec.restartPolicy, ["Always"]));
   if (spec.activeDeadlineSeconds !== undefined)
-    errors.push(forbidden(`${field}.spec.activeDeadlineSeconds`, "must not be specified"));
+    errors.push(forbidden(`${field}.spec.activeDeadlineSeconds`, `activeDeadlineSeconds in ${kind} is not Supported`));
 }
 
 /** An update cannot change this field (core/validation ValidateImmutableField). */
 export function validateImmutable(value: unknown, old: unknown, field: string, errors: Errors): void {
   if (value !== old && !deepEqual(value, old)) errors.push(invalid(field, value, IMMUTABLE));
+}
+
+/** No count in a workload's status is negative, and the count of collisions never falls (apps/validation). */
+export function validateCounts(
+  { status }: { readonly status?: object },
+  old: { readonly status?: object },
+  errors: Errors,
+): void {
+  const counts = new Place(status, "status", errors);
+  for (const [name, { value }] of counts.entries) if (typeof value === "number") counts.at(name).atLeast(0);
+  const [now, before] = [counts.at("collisionCount"), top(old).at("status").at("collisionCount")];
+  if (before.isSet && (!now.isSet || now.number < before.number)) now.invalid("cannot be decremented", now.number);
 }

@@ -6,8 +6,18 @@ import { type KindRules, specChanged, withMetaOf } from "./base.ts";
 import { type Errors, forbidden, invalid } from "./fields.ts";
 import { mapped } from "./fill.ts";
 import { withMergedLabelKeys } from "./label-keys.ts";
+import { Place, top } from "./place.ts";
+import {
+  validateAnnotationUpdate,
+  validatePodAnnotations,
+  validateProfilesAgree,
+  withAppArmorFields,
+} from "./pod-annotations.ts";
 import { podDefaults } from "./pod-defaults.ts";
 import { validatePodSpec } from "./pod-spec.ts";
+import { validateSentPodStatus, withKeptStatus } from "./pod-status.ts";
+import { podSubresources } from "./pod-subresources.ts";
+import { podWarnings } from "./warnings/pods.ts";
 
 export const POD: KindRules<Pod> = {
   generation: specChanged,
@@ -15,9 +25,14 @@ export const POD: KindRules<Pod> = {
   create: (pod) => newPod(withMergedLabelKeys(pod)),
   // An update of the status cannot change the owners (core/pod status strategy PrepareForUpdate).
   updateStatus: (pod, old) => withMetaOf(pod, old, "ownerReferences"),
-  validate: (pod, errors) => validatePodSpec(pod.spec ?? { containers: [] }, "spec", errors),
+  validate: validatePod,
+  validateCreate: validateNewPod,
   validateUpdate: validatePodUpdate,
   validateStatus: validatePodStatusUpdate,
+  validateSentStatus: validateSentPodStatus,
+  subresources: podSubresources(validatePod),
+  stamp: (pod, old) => (old === null ? withAppArmorFields(pod) : withKeptStatus(pod, old)),
+  warnings: (pod, old) => (old === null ? podWarnings(pod) : []),
   gracePeriodSeconds: podGracePeriodSeconds,
   allFields: ({ metadata, spec, status }) => ({
     "metadata.name": metadata.name,
@@ -32,6 +47,38 @@ export const POD: KindRules<Pod> = {
     "status.nominatedNodeName": status?.nominatedNodeName ?? "",
   }),
 };
+
+/** Checks what a pod must have beyond a template (core/validation validatePodMetadataAndSpec). */
+function validatePod({ metadata, spec = { containers: [] } }: Pod, errors: Errors): void {
+  validatePodSpec(spec, "spec", errors);
+  for (const list of ["containers", "initContainers"] as const)
+    (spec[list] ?? []).forEach(({ image = "" }, index) => {
+      if (image !== image.trim())
+        errors.push(invalid(`spec.${list}[${index}].image`, image, "must not have leading or trailing whitespace"));
+    });
+  if (spec.volumes === undefined) return;
+  const volumes = new Place(spec.volumes, "spec.volumes", errors).items;
+  const own = volumes
+    .filter((volume) => volume.at("ephemeral").isSet)
+    .map((volume) => `${metadata.name}-${volume.at("name").text}`);
+  for (const volume of volumes) {
+    if (volume.at("image").isSet) volume.at("image").at("reference").require();
+    const claim = volume.at("persistentVolumeClaim").at("claimName");
+    if (own.includes(claim.text)) claim.invalid("must not reference a PVC that gets created for an ephemeral volume");
+  }
+}
+
+/** core/validation ValidatePodCreate. */
+function validateNewPod(pod: Pod, errors: Errors): void {
+  const spec = new Place(pod.spec, "spec", errors);
+  if (!spec.at("ephemeralContainers").isEmpty) spec.at("ephemeralContainers").forbid("cannot be set on create");
+  if (pod.spec?.nodeName && (pod.spec.schedulingGates ?? []).length > 0)
+    spec.at("nodeName").forbid("cannot be set until all schedulingGates have been cleared");
+  if (pod.metadata.annotations === undefined) return;
+  const annotations = new Place(pod.metadata.annotations, "metadata.annotations", errors);
+  validatePodAnnotations(annotations, spec);
+  validateProfilesAgree(annotations, spec);
+}
 
 /** A negative grace period counts as 1 s. A template keeps it until a pod is made (Convert_v1_Pod_To_core_Pod). */
 function withPositiveGrace(spec: PodSpec): PodSpec {
@@ -70,13 +117,16 @@ const MUTABLE =
 
 /** Only a few fields of a pod can change (core/validation ValidatePodUpdate). */
 function validatePodUpdate(pod: Pod, old: Pod, errors: Errors): void {
+  if (pod.metadata.annotations !== old.metadata.annotations) validateAnnotationUpdate(top(pod, errors), old);
   if (pod.spec === old.spec) return;
+  const before = errors.length;
   validateContainerCount(pod, old, errors);
+  if (errors.length > before) return;
   validateActiveDeadline(pod.spec, old.spec, errors);
   validateGates(pod.spec, old.spec, errors);
   validateNewTolerations(pod.spec, old.spec, errors);
   if ((old.spec.schedulingGates ?? []).length > 0) validateGatedPod(pod.spec, old.spec, errors);
-  if (errors.length === 0 && !deepEqual(immutablePart(pod.spec, old.spec), immutablePart(old.spec, old.spec)))
+  if (!deepEqual(immutablePart(pod.spec, old.spec), immutablePart(old.spec, old.spec)))
     errors.push(forbidden("spec", MUTABLE));
 }
 

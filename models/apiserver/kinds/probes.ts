@@ -2,16 +2,25 @@
 import type { Container, IntOrString, Probe } from "../../machinery/kinds/index.ts";
 import { validateNotNegative, validateOneOf } from "./common.ts";
 import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
-import { portName, portNumber } from "./names.ts";
+import { matching, portName, portNumber } from "./names.ts";
 
 /** The ways in which a probe or a hook can act. */
 interface Handler {
   readonly exec?: { readonly command?: readonly string[] };
-  readonly httpGet?: { readonly path?: string; readonly port?: IntOrString; readonly scheme?: string };
+  readonly httpGet?: {
+    readonly path?: string;
+    readonly port?: IntOrString;
+    readonly scheme?: string;
+    readonly httpHeaders?: readonly { readonly name?: string }[];
+  };
   readonly tcpSocket?: { readonly port?: IntOrString };
   readonly grpc?: { readonly port?: number };
   readonly sleep?: { readonly seconds?: number };
 }
+
+const headerName = matching("[-A-Za-z0-9]+", "a valid HTTP header must consist of alphanumeric characters or '-'", [
+  "X-Header-Name",
+]);
 
 /** A port is a number or the name of a port (ValidatePortNumOrName). */
 function validatePort(port: IntOrString | undefined, field: string, errors: Errors): void {
@@ -42,6 +51,8 @@ function validateHandler(handler: Handler, field: string, errors: Errors, graceS
       if (!handler.httpGet.path) errors.push(required(`${field}.httpGet.path`));
       validatePort(handler.httpGet.port, `${field}.httpGet.port`, errors);
       validateOneOf(handler.httpGet.scheme, ["HTTP", "HTTPS"], `${field}.httpGet.scheme`, errors);
+      for (const { name = "" } of handler.httpGet.httpHeaders ?? [])
+        invalidAll(errors, `${field}.httpGet.httpHeaders`, name, headerName(name));
     }
     told++;
   }

@@ -1,21 +1,21 @@
 /** ResourceQuotas and LimitRanges (kubernetes pkg/apis/core/v1/defaults.go, pkg/apis/core/validation/validation.go). */
+
 import type { LimitRange, LimitRangeItem, ResourceList, ResourceQuota } from "../../machinery/kinds/index.ts";
-import { compareQuantities, milliValue } from "../../machinery/quantity.ts";
+import { compareQuantities, milliValue, quantityError } from "../../machinery/quantity.ts";
 import type { KindRules } from "./base.ts";
-import { validateQuantity, validateResourceList } from "./common.ts";
-import { duplicate, type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
+import {
+  containerResourceName,
+  isOfQuota,
+  isOvercommitted,
+  resourceName,
+  validateAmount,
+  validateQuantity,
+} from "./common.ts";
+import { duplicate, type Errors, forbidden, IMMUTABLE, invalid, invalidAll, required } from "./fields.ts";
 import { mapped, mappedList } from "./fill.ts";
 import { qualifiedName } from "./names.ts";
+import { Place } from "./place.ts";
 
-/** Names without a domain that a quota may limit (core/helper IsStandardQuotaResourceName). */
-const AMOUNTS: readonly string[] = [
-  ...["cpu", "memory", "ephemeral-storage", "requests.cpu", "requests.memory", "requests.storage"],
-  ...["requests.ephemeral-storage", "limits.cpu", "limits.memory", "limits.ephemeral-storage"],
-];
-const COUNTS: readonly string[] = [
-  ...["pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "persistentvolumeclaims"],
-  ...["configmaps", "services.nodeports", "services.loadbalancers"],
-];
 const COMPUTE: readonly string[] = [
   ...["pods", "cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"],
 ];
@@ -37,8 +37,15 @@ const OPPOSITES = [
 
 export const RESOURCE_QUOTA: KindRules<ResourceQuota> = {
   validate: ({ spec }, errors) => {
+    const names = Object.keys(spec?.hard ?? {}).filter(isOfQuota);
     validateAmounts(spec?.hard, "spec.hard", errors);
-    validateScopes(spec?.scopes ?? [], Object.keys(spec?.hard ?? {}), errors);
+    validateScopes(spec?.scopes ?? [], names, errors);
+    validateScopeSelector(new Place(spec, "spec", errors).at("scopeSelector").at("matchExpressions"), names);
+  },
+  validateUpdate: ({ spec }, old, errors) => {
+    const [scopes, before] = [spec?.scopes ?? [], old.spec?.scopes ?? []];
+    if (scopes.some((scope) => !before.includes(scope)) || before.some((scope) => !scopes.includes(scope)))
+      errors.push(invalid("spec.scopes", spec?.scopes, IMMUTABLE));
   },
   validateStatus: ({ status }, _old, errors) => {
     validateAmounts(status?.hard, "status.hard", errors);
@@ -50,19 +57,44 @@ export const RESOURCE_QUOTA: KindRules<ResourceQuota> = {
 function validateAmounts(list: ResourceList | undefined, field: string, errors: Errors): void {
   for (const [name, quantity] of Object.entries(list ?? {})) {
     const at = `${field}[${name}]`;
-    invalidAll(errors, at, name, qualifiedName(name));
-    const isKnown = AMOUNTS.includes(name) || COUNTS.includes(name) || /^(requests\.)?hugepages-/.test(name);
-    if (!name.includes("/") && !isKnown) errors.push(invalid(at, name, "must be a standard resource for quota"));
-    if (validateQuantity(quantity, at, errors) && COUNTS.includes(name) && milliValue(quantity) % 1000 !== 0)
-      errors.push(invalid(at, String(quantity), "must be an integer"));
+    invalidAll(errors, at, name, resourceName(name));
+    if (!name.includes("/") && !isOfQuota(name))
+      errors.push(invalid(at, name, "must be a standard resource for quota"));
+    validateAmount(name, quantity, at, errors);
   }
+}
+
+/** Only scopes that are about a class have values (validateScopedResourceSelectorRequirement). */
+function validateScopeSelector(requirements: Place, names: readonly string[]): void {
+  const scopes = requirements.items.map((requirement) => requirement.at("scopeName").text);
+  for (const requirement of requirements.items) {
+    const [scope, operator, values] = ["scopeName", "operator", "values"].map((name) =>
+      requirement.at(name).shownAt(`${requirements.path}.${name}`),
+    ) as [Place, Place, Place];
+    const allowed = Object.hasOwn(SCOPES, scope.text) ? SCOPES[scope.text] : undefined;
+    if (allowed === undefined) scope.invalid("unsupported scope");
+    else if (names.some((name) => !allowed.includes(name)))
+      requirements.invalid("unsupported scope applied to resource");
+    if (allowed !== undefined && !scope.text.endsWith("Class") && operator.text !== "Exists")
+      operator.invalid(
+        "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity",
+      );
+    if (operator.text === "In" || operator.text === "NotIn")
+      values.require("must be at least one value when `operator` is 'In' or 'NotIn' for scope selector");
+    else if (operator.text !== "Exists" && operator.text !== "DoesNotExist")
+      operator.invalid("not a valid selector operator");
+    else if (!values.isEmpty)
+      values.invalid("must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector");
+  }
+  if (OPPOSITES.some((pair) => pair.every((scope) => scopes.includes(scope))))
+    requirements.invalid("conflicting scopes");
 }
 
 function validateScopes(scopes: readonly string[], names: readonly string[], errors: Errors): void {
   for (const scope of scopes) {
     const allowed = SCOPES[scope];
     if (allowed === undefined) errors.push(invalid("spec.scopes", scopes, "unsupported scope"));
-    else if (names.some((name) => !name.includes("/") && !allowed.includes(name)))
+    else if (names.some((name) => !allowed.includes(name)))
       errors.push(invalid("spec.scopes", scopes, "unsupported scope applied to resource"));
   }
   if (OPPOSITES.some((pair) => pair.every((scope) => scopes.includes(scope))))
@@ -70,6 +102,7 @@ function validateScopes(scopes: readonly string[], names: readonly string[], err
 }
 
 export const LIMIT_RANGE: KindRules<LimitRange> = {
+  createsOnUpdate: true,
   defaults: (range) =>
     mapped(range, "spec", (spec) => mapped(spec, "limits", (limits) => mappedList(limits, withDefaults))),
   validate: ({ spec }, errors) => {
@@ -110,19 +143,24 @@ const ORDER = [
 
 /** Checks the names of an item, and that its amounts are in order (ValidateLimitRange). */
 function validateItem(item: LimitRangeItem, field: string, errors: Errors): void {
-  if (!TYPES.includes(item.type) && !(item.type ?? "").includes("/"))
+  const flaws = qualifiedName(item.type ?? "");
+  invalidAll(errors, `${field}.type`, item.type ?? "", flaws);
+  if (flaws.length === 0 && !TYPES.includes(item.type) && !item.type.includes("/"))
     errors.push(invalid(`${field}.type`, item.type ?? "", "must be a standard limit type or fully qualified"));
   for (const name of ["default", "defaultRequest"] as const)
     if (item.type === "Pod" && Object.keys(item[name] ?? {}).length > 0)
       errors.push(forbidden(`${field}.${name}`, "may not be specified when `type` is 'Pod'"));
-  const before = errors.length;
-  for (const name of ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] as const)
-    validateResourceList(item[name], `${field}.${name}`, errors, ["cpu", "memory", "ephemeral-storage", "storage"]);
+  const check = item.type === "Pod" || item.type === "Container" ? containerResourceName : resourceName;
+  for (const list of ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] as const)
+    for (const [name, amount] of Object.entries(item[list] ?? {})) {
+      const at = `${field}.${list}[${name}]`;
+      invalidAll(errors, at, name, check(name));
+      if (quantityError(amount) !== null) validateQuantity(amount, at, errors);
+    }
   if (item.type === "PersistentVolumeClaim" && !("storage" in { ...item.min, ...item.max }))
     errors.push(
       required(`${field}.limits`, "either minimum or maximum storage value is required, but neither was provided"),
     );
-  if (errors.length > before) return;
   for (const [low, high, at, lowName, highName] of ORDER)
     for (const [name, least] of Object.entries(item[low] ?? {})) {
       const most = item[high]?.[name];
@@ -130,7 +168,23 @@ function validateItem(item: LimitRangeItem, field: string, errors: Errors): void
       const flaw = `${lowName} ${least} is greater than ${highName} ${most}`;
       errors.push(invalid(`${field}.${at}[${name}]`, String(item[at]![name]), flaw));
     }
-  for (const [name, ratio] of Object.entries(item.maxLimitRequestRatio ?? {}))
-    if (milliValue(ratio) < 1000)
-      errors.push(invalid(`${field}.maxLimitRequestRatio[${name}]`, String(ratio), `ratio ${ratio} is less than 1`));
+  for (const [name, ratio] of Object.entries(item.maxLimitRequestRatio ?? {})) {
+    const at = `${field}.maxLimitRequestRatio[${name}]`;
+    if (milliValue(ratio) < 1000) errors.push(invalid(at, String(ratio), `ratio ${ratio} is less than 1`));
+    const [least, most] = [item.min?.[name], item.max?.[name]];
+    const widest = least === undefined || most === undefined ? Number.NaN : milliValue(most) / milliValue(least);
+    if (milliValue(ratio) / 1000 > widest)
+      errors.push(invalid(at, String(ratio), `ratio ${ratio} is greater than max/min = ${widest.toFixed(6)}`));
+  }
+  for (const [name, request] of Object.entries(item.defaultRequest ?? {})) {
+    const limit = item.default?.[name] ?? request;
+    if (!isOvercommitted(name) && compareQuantities(limit, request) !== 0)
+      errors.push(
+        invalid(
+          `${field}.defaultRequest[${name}]`,
+          String(request),
+          `default value ${limit} must equal to defaultRequest value ${request} in ${name}`,
+        ),
+      );
+  }
 }

@@ -5,11 +5,13 @@ import { type Errors, invalid } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
 import { podTemplateDefaults } from "./pod-defaults.ts";
 import {
+  validateCounts,
   validateImmutable,
   validateLastingTemplate,
   validateSelectedTemplate,
   validateSelector,
 } from "./pod-template.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
 
 export const REPLICA_SET: KindRules<ReplicaSet> = {
   generation: specChanged,
@@ -18,6 +20,8 @@ export const REPLICA_SET: KindRules<ReplicaSet> = {
     mapped(set, "spec", (spec) => mapped(filled(spec, { replicas: 1 }), "template", podTemplateDefaults)),
   create: (set) => ({ ...set, status: { replicas: 0 } }),
   validate: validateReplicaSet,
+  validateSentStatus: validateCounts,
+  warnings: workloadWarnings,
   validateUpdate: (set, old, errors) =>
     validateImmutable(set.spec.selector, old.spec.selector, "spec.selector", errors),
   validateStatus: validateReplicaSetStatus,
@@ -39,7 +43,7 @@ function validateReplicaSetStatus({ status }: ReplicaSet, _old: ReplicaSet, erro
   if (status === undefined) return;
   const more = "cannot be greater than status.replicas";
   for (const name of ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"] as const)
-    if ((status[name] ?? 0) > status.replicas) errors.push(invalid(`status.${name}`, status[name], more));
+    if ((status[name] ?? 0) > (status.replicas ?? 0)) errors.push(invalid(`status.${name}`, status[name], more));
   if ((status.availableReplicas ?? 0) > (status.readyReplicas ?? 0))
     errors.push(invalid("status.availableReplicas", status.availableReplicas, "cannot be greater than readyReplicas"));
 }

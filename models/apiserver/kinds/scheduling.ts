@@ -31,14 +31,12 @@ export function validateScheduling(spec: PodSpec, field: string, errors: Errors)
     if (gates.has(name)) errors.push(duplicate(at, name));
     gates.add(name);
   });
-  if (gates.size > 0 && spec.nodeName)
-    errors.push(forbidden(`${field}.nodeName`, "cannot be set until all schedulingGates have been cleared"));
 }
 
 /**
  * A toleration without a key must tolerate everything, and only one for NoExecute has a duration (ValidateTolerations).
  */
-function validateTolerations(tolerations: readonly Toleration[], field: string, errors: Errors): void {
+export function validateTolerations(tolerations: readonly Toleration[], field: string, errors: Errors): void {
   tolerations.forEach((toleration, index) => {
     const at = `${field}[${index}]`;
     const { key, operator, value, effect } = toleration;
@@ -53,14 +51,13 @@ function validateTolerations(tolerations: readonly Toleration[], field: string, 
       );
     if (toleration.tolerationSeconds !== undefined && effect !== "NoExecute")
       errors.push(invalid(`${at}.effect`, effect ?? "", "effect must be 'NoExecute' when `tolerationSeconds` is set"));
-    switch (operator ?? "Equal") {
+    switch (operator || "Equal") {
       case "Equal":
         if (labelValue(value ?? "").length > 0)
           errors.push(invalid(`${at}.operator`, value, labelValue(value ?? "").join(";")));
         break;
       case "Exists":
-        if (value)
-          errors.push(invalid(`${at}.operator`, toleration, "value must be empty when `operator` is 'Exists'"));
+        if (value) errors.push(invalid(`${at}.operator`, value, "value must be empty when `operator` is 'Exists'"));
         break;
       default:
         errors.push(notSupported(`${at}.operator`, operator, ["Equal", "Exists"]));
@@ -100,9 +97,7 @@ function validatePodAffinity(affinity: PodAffinity, field: string, errors: Error
 function validatePodAffinityTerm(term: PodAffinityTerm, field: string, errors: Errors): void {
   validateLabelSelector(term.labelSelector, `${field}.labelSelector`, errors);
   validateLabelSelector(term.namespaceSelector, `${field}.namespaceSelector`, errors);
-  (term.namespaces ?? []).forEach((name, index) => {
-    invalidAll(errors, `${field}.namespaces[${index}]`, name, dnsLabel(name));
-  });
+  for (const name of term.namespaces ?? []) invalidAll(errors, `${field}.namespace`, name, dnsLabel(name));
   validateLabelKeys(term, field, errors);
   if (!term.topologyKey) errors.push(required(`${field}.topologyKey`, "can not be empty"));
   invalidAll(errors, `${field}.topologyKey`, term.topologyKey ?? "", qualifiedName(term.topologyKey ?? ""));
@@ -171,20 +166,19 @@ function validateNodeField({ key, operator, values }: NodeSelectorRequirement, f
 
 /** No two constraints have the same topology key and action (validateTopologySpreadConstraints). */
 function validateSpread(constraints: readonly TopologySpreadConstraint[], field: string, errors: Errors): void {
-  const seen = new Set<string>();
   constraints.forEach((constraint, index) => {
     const at = `${field}[${index}]`;
     const { maxSkew, topologyKey, whenUnsatisfiable, minDomains } = constraint;
     if (!(maxSkew > 0)) errors.push(invalid(`${at}.maxSkew`, maxSkew ?? 0, "must be greater than zero"));
     if (!topologyKey) errors.push(required(`${at}.topologyKey`, "can not be empty"));
-    else invalidAll(errors, `${at}.topologyKey`, topologyKey, qualifiedName(topologyKey));
     if (whenUnsatisfiable !== "DoNotSchedule" && whenUnsatisfiable !== "ScheduleAnyway")
       errors.push(
         notSupported(`${at}.whenUnsatisfiable`, whenUnsatisfiable ?? "", ["DoNotSchedule", "ScheduleAnyway"]),
       );
     const pair = `{${topologyKey}, ${whenUnsatisfiable}}`;
-    if (seen.has(pair)) errors.push(duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, pair));
-    seen.add(pair);
+    const later = constraints.slice(index + 1);
+    if (later.some((one) => one.topologyKey === topologyKey && one.whenUnsatisfiable === whenUnsatisfiable))
+      errors.push(duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, pair));
     if (minDomains !== undefined && minDomains <= 0)
       errors.push(invalid(`${at}.minDomains`, minDomains, "must be greater than zero"));
     if (minDomains !== undefined && whenUnsatisfiable !== "DoNotSchedule")

@@ -1,12 +1,16 @@
+import { deepEqual } from "../../machinery/equality.ts";
 import type { Service, ServicePort, ServiceSpec } from "../../machinery/kinds/index.ts";
 import { legacyCidrFlaws } from "../../machinery/net/index.ts";
 import { needsHealthCheck, withAllocated, withoutTypeDependent } from "../allocation/index.ts";
 import type { KindRules } from "./base.ts";
 import { validateOneOf } from "./common.ts";
+import { endpointAddress } from "./endpoints.ts";
 import { duplicate, type Errors, forbidden, invalid, invalidAll, notSupported, required } from "./fields.ts";
 import { filled, mapped, mappedList } from "./fill.ts";
 import { validateLabels } from "./meta.ts";
 import { dnsLabel, dnsSubdomain, ipAddress, portName, portNumber } from "./names.ts";
+import { top } from "./place.ts";
+import { serviceWarnings, validateBalancers, validateSentService, withSentDefaults } from "./service-options.ts";
 
 export const SERVICE: KindRules<Service> = {
   name: dnsLabel,
@@ -15,6 +19,11 @@ export const SERVICE: KindRules<Service> = {
   update: keepAllocated,
   validate: validateService,
   validateUpdate: validateServiceUpdate,
+  validateVersion: (_version, service, old, errors) => validateSentService(top(service, errors), old),
+  validateSentStatus: (service, _old, errors) => validateBalancers(top(service, errors)),
+  createsOnUpdate: true,
+  stamp: withSentDefaults,
+  warnings: serviceWarnings,
   fields: ({ spec }) => ({ "spec.clusterIP": spec?.clusterIP ?? "", "spec.type": spec?.type ?? "" }),
 };
 
@@ -24,7 +33,7 @@ export const SERVICE: KindRules<Service> = {
  */
 function serviceDefaults(spec: ServiceSpec): ServiceSpec {
   let result = filled(spec, { type: "ClusterIP", sessionAffinity: "None" });
-  const isAccessible = result.type === "NodePort" || result.type === "LoadBalancer";
+  const isAccessible = isExternallyAccessible(result);
   if (result.sessionAffinity === "None" && result.sessionAffinityConfig !== undefined) {
     const { sessionAffinityConfig: _, ...rest } = result;
     result = rest;
@@ -34,8 +43,13 @@ function serviceDefaults(spec: ServiceSpec): ServiceSpec {
   if (isAccessible) result = filled(result, { externalTrafficPolicy: "Cluster" });
   if (result.type !== "ExternalName") result = filled(result, { internalTrafficPolicy: "Cluster" });
   if (result.type === "LoadBalancer") result = filled(result, { allocateLoadBalancerNodePorts: true });
-  if (result.clusterIP !== undefined) result = filled(result, { clusterIPs: [result.clusterIP] });
+  if (result.clusterIP) result = filled(result, { clusterIPs: [result.clusterIP] });
   return mapped(result, "ports", (ports) => mappedList(ports, portDefaults));
+}
+
+/** pkg/api/service ExternallyAccessible. */
+function isExternallyAccessible({ type, externalIPs = [] }: Partial<ServiceSpec>): boolean {
+  return type === "NodePort" || type === "LoadBalancer" || (type === "ClusterIP" && externalIPs.length > 0);
 }
 
 function portDefaults(port: ServicePort): ServicePort {
@@ -49,7 +63,11 @@ function portDefaults(port: ServicePort): ServicePort {
  */
 function keepAllocated(service: Service, old: Service): Service {
   if (service.spec === undefined || old.spec === undefined) return service;
-  return withoutTypeDependent(withAllocated(service, old), old);
+  // A client that knows only the first address changes the list with it (normalizeClusterIPs).
+  const { clusterIP, clusterIPs } = service.spec;
+  const isMoved = Boolean(clusterIP) && clusterIP !== old.spec.clusterIP && deepEqual(clusterIPs, old.spec.clusterIPs);
+  const listed = isMoved ? { ...service, spec: { ...service.spec, clusterIPs: [clusterIP!] } } : service;
+  return withoutTypeDependent(withAllocated(listed, old), old);
 }
 
 const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
@@ -75,9 +93,10 @@ function validateService(service: Service, errors: Errors): void {
   else validateOneOf(spec.sessionAffinity, ["ClientIP", "None"], "spec.sessionAffinity", errors);
   validateAffinityConfig(spec, errors);
   validateOneOf(spec.internalTrafficPolicy, ["Cluster", "Local"], "spec.internalTrafficPolicy", errors);
-  validateExternalTraffic(spec, type, errors);
+  validateExternalTraffic(spec, errors);
   (spec.externalIPs ?? []).forEach((address, index) => {
-    invalidAll(errors, `spec.externalIPs[${index}]`, address, ipAddress(address));
+    const flaws = ipAddress(address);
+    invalidAll(errors, `spec.externalIPs[${index}]`, address, flaws.length > 0 ? flaws : endpointAddress(address));
   });
   validateSourceRanges(spec, type, errors);
 }
@@ -119,10 +138,10 @@ function validateExternalName(name: string | undefined, errors: Errors): void {
   else invalidAll(errors, "spec.externalName", name, dnsSubdomain(name.replace(/\.$/, "")));
 }
 
-function validateExternalTraffic(spec: Partial<ServiceSpec>, type: string, errors: Errors): void {
+function validateExternalTraffic(spec: Partial<ServiceSpec>, errors: Errors): void {
   const policy = spec.externalTrafficPolicy;
   if (policy === undefined) return;
-  if (type !== "NodePort" && type !== "LoadBalancer" && (spec.externalIPs ?? []).length === 0)
+  if (!isExternallyAccessible(spec))
     errors.push(invalid("spec.externalTrafficPolicy", policy, "may only be set for externally-accessible services"));
   else if (policy !== "Cluster" && policy !== "Local")
     errors.push(notSupported("spec.externalTrafficPolicy", policy, ["Cluster", "Local"]));
@@ -151,7 +170,7 @@ function validatePorts(ports: readonly ServicePort[], type: string, errors: Erro
       invalidAll(errors, `${at}.targetPort`, port.targetPort, portNumber(port.targetPort));
     else if (port.targetPort !== undefined)
       invalidAll(errors, `${at}.targetPort`, port.targetPort, portName(port.targetPort));
-    if (port.nodePort && type !== "NodePort" && type !== "LoadBalancer")
+    if (port.nodePort && type === "ClusterIP")
       errors.push(forbidden(`${at}.nodePort`, `may not be used when \`type\` is '${type}'`));
     const key = `${port.protocol}/${port.port}`;
     if (numbers.has(key)) errors.push(duplicate(at, { protocol: port.protocol, port: port.port }));

@@ -1,22 +1,45 @@
-/** Kinds with few rules of their own: Event, Lease, ControllerRevision, EndpointSlice. */
+/** Kinds with few rules of their own: Event, PodTemplate, RuntimeClass, Lease, ControllerRevision. */
 import { deepEqual } from "../../machinery/equality.ts";
-import type { ControllerRevision, EndpointSlice, Event, Lease } from "../../machinery/kinds/index.ts";
+import type {
+  ControllerRevision,
+  Event,
+  KubeObject,
+  Lease,
+  PodTemplateSpec,
+  ResourceList,
+  StringMap,
+  Toleration,
+} from "../../machinery/kinds/index.ts";
 import type { KindRules } from "./base.ts";
-import { validateNotNegative, validateOneOf } from "./common.ts";
-import { duplicate, type Errors, invalid, invalidAll, notSupported, required, tooMany } from "./fields.ts";
-import { mapped, mappedList } from "./fill.ts";
-import { dnsLabel, dnsSubdomain, ipAddress } from "./names.ts";
+import { validateNotNegative } from "./common.ts";
+import { validateResources } from "./containers.ts";
+import { type Errors, invalid, required } from "./fields.ts";
+import { mapped } from "./fill.ts";
+import { validateLabels } from "./meta.ts";
+import { dnsLabel, dnsSubdomain, pathSegment, qualifiedName } from "./names.ts";
+import { immutableFields, type Place, top } from "./place.ts";
+import { podTemplateDefaults } from "./pod-defaults.ts";
+import { validatePodTemplate } from "./pod-spec.ts";
 import { validateImmutable } from "./pod-template.ts";
+import { validateTolerations } from "./scheduling.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
+
+export { ENDPOINT_SLICE } from "./endpoints.ts";
 
 export const EVENT: KindRules<Event> = {
-  // An event is in the namespace of its object (core/validation ValidateEvent).
-  validate: (event, errors) => {
-    const namespace = event.involvedObject?.namespace ?? "";
-    const own = event.metadata.namespace ?? "";
-    if (namespace === "" ? own !== "default" && own !== "kube-system" : namespace !== own)
-      errors.push(invalid("involvedObject.namespace", namespace, "does not match event.namespace"));
+  name: pathSegment,
+  hasPlainFinalizers: true,
+  createsOnUpdate: true,
+  validate: validateEvent,
+  validateVersion: (apiVersion, event, old, errors) => {
+    if (apiVersion !== "v1") validateNewerEvent(top(event, errors), old);
   },
-  fields: ({ involvedObject, reason, source, type }) => ({
+  fields: eventFields,
+};
+
+function eventFields(event: Event): Readonly<Record<string, string>> {
+  const { involvedObject, reason, source, type } = event;
+  return {
     "involvedObject.kind": involvedObject?.kind ?? "",
     "involvedObject.namespace": involvedObject?.namespace ?? "",
     "involvedObject.name": involvedObject?.name ?? "",
@@ -25,12 +48,100 @@ export const EVENT: KindRules<Event> = {
     "involvedObject.resourceVersion": involvedObject?.resourceVersion ?? "",
     "involvedObject.fieldPath": involvedObject?.fieldPath ?? "",
     reason: reason ?? "",
-    source: source?.component ?? "",
+    source: source?.component || top(event).at("reportingComponent").text,
+    reportingComponent: top(event).at("reportingComponent").text,
     type: type ?? "",
-  }),
+  };
+}
+
+/** An event is in the namespace of its object. One with `eventTime` says who reports what (core/validation legacyValidateEvent). */
+function validateEvent(object: Event, errors: Errors): void {
+  const event = top(object, errors);
+  const isNewer = event.at("eventTime").isSet;
+  const [namespace, own] = [event.at("involvedObject").at("namespace"), object.metadata.namespace];
+  if (namespace.isEmpty ? own !== "default" && !(isNewer && own === "kube-system") : !isNewer && namespace.text !== own)
+    namespace.invalid("does not match event.namespace");
+  if (!isNewer) return;
+  event.at("reportingComponent").require();
+  event.at("reportingComponent").check(qualifiedName);
+  for (const name of ["reportingInstance", "action", "reason", "message"]) {
+    const most = name === "message" ? 1024 : 128;
+    if (name !== "message") event.at(name).require();
+    if (event.at(name).text.length > most) event.at(name).invalid(`can have at most ${most} characters`, "");
+  }
+}
+
+const OLDER_FIELDS = ["firstTimestamp", "lastTimestamp", "count", "source"];
+const FIXED_FIELDS = [
+  "involvedObject",
+  "reason",
+  "message",
+  "type",
+  "eventTime",
+  "action",
+  "related",
+  "reportingInstance",
+];
+
+/** In events.k8s.io/v1, a new event has only the newer fields, and only its series changes (ValidateEventCreate, …Update). */
+function validateNewerEvent(event: Place, old: Event | null): void {
+  const series = event.at("series");
+  if (series.isSet && !deepEqual(series.value, top(old ?? {}).at("series").value)) {
+    if (series.at("count").number < 2) series.at("count").invalid("should be at least 2", "");
+    series.at("lastObservedTime").require();
+  }
+  if (old !== null) {
+    for (const name of [...OLDER_FIELDS, ...FIXED_FIELDS]) event.at(name).immutable(top(old).at(name));
+    event.at("reportingComponent", "reportingController").immutable(top(old).at("reportingComponent"));
+    return;
+  }
+  event.at("metadata").at("name").check(dnsSubdomain);
+  event.at("eventTime").require();
+  const type = event.at("type");
+  if (type.text !== "Normal" && type.text !== "Warning") type.invalid(`has invalid value: ${type.text}`, "");
+  for (const name of OLDER_FIELDS) if (!event.at(name).isEmpty) event.at(name).invalid("needs to be unset", "");
+}
+
+export const POD_TEMPLATE: KindRules<KubeObject & { readonly template: PodTemplateSpec }> = {
+  generation: ({ template }, old) => !deepEqual(template, old.template),
+  defaults: (object) => mapped(object, "template", podTemplateDefaults),
+  validate: ({ template }, errors) => validatePodTemplate(template, "template", errors),
+  warnings: (object, old) => workloadWarnings(object, old, ["template"]),
+};
+
+/** node/validation ValidateRuntimeClass. */
+export const RUNTIME_CLASS: KindRules = {
+  hasPlainFinalizers: true,
+  createsOnUpdate: true,
+  needsVersion: true,
+  validate(object, errors) {
+    const runtime = top(object, errors);
+    runtime.at("handler").requireValid(dnsLabel);
+    validateResources(
+      { limits: (runtime.at("overhead").at("podFixed").value ?? {}) as ResourceList },
+      "overhead",
+      errors,
+    );
+    const [selector, tolerations] = [
+      runtime.at("scheduling").at("nodeSelector"),
+      runtime.at("scheduling").at("tolerations"),
+    ];
+    validateLabels(selector.value as StringMap | undefined, selector.path, errors);
+    validateTolerations((tolerations.value ?? []) as readonly Toleration[], tolerations.path, errors);
+    const seen = new Set<string>();
+    for (const one of tolerations.items)
+      one.addTo(
+        seen,
+        JSON.stringify(["key", "operator", "value", "effect"].map((name) => one.at(name).text)),
+        one.value,
+      );
+  },
+  validateUpdate: immutableFields("handler"),
 };
 
 export const LEASE: KindRules<Lease> = {
+  hasPlainFinalizers: true,
+  createsOnUpdate: true,
   // The duration is positive (coordination/validation ValidateLeaseSpec).
   validate: ({ spec }, errors) => {
     const duration = spec?.leaseDurationSeconds;
@@ -44,58 +155,9 @@ export const CONTROLLER_REVISION: KindRules<ControllerRevision> = {
   // A revision has data, which cannot change (apps/validation ValidateControllerRevision).
   validate: (revision, errors) => {
     if (revision.data === undefined || revision.data === null) errors.push(required("data", "data is mandatory"));
+    else if (typeof revision.data !== "object" || Array.isArray(revision.data))
+      errors.push(required("data", "data must be a valid JSON object"));
     validateNotNegative(revision.revision, "revision", errors);
   },
   validateUpdate: (revision, old, errors) => validateImmutable(revision.data, old.data, "data", errors),
 };
-
-const ADDRESSES_MAX = 100;
-const ENDPOINTS_MAX = 1000;
-const ADDRESS_TYPES = ["FQDN", "IPv4", "IPv6"];
-
-export const ENDPOINT_SLICE: KindRules<EndpointSlice> = {
-  // Every change increases the generation, except one of metadata other than labels (discovery/endpointslice strategy
-  // PrepareForUpdate).
-  generation: (slice, old) =>
-    !deepEqual(slice.endpoints, old.endpoints) ||
-    !deepEqual(slice.ports, old.ports) ||
-    !deepEqual(slice.metadata.labels ?? {}, old.metadata.labels ?? {}),
-  // The default protocol is TCP (discovery/v1 SetDefaults_EndpointPort).
-  defaults: (slice) =>
-    mapped(slice, "ports", (ports) =>
-      mappedList(ports, (port) => (port.protocol === undefined ? { ...port, protocol: "TCP" } : port)),
-    ),
-  validate: validateSlice,
-  validateUpdate: (slice, old, errors) => validateImmutable(slice.addressType, old.addressType, "addressType", errors),
-};
-
-/** Checks the endpoints and the ports, and limits their number (discovery/validation ValidateEndpointSlice). */
-function validateSlice(slice: EndpointSlice, errors: Errors): void {
-  if (!slice.addressType) errors.push(required("addressType"));
-  else if (!ADDRESS_TYPES.includes(slice.addressType))
-    errors.push(notSupported("addressType", slice.addressType, ADDRESS_TYPES));
-  const endpoints = slice.endpoints ?? [];
-  if (endpoints.length > ENDPOINTS_MAX) errors.push(tooMany("endpoints", endpoints.length, ENDPOINTS_MAX));
-  endpoints.forEach(({ addresses, hostname }, index) => {
-    const at = `endpoints[${index}]`;
-    if ((addresses ?? []).length === 0) errors.push(required(`${at}.addresses`, "must contain at least 1 address"));
-    else if (addresses.length > ADDRESSES_MAX) errors.push(tooMany(`${at}.addresses`, addresses.length, ADDRESSES_MAX));
-    (addresses ?? []).forEach((address, place) => {
-      const wrong = slice.addressType === "FQDN" ? dnsSubdomain(address) : ipAddress(address);
-      invalidAll(errors, `${at}.addresses[${place}]`, address, wrong);
-    });
-    if (hostname !== undefined) invalidAll(errors, `${at}.hostname`, hostname, dnsLabel(hostname));
-  });
-  validateSlicePorts(slice, errors);
-}
-
-function validateSlicePorts(slice: EndpointSlice, errors: Errors): void {
-  const names = new Set<string>();
-  (slice.ports ?? []).forEach(({ name, protocol }, index) => {
-    const at = `ports[${index}]`;
-    if (name) invalidAll(errors, `${at}.name`, name, dnsLabel(name));
-    if (names.has(name ?? "")) errors.push(duplicate(`${at}.name`, name ?? ""));
-    names.add(name ?? "");
-    validateOneOf(protocol, ["SCTP", "TCP", "UDP"], `${at}.protocol`, errors);
-  });
-}

@@ -8,12 +8,17 @@ import {
   validateOneOf,
   validatePositiveIntOrPercent,
 } from "./common.ts";
-import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
+import { type Errors, forbidden, invalid, invalidAll } from "./fields.ts";
 import { filled, mapped, mappedList } from "./fill.ts";
 import { dnsLabel } from "./names.ts";
 import { validateClaimSpec } from "./persistent-volume-claim.ts";
+import { Place } from "./place.ts";
 import { claimSpecDefaults, podTemplateDefaults } from "./pod-defaults.ts";
-import { validateLastingTemplate, validateSelectedTemplate, validateSelector } from "./pod-template.ts";
+import { validateCounts, validateLastingTemplate, validateSelectedTemplate, validateSelector } from "./pod-template.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
+
+const ALL_REVISIONS =
+  "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended";
 
 export const STATEFUL_SET: KindRules<StatefulSet> = {
   name: dnsLabel,
@@ -25,6 +30,11 @@ export const STATEFUL_SET: KindRules<StatefulSet> = {
   validate: validateStatefulSet,
   validateUpdate: validateStatefulSetUpdate,
   validateStatus: validateStatefulSetStatus,
+  validateSentStatus: (set, _old, errors) => validateCounts(set, {}, errors),
+  warnings: (set, old) => [
+    ...workloadWarnings(set, old),
+    ...((set.spec.revisionHistoryLimit ?? 0) < 0 ? [ALL_REVISIONS] : []),
+  ],
 };
 
 function maxUnavailableOf({ spec }: StatefulSet): number | string | undefined {
@@ -51,11 +61,11 @@ function statefulSetDefaults(spec: StatefulSetSpec): StatefulSetSpec {
     revisionHistoryLimit: 10,
   });
   result = mapped(result, "updateStrategy", (strategy) => {
-    const typed = filled(strategy, { type: "RollingUpdate" });
+    // A strategy that names its type gets no parameters.
+    const typed =
+      strategy.type === undefined ? filled(strategy, { type: "RollingUpdate", rollingUpdate: {} }) : strategy;
     if (typed.type !== "RollingUpdate") return typed;
-    return mapped(filled(typed, { rollingUpdate: {} }), "rollingUpdate", (rolling) =>
-      filled(rolling, { partition: 0 }),
-    );
+    return mapped(typed, "rollingUpdate", (rolling) => filled(rolling, { partition: 0 }));
   });
   result = mapped(result, "persistentVolumeClaimRetentionPolicy", (policy) =>
     filled(policy, { whenDeleted: "Retain", whenScaled: "Retain" }),
@@ -90,11 +100,14 @@ function validateStatefulSet(set: StatefulSet, errors: Errors): void {
   const claims = spec.volumeClaimTemplates ?? [];
   const volumes = claims.map(({ metadata }) => metadata?.name ?? "");
   claims.forEach((claim, index) => {
-    if (!claim.metadata?.name) errors.push(required(`spec.volumeClaimTemplates[${index}].metadata.name`));
+    const volume = new Place(claim.metadata?.name, `spec.template.spec.volumes[${index}].name`, errors);
+    volume.requireValid(dnsLabel);
     validateClaimSpec(claim.spec ?? {}, `spec.volumeClaimTemplates[${index}].spec`, errors);
   });
-  validateSelectedTemplate(spec.template, spec.selector, "spec.template", errors, { volumes });
-  validateLastingTemplate(spec.template, "spec.template", errors);
+  // The controller sets both names of each pod.
+  const template = spec.template && mapped(spec.template, "spec", ({ hostname: _, subdomain: __, ...pod }) => pod);
+  validateSelectedTemplate(template, spec.selector, "spec.template", errors, { volumes });
+  validateLastingTemplate(spec.template, "spec.template", errors, "StatefulSet");
 }
 
 function validateUpdateStrategy(spec: Partial<StatefulSetSpec>, errors: Errors): void {
@@ -152,7 +165,7 @@ function validateStatefulSetUpdate(set: StatefulSet, old: StatefulSet, errors: E
 function validateStatefulSetStatus({ status }: StatefulSet, old: StatefulSet, errors: Errors): void {
   if (status === undefined) return;
   for (const name of ["readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"] as const)
-    if ((status[name] ?? 0) > status.replicas)
+    if ((status[name] ?? 0) > (status.replicas ?? 0))
       errors.push(invalid(`status.${name}`, status[name], "cannot be greater than status.replicas"));
   if ((status.availableReplicas ?? 0) > (status.readyReplicas ?? 0))
     errors.push(

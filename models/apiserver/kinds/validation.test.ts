@@ -58,10 +58,10 @@ describe("metadata", () => {
       "a".repeat(254),
       `metadata.name: Invalid value: "${"a".repeat(254)}": must be no more than 253 characters`,
     ],
-    [named("Namespace"), "metadata.name", "a.b", `metadata.name: Invalid value: "a.b": ${LABEL}`],
+    [named("Namespace"), "metadata.name", "a_b", `metadata.name: Invalid value: "a_b": ${LABEL}`],
     [SERVICE, "metadata.name", "1a"],
-    [SERVICE, "metadata.name", "a.b", `metadata.name: Invalid value: "a.b": ${LABEL}`],
-    [STATEFUL_SET, "metadata.name", "a.b", `metadata.name: Invalid value: "a.b": ${LABEL}`],
+    [SERVICE, "metadata.name", "a.b", 'metadata.name: Invalid value: "a.b": must not contain dots'],
+    [STATEFUL_SET, "metadata.name", "a.b", 'metadata.name: Invalid value: "a.b": must not contain dots'],
     [ROLE, "metadata.name", "system:controller:Job_Controller"],
     [ROLE, "metadata.name", "a/b", "metadata.name: Invalid value: \"a/b\": may not contain '/'"],
     [ROLE, "metadata.name", "..", "metadata.name: Invalid value: \"..\": may not be '..'"],
@@ -83,7 +83,7 @@ describe("metadata", () => {
       POD,
       "metadata.finalizers",
       ["mine"],
-      'metadata.finalizers: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified',
+      'metadata.finalizers[0]: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified',
     ],
     [POD, "metadata.finalizers", ["example.com/mine", "orphan"]],
     [
@@ -205,7 +205,9 @@ describe("pods", () => {
       POD,
       `${c}.resources`,
       { limits: { gpu: 1 } },
+      'spec.containers[0].resources.limits[gpu]: Invalid value: "gpu": must be a standard resource type or fully qualified',
       'spec.containers[0].resources.limits[gpu]: Invalid value: "gpu": must be a standard resource for containers',
+      'spec.containers[0].resources.requests[gpu]: Invalid value: "gpu": must be a standard resource type or fully qualified',
       'spec.containers[0].resources.requests[gpu]: Invalid value: "gpu": must be a standard resource for containers',
     ],
     [
@@ -265,8 +267,8 @@ describe("pods", () => {
         { name: "v", configMap: { name: "a" } },
         { name: "v", persistentVolumeClaim: { claimName: "" } },
       ],
-      'spec.volumes[1].name: Duplicate value: "v"',
       "spec.volumes[1].persistentVolumeClaim.claimName: Required value",
+      'spec.volumes[1].name: Duplicate value: "v"',
     ],
     [
       POD,
@@ -395,7 +397,13 @@ describe("workloads", () => {
   const daemon = "spec.updateStrategy.rollingUpdate";
   check([
     [DEPLOYMENT, "spec.replicas", -1, "spec.replicas: Invalid value: -1: must be greater than or equal to 0"],
-    [DEPLOYMENT, "spec.selector", undefined, "spec.selector: Required value"],
+    [
+      DEPLOYMENT,
+      "spec.selector",
+      undefined,
+      "spec.selector: Required value",
+      'spec.template.metadata.labels: Invalid value: {"app":"a"}: `selector` does not match template `labels`',
+    ],
     [DEPLOYMENT, "spec.selector", {}, "spec.selector: Invalid value: {}: empty selector is invalid for deployment"],
     [
       DEPLOYMENT,
@@ -408,7 +416,7 @@ describe("workloads", () => {
       "spec.selector.matchExpressions",
       [{ key: "app", operator: "In" }],
       "spec.selector.matchExpressions[0].values: Required value: must be specified when `operator` is 'In' or 'NotIn'",
-      'spec.template.metadata.labels: Invalid value: {"app":"a"}: `selector` does not match template `labels`',
+      'spec.selector: Invalid value: {"matchLabels":{"app":"a"},"matchExpressions":[{"key":"app","operator":"In"}]}: invalid label selector',
     ],
     [
       DEPLOYMENT,
@@ -433,7 +441,7 @@ describe("workloads", () => {
       DEPLOYMENT,
       rolling,
       { maxSurge: "many" },
-      "spec.strategy.rollingUpdate.maxSurge: Invalid value: \"many\": must be an integer or percentage (e.g '5%')",
+      "spec.strategy.rollingUpdate.maxSurge: Invalid value: \"many\": a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')",
     ],
     [
       DEPLOYMENT,
@@ -495,8 +503,8 @@ describe("workloads", () => {
       JOB,
       "spec.template.metadata.labels",
       { "batch.kubernetes.io/controller-uid": "other" },
-      'spec.template.metadata.labels: Invalid value: {"batch.kubernetes.io/controller-uid":"other","job-name":"job","batch.kubernetes.io/job-name":"job","controller-uid":"uid-of-job"}: must be \'uid-of-job\'',
       'spec.template.metadata.labels: Invalid value: {"batch.kubernetes.io/controller-uid":"other","job-name":"job","batch.kubernetes.io/job-name":"job","controller-uid":"uid-of-job"}: `selector` does not match template `labels`',
+      'spec.template.metadata.labels[batch.kubernetes.io/controller-uid]: Invalid value: {"batch.kubernetes.io/controller-uid":"other","job-name":"job","batch.kubernetes.io/job-name":"job","controller-uid":"uid-of-job"}: must be \'uid-of-job\'',
     ],
     [
       named("CronJob"),
@@ -612,7 +620,13 @@ describe("services, storage, nodes and classes", () => {
       'spec.resources[storage]: Invalid value: "0": must be greater than zero',
     ],
     [VOLUME, "spec.hostPath", undefined, "spec: Required value: must specify a volume type"],
-    [VOLUME, "spec.capacity", undefined, "spec.capacity: Required value"],
+    [
+      VOLUME,
+      "spec.capacity",
+      undefined,
+      "spec.capacity: Required value",
+      'spec.capacity: Unsupported value: null: supported values: "storage"',
+    ],
     [
       NODE,
       "spec.taints",
@@ -620,7 +634,7 @@ describe("services, storage, nodes and classes", () => {
         { key: "a", effect: "NoSchedule" },
         { key: "a", effect: "NoSchedule", value: "b" },
       ],
-      'spec.taints[1]: Duplicate value: {"key":"a","effect":"NoSchedule","value":"b"}: taints must be unique by key and effect pair',
+      'metadata.taints[1]: Duplicate value: {"key":"a","effect":"NoSchedule","value":"b"}: taints must be unique by key and effect pair',
     ],
     [
       named("PriorityClass"),

@@ -23,6 +23,8 @@ export interface Operation {
   readonly now: Time;
   /** The fields that this kind of request cannot change, such as the status. Nobody gets to manage them by it. */
   readonly ignored: FieldSet;
+  /** An object of the kind before it is created, with the fields that it always has. Left out: there are none. */
+  readonly empty?: () => Json;
 }
 
 /** Fields that nobody manages (internal/stripmeta.go). */
@@ -63,7 +65,7 @@ function updated(
   managers: readonly Manager[],
 ): readonly Manager[] {
   const { type, manager, apiVersion, subresource, now, ignored } = operation;
-  const compared = compare(type, live === null ? NOTHING : bare(live), bare(object));
+  const compared = compare(type, live === null ? (operation.empty?.() ?? NOTHING) : bare(live), bare(object));
   const { added, modified, removed } = filtered(compared, ignored);
   const changed = union(added, modified);
   const left = managers.map((one) => losing(one, changed, removed));

@@ -74,6 +74,13 @@ function parametersOnlyForRolling(other: string): Rule {
   });
 }
 
+/** A StatefulSet gets the parameters only together with the type. */
+function ofStatefulSet(shape: Shape): Shape {
+  const { type, rollingUpdate } = shape.fields!;
+  const parameters = withDefault(rollingUpdate!, (one) => (one.type === undefined ? {} : undefined));
+  return { ...shape, fields: { rollingUpdate: parameters, type: type! } };
+}
+
 const LIMITS = [0, 1].flatMap((maxSurge) => ["0%", 1].map((maxUnavailable) => ({ maxSurge, maxUnavailable })));
 
 export const DEPLOYMENT: KindRules = {
@@ -187,14 +194,16 @@ export const STATEFUL_SET: KindRules = {
           object({}, { whenDeleted: retention, whenScaled: retention }),
           {},
         ),
-        updateStrategy: strategy(
-          "OnDelete",
-          // The feature MaxUnavailableStatefulSet is off.
-          prepared(
-            object({}, { partition: withDefault(count, 0), maxUnavailable: briefly(share()) }),
-            ({ partition }) => ({ partition }),
+        updateStrategy: ofStatefulSet(
+          strategy(
+            "OnDelete",
+            // The feature MaxUnavailableStatefulSet is off.
+            prepared(
+              object({}, { partition: withDefault(count, 0), maxUnavailable: briefly(share()) }),
+              ({ partition }) => ({ partition }),
+            ),
+            parametersOnlyForRolling("OnDelete"),
           ),
-          parametersOnlyForRolling("OnDelete"),
         ),
         volumeClaimTemplates: list(
           object(claimTemplate, {

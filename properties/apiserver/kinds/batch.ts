@@ -23,7 +23,6 @@ import {
   withRules,
 } from "./shape.ts";
 import {
-  annotations,
   anything,
   atMost,
   count,
@@ -36,7 +35,6 @@ import {
   oneOf,
   qualifiedName,
   sizeOf,
-  someLabels,
   subdomain,
   text,
   withSpec,
@@ -335,7 +333,7 @@ function isSchedule(schedule: string): boolean {
 const jobTemplate = object(
   { spec: jobSpec.sample },
   {
-    metadata: extended(object({}, { labels: someLabels, annotations: briefly(annotations, { "a b": "c" }) })),
+    metadata: extended(object({}, {})),
     spec: required(
       briefly(
         withRules(

@@ -170,7 +170,7 @@ const port = object(
 const keyReference = object({ name: "a", key: "b" }, { name: required(text("a")), key: required(configKey) });
 export const fieldReference: Shape = object(
   { fieldPath: "metadata.name" },
-  { fieldPath: anything, apiVersion: withDefault(anything, "v1") },
+  { fieldPath: required(text("metadata.name")), apiVersion: withDefault(anything, "v1") },
 );
 const fromField = { fieldRef: fieldReference.sample };
 

@@ -102,7 +102,7 @@ const serviceSpec = object(
       type === "ExternalName" ? undefined : "Cluster",
     ),
     externalTrafficPolicy: withDefault(briefly(oneOf("Local", "Cluster")), (spec) =>
-      hasNodePorts(spec) ? "Cluster" : undefined,
+      hasNodePorts(spec) || (spec.type === "ClusterIP" && sizeOf(spec.externalIPs) > 0) ? "Cluster" : undefined,
     ),
     healthCheckNodePort: extended(anything),
     loadBalancerClass: anything,

@@ -20,9 +20,7 @@ import {
   annotations,
   anything,
   between,
-  configKey,
   dnsLabel,
-  finalizers,
   flag,
   notEmpty,
   oneOf,
@@ -36,11 +34,14 @@ import {
 } from "./values.ts";
 
 const defaultMode = withDefault(anything, 0o644);
-const items = list(object({ key: "a", path: "a" }, { key: required(configKey), path: required(relativePath) }));
+const items = list(object({ key: "a", path: "a" }, { key: required(text("a")), path: required(relativePath) }));
 const downwardItems = list(
-  object({ path: "a", fieldRef: fieldReference.sample }, { path: anything, fieldRef: briefly(fieldReference) }),
+  object(
+    { path: "a", fieldRef: fieldReference.sample },
+    { path: required(text("a")), fieldRef: required(briefly(fieldReference)) },
+  ),
 );
-const token = object({ path: "a" }, { path: anything, expirationSeconds: withDefault(anything, 3600) });
+const token = object({ path: "a" }, { path: required(text("a")), expirationSeconds: withDefault(anything, 3600) });
 const claimTemplate = object({ spec: claimSpec.sample }, { spec: briefly(claimSpec) });
 
 const volume = prepared(
@@ -55,7 +56,7 @@ const volume = prepared(
         { secretName: "a" },
         { secretName: required(text("a")), items: briefly(items, [{}]), defaultMode },
       ),
-      persistentVolumeClaim: object({ claimName: "a" }, { claimName: required(subdomain) }),
+      persistentVolumeClaim: object({ claimName: "a" }, { claimName: required(text("a")) }),
       ephemeral: object(
         { volumeClaimTemplate: claimTemplate.sample },
         { volumeClaimTemplate: required(briefly(claimTemplate)) },
@@ -165,9 +166,8 @@ export function podSpec(mounts = true): Shape {
     ),
     rule("must have a volume for each mount", (spec) => !mounts || hasVolumes(spec, [])),
     rule(
-      "must have no node while it has gates",
-      ({ nodeName, schedulingGates }) => !nodeName || sizeOf(schedulingGates) === 0,
-      { nodeName: "a", schedulingGates: [{ name: "a" }] },
+      "must say how names are resolved",
+      ({ dnsPolicy, dnsConfig }) => dnsPolicy !== "None" || dnsConfig !== undefined,
     ),
     rule(
       "must use the ports of the host on its network",
@@ -216,7 +216,6 @@ export function podTemplate(spec: Shape, sample: object = {}): Shape {
         object(head, {
           labels: extended({ ...briefly(someLabels, { app: "a", "a b": "c" }), sample: { app: "b" } }),
           annotations: briefly(annotations, { "a b": "c" }),
-          finalizers: briefly(finalizers, ["hold"]),
         }),
       ),
       spec: required(

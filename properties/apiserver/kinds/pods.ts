@@ -37,7 +37,13 @@ function specOfPod(): Shape {
   const spec = podSpec();
   const resources = spec.fields!["resources"]!;
   const fields = { ...resources.fields, requests: extended(resources.fields!["requests"]!) };
-  return prepared({ ...spec, fields: { ...spec.fields, resources: { ...resources, fields } } }, withDefaultsOfPod);
+  const ungated = rule(
+    "must have no node while it has gates",
+    ({ nodeName, schedulingGates = [] }) => !nodeName || schedulingGates.length === 0,
+    { nodeName: "a", schedulingGates: [{ name: "a" }] },
+  );
+  const all = { ...spec.fields, resources: { ...resources, fields } };
+  return prepared({ ...spec, fields: all, rules: [...spec.rules, ungated] }, withDefaultsOfPod);
 }
 
 const selects = ({ matchLabels = {}, matchExpressions = [] }: Value, key: string) =>

@@ -182,7 +182,10 @@ export const BUDGET: KindRules = {
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
   shape: withSpec(
-    subdomain,
+    text(
+      "A",
+      rule("must be a segment of a path", (name) => !name.includes("%"), "a%"),
+    ),
     extended(
       object(
         {},
@@ -234,7 +237,14 @@ export const PRIORITY_CLASS: KindRules = {
 
 const target = object(
   { type: "Utilization", averageUtilization: 1 },
-  { type: anything, averageUtilization: between(1), averageValue: briefly(quantity) },
+  {
+    type: required(oneOf("Utilization", "Value", "AverageValue")),
+    averageUtilization: between(1),
+    averageValue: withRules(
+      briefly(quantity),
+      rule("must be positive", (value) => quantityOf(value) > 0),
+    ),
+  },
   rule(
     "must have either a utilization or a value",
     (one) => (one.averageUtilization === undefined) !== (one.averageValue === undefined),
@@ -243,18 +253,22 @@ const target = object(
 );
 const ofResource = object(
   { name: "cpu", target: target.sample },
-  { name: required(text("cpu")), container: anything, target },
+  { name: required(text("cpu")), target: required(target) },
+);
+const ofContainer = object(
+  { ...ofResource.sample, container: "a" },
+  { ...ofResource.fields, container: required(text("a")) },
 );
 const SOURCES = ["resource", "containerResource", "pods", "object", "external"];
 const typeOf = (source: string) => source[0]!.toUpperCase() + source.slice(1);
 
 const metric = object(
   { type: "Resource", resource: ofResource.sample },
-  { type: required(oneOf(...SOURCES.map(typeOf))), resource: ofResource, containerResource: briefly(ofResource) },
+  { type: required(oneOf(...SOURCES.map(typeOf))), resource: ofResource, containerResource: briefly(ofContainer) },
   rule(
     "must have the source of its type, and no other",
     (one) => SOURCES.every((source) => (one[source] !== undefined) === (one.type === typeOf(source))),
-    ...[ofResource.sample, { target: target.sample }].map((containerResource) => ({
+    ...[ofContainer.sample, ofResource.sample, { target: target.sample }].map((containerResource) => ({
       type: "ContainerResource",
       resource: null,
       containerResource,

@@ -149,7 +149,7 @@ const constraint = withLabelKeys(
     spread,
     {
       maxSkew: required(between(1)),
-      topologyKey: required(qualifiedName),
+      topologyKey: required(text("a")),
       whenUnsatisfiable: required(oneOf("DoNotSchedule", "ScheduleAnyway")),
       minDomains: between(1),
       nodeAffinityPolicy: oneOf("Honor", "Ignore"),

@@ -1,0 +1,137 @@
+/** NetworkPolicies, IngressClasses, IPAddresses and ServiceCIDRs (kubernetes pkg/apis/networking). */
+import {
+  cidrContains,
+  cidrFlaws,
+  firstAddress,
+  ipFlaws,
+  legacyCidrFlaws,
+  parseCidrSloppy,
+} from "../../machinery/net/index.ts";
+import { type KindRules, specChanged, withMetaForStatus } from "./base.ts";
+import { validatePortAt, validateSelectorAt } from "./common.ts";
+import { IMMUTABLE } from "./fields.ts";
+import { type Fields, filled, mappedAt } from "./fill.ts";
+import { validateReference } from "./ingress.ts";
+import { dnsLabel, dnsSubdomain, domainPrefixedPath, pathSegment } from "./names.ts";
+import { immutableFields, type Place, top } from "./place.ts";
+
+/** The directions of a policy, and the names of their peers. */
+const DIRECTIONS = [
+  ["ingress", "from"],
+  ["egress", "to"],
+] as const;
+
+export const NETWORK_POLICY: KindRules = {
+  generation: specChanged,
+  defaults: (policy) => mappedAt(policy, "spec", policyDefaults),
+  validate(policy, errors) {
+    const spec = top(policy, errors).at("spec");
+    validateSelectorAt(spec.at("podSelector"));
+    for (const [direction, peers] of DIRECTIONS)
+      for (const rule of spec.at(direction).items) {
+        rule.at("ports").items.forEach(validatePolicyPort);
+        rule.at(peers).items.forEach(validatePeer);
+      }
+    const types = spec.at("policyTypes");
+    if (types.texts.length > 2) types.invalid("may not specify more than two policyTypes");
+    else for (const type of types.items) type.oneOf(["Ingress", "Egress"]);
+  },
+};
+
+/** A policy is about incoming traffic, and about outgoing traffic if it has rules for that (SetDefaults_NetworkPolicy). */
+function policyDefaults(spec: Fields): Fields {
+  const policyTypes = top(spec).at("egress").isEmpty ? ["Ingress"] : ["Ingress", "Egress"];
+  return DIRECTIONS.reduce(
+    (result, [direction]) => mappedAt(result, `${direction}.*.ports.*`, (port) => filled(port, { protocol: "TCP" })),
+    top(spec).at("policyTypes").isEmpty ? { ...spec, policyTypes } : spec,
+  );
+}
+
+/** Only a number can begin a range (ValidateNetworkPolicyPort). */
+function validatePolicyPort(rule: Place): void {
+  const [port, end] = [rule.at("port"), rule.at("endPort")];
+  rule.at("protocol").oneOf(["TCP", "UDP", "SCTP"]);
+  if (port.isSet) validatePortAt(port);
+  if (!end.isSet) return;
+  if (typeof port.value !== "number") {
+    end.invalid(`may not be specified when \`port\` is ${port.isSet ? "non-numeric" : "not specified"}`);
+    return;
+  }
+  if (end.number < port.number) end.invalid("must be greater than or equal to `port`", port.number);
+  validatePortAt(end);
+}
+
+/** A peer is a block of addresses, or pods and namespaces (ValidateNetworkPolicyPeer, ValidateIPBlock). */
+function validatePeer(peer: Place): void {
+  const given = peer.present("podSelector", "namespaceSelector", "ipBlock");
+  validateSelectorAt(peer.at("podSelector"));
+  validateSelectorAt(peer.at("namespaceSelector"));
+  if (given.length === 0) peer.missing("must specify a peer");
+  if (!given.includes("ipBlock")) return;
+  const cidr = peer.at("ipBlock").at("cidr");
+  cidr.requireValid(legacyCidrFlaws);
+  const whole = parseCidrSloppy(cidr.text)?.cidr;
+  for (const except of whole === undefined ? [] : peer.at("ipBlock").at("except").items) {
+    except.check(legacyCidrFlaws);
+    const part = parseCidrSloppy(except.text)?.cidr;
+    if (part !== undefined && !(cidrContains(whole!, firstAddress(part)) && part.prefix > whole!.prefix))
+      except.invalid("must be a strict subset of `cidr`");
+  }
+  if (given.length > 1) peer.forbid("may not specify both ipBlock and another peer");
+}
+
+export const INGRESS_CLASS: KindRules = {
+  generation: specChanged,
+  defaults: (object) => mappedAt(object, "spec.parameters", (parameters) => filled(parameters, { scope: "Cluster" })),
+  validate(object, errors) {
+    const spec = top(object, errors).at("spec");
+    spec.at("controller").maxBytes(250);
+    spec.at("controller").requireValid(domainPrefixedPath);
+    const parameters = spec.at("parameters");
+    if (!parameters.isSet) return;
+    validateReference(parameters);
+    const [scope, namespace] = [parameters.at("scope"), parameters.at("namespace")];
+    scope.oneOf(["Cluster", "Namespace"]);
+    const why = `\`parameters.scope\` is set to '${scope.text}'`;
+    if (scope.text === "Cluster" && namespace.isSet) namespace.forbid(why);
+    if (scope.text !== "Namespace") return;
+    if (namespace.isSet) namespace.check(dnsLabel);
+    else namespace.missing(why);
+  },
+  validateUpdate: immutableFields("spec.controller"),
+};
+
+export const IP_ADDRESS: KindRules = {
+  name: ipFlaws,
+  validateCreate(object, errors) {
+    const parent = top(object, errors).at("spec").at("parentRef");
+    if (!parent.isSet) {
+      parent.missing();
+      return;
+    }
+    parent.at("group").checkUnlessEmpty(dnsSubdomain);
+    parent.at("resource").requireValid(pathSegment);
+    parent.at("name").requireValid(pathSegment);
+    parent.at("namespace").check(pathSegment);
+  },
+  validateUpdate: immutableFields("spec.parentRef"),
+};
+
+export const SERVICE_CIDR: KindRules = {
+  updateStatus: withMetaForStatus,
+  validate(object, errors) {
+    const cidrs = top(object, errors).at("spec").at("cidrs");
+    if (!cidrs.require("at least one CIDR required")) return;
+    if (cidrs.texts.length > 2) cidrs.invalid("may only hold up to 2 values");
+    else for (const cidr of cidrs.items) cidr.check(cidrFlaws);
+    const [one, two] = cidrs.texts.map((text) => parseCidrSloppy(text)?.cidr.family);
+    if (cidrs.texts.length === 2 && one !== undefined && one === two)
+      cidrs.invalid("may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64");
+  },
+  // A block of the other family can be added.
+  validateUpdate(object, old, errors) {
+    const [cidrs, before] = [top(object, errors).at("spec").at("cidrs"), top(old).at("spec").at("cidrs").items];
+    if (cidrs.texts.length < before.length || cidrs.texts.length > 2) cidrs.invalid(IMMUTABLE, cidrs.value ?? null);
+    else before.forEach((cidr, index) => void cidrs.items[index]!.immutable(cidr));
+  },
+};

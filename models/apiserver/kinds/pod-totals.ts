@@ -1,0 +1,26 @@
+/** The resources of a pod as a whole. */
+import type { Container, PodSpec, Quantity, ResourceList } from "../../machinery/kinds/index.ts";
+import { addResourceLists, compareQuantities } from "../../machinery/quantity.ts";
+
+/** Whether the pod as a whole can have this resource (component-helpers resource, IsSupportedPodLevelResource). */
+export function isOfWholePod(name: string): boolean {
+  return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
+}
+
+/** What the containers of a pod need at most at one time (AggregateContainerRequests, AggregateContainerLimits). */
+export function ofAllContainers(
+  { containers = [], initContainers = [] }: PodSpec,
+  list: "requests" | "limits",
+): ResourceList {
+  const listOf = ({ resources }: Container) => resources?.[list] ?? {};
+  let sidecars: ResourceList = {};
+  const peaks: ResourceList[] = [];
+  for (const container of initContainers) {
+    peaks.push(addResourceLists(listOf(container), sidecars));
+    if (container.restartPolicy === "Always") sidecars = peaks.at(-1)!;
+  }
+  const most: Record<string, Quantity> = { ...[...containers.map(listOf), sidecars].reduce(addResourceLists) };
+  for (const [name, amount] of peaks.flatMap((peak) => Object.entries(peak)))
+    if (most[name] === undefined || compareQuantities(amount, most[name]) > 0) most[name] = amount;
+  return most;
+}

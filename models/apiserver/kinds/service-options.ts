@@ -1,0 +1,123 @@
+/** The rules for a service that a client has sent, about fields that the models do not read (core/validation, validateService). */
+import type { Service } from "../../machinery/kinds/index.ts";
+import { needsHealthCheck } from "../allocation/index.ts";
+import { filled, mapped, mappedAt } from "./fill.ts";
+import { validateBalancer } from "./ingress.ts";
+import { ipAddress, qualifiedName } from "./names.ts";
+import { type Place, top } from "./place.ts";
+
+/** A headless service also has a family, and an address of a load balancer has a mode (initIPFamilies, SetDefaults_Service). */
+export function withSentDefaults(service: Service): Service {
+  const { type, clusterIP, selector } = service.spec;
+  if (type === "ExternalName") return service;
+  // Without a selector, a headless service may have endpoints of both families.
+  const policy =
+    service.spec.ipFamilyPolicy ??
+    (clusterIP === "None" && selector === undefined ? "RequireDualStack" : "SingleStack");
+  const [first = "IPv4"] = service.spec.ipFamilies ?? [];
+  const isDual = clusterIP === "None" && selector === undefined && policy !== "SingleStack";
+  const spec = filled(service.spec, { ipFamilyPolicy: policy, ipFamilies: [first] });
+  const both =
+    isDual && spec.ipFamilies?.length === 1
+      ? { ...spec, ipFamilies: [first, first === "IPv4" ? "IPv6" : "IPv4"] }
+      : spec;
+  const complete = mapped(service, "spec", () => both as Service["spec"]);
+  if (type !== "LoadBalancer") return complete;
+  return mappedAt(complete, "status.loadBalancer.ingress.*", (one) =>
+    one["ip"] ? filled(one, { ipMode: "VIP" }) : one,
+  );
+}
+
+const ONLY_BALANCERS = "may only be used when `type` is 'LoadBalancer'";
+
+export function validateSentService(service: Place, old: Service | null): void {
+  const spec = service.at("spec");
+  const type = spec.at("type").text;
+  if (type === "ExternalName")
+    for (const name of spec.present("clusterIPs", "ipFamilies", "ipFamilyPolicy"))
+      spec.at(name).forbid("may not be set for ExternalName services");
+  else validateFamilies(spec);
+  const nodePorts = new Set<string>();
+  for (const port of spec.at("ports").items) {
+    port.at("appProtocol").checkIfSet(qualifiedName);
+    const { number } = port.at("nodePort");
+    if (number !== 0) port.at("nodePort").addTo(nodePorts, `${port.at("protocol").text}/${number}`, number);
+  }
+  const balancerClass = spec.at("loadBalancerClass");
+  if (type !== "LoadBalancer")
+    for (const name of spec.present("allocateLoadBalancerNodePorts", "loadBalancerClass"))
+      spec.at(name).forbid(ONLY_BALANCERS);
+  else if (old?.spec.type === type && balancerClass.value !== old.spec.loadBalancerClass)
+    balancerClass.invalid("may not change once set");
+  else balancerClass.checkIfSet(qualifiedName);
+  if (spec.at("healthCheckNodePort").isSet && !needsHealthCheck(spec.value as Service["spec"]))
+    spec
+      .at("healthCheckNodePort")
+      .invalid("may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'");
+  spec.at("trafficDistribution").oneOf(["PreferClose", "PreferSameZone", "PreferSameNode"]);
+}
+
+/** The cluster has addresses of IPv4 only (ValidateServiceClusterIPsRelatedFields; service/storage, initIPFamilies). */
+function validateFamilies(spec: Place): void {
+  const [address, addresses, families, policy] = [
+    spec.at("clusterIP"),
+    spec.at("clusterIPs"),
+    spec.at("ipFamilies"),
+    spec.at("ipFamilyPolicy"),
+  ];
+  if (address.isEmpty && !addresses.isEmpty) addresses.invalid("must be empty when `clusterIP` is not specified");
+  else if (!addresses.isEmpty && addresses.texts[0] !== address.text)
+    addresses.invalid("first value must match `clusterIP`");
+  if (address.text === "None" && addresses.texts.length > 1)
+    addresses.invalid("'None' must be the first and only value");
+  for (const other of addresses.items.slice(1)) other.check(ipAddress);
+  for (const family of families.items) family.oneOf(["IPv4", "IPv6"]);
+  families.unique();
+  policy.oneOf(["PreferDualStack", "RequireDualStack", "SingleStack"]);
+  if (policy.text === "SingleStack" && Math.max(families.texts.length, addresses.texts.length) > 1)
+    policy.invalid(
+      `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${families.texts.length > 1 ? "IP families" : "cluster IPs"} are specified`,
+    );
+  if (address.text === "None" && !spec.at("selector").isSet) return;
+  if (policy.text === "RequireDualStack") policy.invalid("this cluster is not configured for dual-stack services");
+  for (const family of families.items) if (family.text === "IPv6") family.invalid("not configured on this cluster");
+}
+
+/** ValidateLoadBalancerStatus. */
+export function validateBalancers(service: Place): void {
+  const balancers = service.at("status").at("loadBalancer").at("ingress");
+  if (service.at("spec").at("type").text !== "LoadBalancer") {
+    if (!balancers.isEmpty) balancers.forbid("may only be used when `spec.type` is 'LoadBalancer'");
+    return;
+  }
+  for (const balancer of balancers.items) {
+    validateBalancer(balancer);
+    const mode = balancer.at("ipMode");
+    if (mode.isSet && balancer.at("ip").isEmpty) mode.forbid("may not be specified when `ip` is not set");
+    else mode.oneOf(["Proxy", "VIP"]);
+  }
+}
+
+/** pkg/api/service/warnings.go. */
+export function serviceWarnings(service: Service): readonly string[] {
+  const { type, clusterIP, sessionAffinity, externalName, trafficDistribution } = service.spec;
+  const has = (name: string) => !top(service.spec).at(name).isEmpty;
+  const isHeadless = type === "ClusterIP" && clusterIP === "None";
+  const ignored = isHeadless
+    ? "is ignored for headless services"
+    : type === "ExternalName"
+      ? 'is ignored when spec.type is "ExternalName"'
+      : null;
+  const warnings = [
+    isHeadless && has("loadBalancerIP") && `spec.loadBalancerIP ${ignored}`,
+    has("externalIPs") &&
+      `spec.externalIPs ${ignored ?? "is deprecated and may no longer be implemented in some clusters"}`,
+    isHeadless && sessionAffinity !== "None" && `spec.SessionAffinity ${ignored}`,
+    type !== "ExternalName" &&
+      Boolean(externalName) &&
+      'spec.externalName is ignored when spec.type is not "ExternalName"',
+    trafficDistribution === "PreferClose" &&
+      'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"',
+  ];
+  return warnings.filter((warning) => warning !== false);
+}

@@ -1,0 +1,220 @@
+/**
+ * The two forms of an object that passes through Go's structs. The *canonical* form is what the models keep of a
+ * client's object: it has no empty values that Go would omit, and quantities and times in one notation. The *encoded*
+ * form is the JSON that Go writes: it also has the zero values that Go never omits.
+ */
+import { deepEqual } from "../../../machinery/equality.ts";
+import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
+import { type Field, type FieldType, type Struct, structNamed, structOfKind } from "../../../machinery/types/index.ts";
+import { DISABLED, type Fields, ON_DECODE, ON_ENCODE } from "./structs.ts";
+import { canonicalValue, parseError } from "./values.ts";
+
+/** What a walk over an object does, and what it has found. */
+interface Walk {
+  readonly encodes: boolean;
+  readonly dropsDisabled: boolean;
+  /** The steps to the present value. */
+  readonly path: (string | number)[];
+  readonly unknown: string[];
+  readonly unparsed: string[];
+  hasDisabled: boolean;
+}
+
+export interface Canonical {
+  readonly object: KubeObject;
+  /** The paths of the fields that the kind does not have. They are dropped. */
+  readonly unknown: readonly string[];
+  /** Go's messages about quantities and times that it cannot parse. */
+  readonly unparsed: readonly string[];
+  /** Whether it has a field of a feature gate that is off. */
+  readonly hasDisabled: boolean;
+}
+
+/** The canonical form of an object. Of a custom resource, only the metadata changes. */
+export function canonical(object: KubeObject): Canonical {
+  const walk = walkOf(false, false);
+  const result = objectIn(object, walk);
+  return { object: result, unknown: walk.unknown, unparsed: walk.unparsed, hasDisabled: walk.hasDisabled };
+}
+
+/** The canonical form, without the fields of feature gates that are off. */
+export function withoutDisabled(object: KubeObject): KubeObject {
+  return objectIn(object, walkOf(false, true));
+}
+
+/** The object as a client reads it, whoever has written it. */
+export function encoded(object: KubeObject): KubeObject {
+  return objectIn(object, walkOf(true, false));
+}
+
+/** The JSON of Go's zero value of a built-in kind. */
+export function zeroObject(apiVersion: string, kind: string): KubeObject {
+  return { ...(zeroStruct(structOfKind(apiVersion, kind)!) as unknown as KubeObject), apiVersion, kind };
+}
+
+function zeroStruct(struct: Struct): Json {
+  const zero = ({ type, isPointer }: Field) =>
+    isPointer ? null : type.kind === "struct" ? zeroStruct(type.of) : zeroOf(type);
+  return Object.fromEntries(specialFieldsOf(struct).solid.map((field) => [field.name, zero(field)]));
+}
+
+function walkOf(encodes: boolean, dropsDisabled: boolean): Walk {
+  return { encodes, dropsDisabled, path: [], unknown: [], unparsed: [], hasDisabled: false };
+}
+
+function objectIn(object: KubeObject, walk: Walk): KubeObject {
+  const struct = structOfKind(object.apiVersion, object.kind);
+  if (struct !== undefined) return named(structIn(struct, object as unknown as Fields, walk), walk);
+  if (!isFields(object.metadata)) return object;
+  walk.path.push("metadata");
+  const metadata = structIn(structNamed("meta.v1.ObjectMeta"), object.metadata, walk);
+  return named({ ...object, metadata } as unknown as Fields, walk);
+}
+
+/** The models rely on a name, even on an empty one. */
+function named(fields: Fields, { encodes }: Walk): KubeObject {
+  const object = fields as unknown as KubeObject;
+  if (encodes || object.metadata?.name !== undefined) return object;
+  return { ...object, metadata: { ...object.metadata, name: "" } };
+}
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function structIn(struct: Struct, given: Fields, walk: Walk): Fields {
+  const fields: Fields = {};
+  const disabled = walk.encodes ? undefined : DISABLED.get(struct.model);
+  for (const name in given) {
+    const field = struct.fields.get(name);
+    const inner = given[name];
+    walk.path.push(name);
+    if (field === undefined) walk.unknown.push(pathOf(walk));
+    else if (inner !== null && inner !== undefined) {
+      const value = valueIn(field.type, inner, struct, walk);
+      const isDisabled = disabled?.includes(name) === true;
+      walk.hasDisabled ||= isDisabled;
+      if (value !== undefined && !isOmitted(field, value, walk) && !(isDisabled && walk.dropsDisabled))
+        fields[name] = value;
+    }
+    walk.path.pop();
+  }
+  const { defaulted, solid } = specialFieldsOf(struct);
+  for (const field of defaulted)
+    if (field.isPointer ? fields[field.name] === undefined : !fields[field.name]) fields[field.name] = field.default;
+  ON_DECODE.get(struct.model)?.(fields);
+  if (!walk.encodes) return fields;
+  for (const field of solid) if (fields[field.name] === undefined) fields[field.name] = emptyField(field, walk);
+  ON_ENCODE.get(struct.model)?.(fields);
+  return fields;
+}
+
+/** A value of the wrong type stays as it is: decoding.ts reports it. Undefined: Go writes null. */
+function valueIn(type: FieldType, value: Json, owner: Struct, walk: Walk, isInMap = false): Json | undefined {
+  switch (type.kind) {
+    case "basic": {
+      const error = walk.encodes || !type.accepts(value) ? null : parseError(type.name, value);
+      if (error !== null) walk.unparsed.push(error);
+      return canonicalValue(type.name, value, isInMap && owner.model.startsWith("io.k8s.api.core."));
+    }
+    case "struct":
+      return isFields(value) ? (structIn(type.of, value, walk) as Json) : value;
+    case "list":
+      return Array.isArray(value) ? value.map((item, index) => itemIn(type.of, item, index, owner, walk)) : value;
+    case "map": {
+      if (!isFields(value)) return value;
+      return Object.fromEntries(Object.keys(value).map((key) => [key, itemIn(type.of, value[key], key, owner, walk)]));
+    }
+  }
+}
+
+function itemIn(type: FieldType, item: Json | undefined, step: string | number, owner: Struct, walk: Walk): Json {
+  const given = item ?? (type.kind === "struct" ? {} : zeroOf(type));
+  if (given === null) return null;
+  walk.path.push(step);
+  const value = valueIn(type, given, owner, walk, typeof step === "string");
+  walk.path.pop();
+  return value ?? null;
+}
+
+/** Whether the field is as good as missing. Protobuf, in which objects are stored, has no empty lists or maps. */
+function isOmitted({ type, isPointer, omitted }: Field, value: Json, { encodes }: Walk): boolean {
+  if (isPointer || type.kind === "struct") return false;
+  // The models rely on lists that Go never omits.
+  if (omitted === "never" && !encodes) return false;
+  if (type.kind === "list") return Array.isArray(value) && value.length === 0;
+  if (type.kind === "map") return isFields(value) && Object.keys(value).length === 0;
+  return type.name !== "IntOrString" && type.name !== "any" && value === zeroOf(type);
+}
+
+/** What Go writes for a field that has no value and is not omitted. */
+function emptyField({ type, isPointer }: Field, walk: Walk): Json {
+  if (isPointer || (type.kind === "basic" && type.name === "bytes")) return null;
+  return type.kind === "struct" ? (structIn(type.of, {}, walk) as Json) : zeroOf(type);
+}
+
+const ZEROS: Readonly<Record<string, Json>> = {
+  string: "",
+  bytes: "",
+  bool: false,
+  int32: 0,
+  int64: 0,
+  float64: 0,
+  IntOrString: 0,
+  Quantity: "0",
+  Duration: "0s",
+};
+
+function zeroOf(type: FieldType): Json {
+  return type.kind === "basic" ? (ZEROS[type.name] ?? null) : null;
+}
+
+/** Types that are structs in Go, although their JSON is not an object. `omitempty` does not omit them. */
+const GO_STRUCTS: readonly string[] = ["Time", "MicroTime", "Duration", "Quantity", "IntOrString", "any"];
+
+interface SpecialFields {
+  /** The fields with a default in their declaration. */
+  readonly defaulted: readonly Field[];
+  /** The fields that Go always writes. */
+  readonly solid: readonly Field[];
+}
+
+/** Each entry depends on nothing but the tables of types. */
+const SPECIAL = new Map<Struct, SpecialFields>();
+
+function specialFieldsOf(struct: Struct): SpecialFields {
+  let special = SPECIAL.get(struct);
+  if (special !== undefined) return special;
+  const fields = [...struct.fields.values()];
+  const isSolid = ({ type, omitted, isPointer }: Field) =>
+    omitted === undefined
+      ? !isPointer && (type.kind === "struct" || (type.kind === "basic" && GO_STRUCTS.includes(type.name)))
+      : omitted === "never";
+  special = { defaulted: fields.filter((field) => field.default !== undefined), solid: fields.filter(isSolid) };
+  SPECIAL.set(struct, special);
+  return special;
+}
+
+function pathOf({ path }: Walk): string {
+  return path.map((step, i) => (typeof step === "number" ? `[${step}]` : i === 0 ? step : `.${step}`)).join("");
+}
+
+/**
+ * An object whose parts are those of the old one wherever a client cannot tell them apart. So a client's write changes
+ * nothing that a component or a manifest has stored in another notation.
+ *
+ * @param seen the encoded forms of the object and of the old one
+ */
+export function keepingUnchanged<T>(value: T, old: unknown, seen: readonly [unknown, unknown]): T {
+  const [now, before] = seen;
+  if (deepEqual(now, before)) return old as T;
+  if (Array.isArray(value) && Array.isArray(old) && Array.isArray(now) && Array.isArray(before))
+    return value.map((item, i) => (i < old.length ? keepingUnchanged(item, old[i], [now[i], before[i]]) : item)) as T;
+  if (!isFields(value) || !isFields(old) || !isFields(now) || !isFields(before)) return value;
+  const fields: Fields = {};
+  for (const name of new Set([...Object.keys(value), ...Object.keys(old)])) {
+    const kept = keepingUnchanged(value[name], old[name], [now[name], before[name]]);
+    if (kept !== undefined) fields[name] = kept;
+  }
+  return fields as T;
+}

@@ -1,0 +1,78 @@
+/**
+ * What the server does to a struct wherever it appears: defaults and conversions that no model relies on, and fields of
+ * feature gates that are off. Structs have their names in OpenAPI, without `io.k8s.api.`.
+ */
+import type { Json } from "../../../machinery/kinds/index.ts";
+import { pullPolicyFor } from "../pod-defaults.ts";
+
+/** A new copy of a struct's fields, which the rule may assign. */
+export type Fields = Record<string, Json | undefined>;
+
+type Rule = (fields: Fields) => void;
+
+function table<T>(entries: Readonly<Record<string, T>>): ReadonlyMap<string, T> {
+  return new Map(Object.entries(entries).map(([name, value]) => [`io.k8s.api.${name}`, value]));
+}
+
+function fill(defaults: Fields): Rule {
+  return (fields) => {
+    for (const name in defaults) fields[name] ??= defaults[name];
+  };
+}
+
+/** An older field with one value goes with a newer list. If they disagree, the older one counts (core/v1 conversion.go). */
+function firstOf(single: string, list: string, key?: string): Rule {
+  return (fields) => {
+    const [first] = (fields[list] ?? []) as readonly Json[];
+    const listed = key === undefined ? first : (first as Fields | undefined)?.[key];
+    const own = fields[single];
+    if (own === undefined) {
+      if (listed) fields[single] = listed;
+    } else if (own !== listed) fields[list] = [key === undefined ? own : { [key]: own }];
+  };
+}
+
+/** The rules for a struct that has been read (the files defaults.go and conversion.go of pkg/apis). */
+export const ON_DECODE = table<Rule>({
+  "core.v1.PodSpec": (spec) => {
+    if (spec["serviceAccount"] === undefined) return;
+    spec["serviceAccountName"] ??= spec["serviceAccount"];
+    delete spec["serviceAccount"];
+  },
+  "core.v1.PodStatus": firstOf("podIP", "podIPs", "ip"),
+  "core.v1.NodeSpec": firstOf("podCIDR", "podCIDRs"),
+  "core.v1.GRPCAction": fill({ service: "" }),
+  "core.v1.HostPathVolumeSource": fill({ type: "" }),
+  "core.v1.AzureDiskVolumeSource": fill({ readOnly: false }),
+  "core.v1.FileKeySelector": fill({ optional: false }),
+  "core.v1.ImageVolumeSource": (source) => {
+    source["pullPolicy"] ??= pullPolicyFor(String(source["reference"] ?? ""));
+  },
+  "core.v1.NamespaceStatus": fill({ phase: "Active" }),
+  "core.v1.PersistentVolumeStatus": fill({ phase: "Pending" }),
+  "core.v1.PersistentVolumeClaimStatus": fill({ phase: "Pending" }),
+  "discovery.v1.EndpointPort": fill({ name: "" }),
+});
+
+/** The rules for a struct that is written. */
+export const ON_ENCODE = table<Rule>({
+  "core.v1.PodSpec": (spec) => {
+    if (spec["serviceAccountName"] !== undefined) spec["serviceAccount"] = spec["serviceAccountName"];
+  },
+});
+
+/** The fields that the server drops (the functions dropDisabledFields of pkg/registry and pkg/api). */
+export const DISABLED = table<readonly string[]>({
+  "core.v1.Lifecycle": ["stopSignal"],
+  "core.v1.PodSpec": ["schedulingGroup"],
+  "core.v1.PodStatus": ["nodeAllocatableResourceClaimStatuses"],
+  "core.v1.VolumeProjection": ["clusterTrustBundle", "podCertificate"],
+  "core.v1.VolumeMountStatus": ["volumeStatus"],
+  "core.v1.NodeSpec": ["configSource"],
+  "core.v1.NodeStatus": ["config"],
+  "coordination.v1.LeaseSpec": ["strategy", "preferredHolder"],
+  "discovery.v1.Endpoint": ["deprecatedTopology"],
+  "storage.v1.CSIDriverSpec": ["preventPodSchedulingIfMissing"],
+  "resource.v1.Device": ["nodeAllocatableResourceMappings"],
+  "resource.v1.DeviceAttribute": ["bools", "ints", "strings", "versions"],
+});
