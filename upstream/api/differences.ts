@@ -14,7 +14,15 @@ export function differencesBetween(real: Answer, model: Answer): readonly Differ
 }
 
 function contentOf({ status, type, warning = "", body }: Answer): unknown {
-  return { status, type: type.replace(/;.*/, ""), warning, body: plain("", parsed(body)) };
+  return { status, type: type.replace(/;.*/, ""), warning: withoutOwnWarnings(warning), body: plain("", parsed(body)) };
+}
+
+/** A header `Warning` without the warnings about what has no effect in a simulation. */
+export function withoutOwnWarnings(header: string): string {
+  return header
+    .split(/, (?=299 - ")/)
+    .filter((one) => !one.startsWith('299 - "seatrial: '))
+    .join(", ");
 }
 
 /** JSON, one value a line as in a watch, or text. */

@@ -13,6 +13,7 @@ import { askStore, type CallOutcome } from "../storage/calls.ts";
 import { atRevision } from "../storage/codec.ts";
 import { requestKey, storeKey } from "../storage/keys.ts";
 import { createIfAbsent, getKey, valueInstead } from "../storage/requests.ts";
+import type { Strategy } from "../strategy.ts";
 import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Allocation, Next, Stage } from "../types.ts";
 import { answer, plainFailure, refusal, storeFailure } from "./answers.ts";
@@ -21,8 +22,9 @@ import { startEviction } from "./eviction.ts";
 import { managed } from "./managing.ts";
 import { QUOTAS, quotasFor } from "./quota.ts";
 import { askWebhook, reviewed } from "./reviews.ts";
+import { decodedObject, isSent, sizeRefusal, stamped, withSentErrors } from "./sent.ts";
 import { failed, neededBy, revert, take } from "./services.ts";
-import { warningsOf } from "./update.ts";
+import { inNamespace, isStatus, warningsOf } from "./update.ts";
 import { attempt, beginWrite } from "./write.ts";
 
 /** registry/store.go, maxNameGenerationCreateAttempts. */
@@ -74,7 +76,7 @@ function createFlaw(request: CreateRequest): Status | null {
   if (isPlaced(request) && given !== undefined && given !== "" && given !== namespace)
     return badRequest("the namespace of the provided object does not match the namespace sent on the request");
   // etcd3/store.go, ErrResourceVersionSetOnCreate.
-  if ((object.metadata.resourceVersion ?? "") !== "")
+  if ((object.metadata.resourceVersion ?? "") !== "" && request.instead?.verb !== "update")
     return plainFailure(500, "resourceVersion should not be set on objects to be created");
   return null;
 }
@@ -92,25 +94,40 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   const request = flight.request as CreateRequest;
   const { resource, namespace, object: given } = request;
   const strategy = turn.strategyFor(resource, given);
-  const placed = isPlaced(request) ? withMeta(given, { namespace }) : given;
-  const complete = strategy.defaults(placed);
-  const owned = request.instead === undefined ? managed(turn, flight, strategy, complete, null) : complete;
+  const placed = isPlaced(request)
+    ? withMeta(given, { namespace })
+    : isSent(request)
+      ? inNamespace(given, undefined)
+      : given;
+  const owned = completed(turn, flight, strategy, placed);
+  if (isStatus(owned)) return refusal(owned);
   const changed = reviewed(turn, flight, "mutating", "CREATE", admit(turn, flight, owned, null), null);
   if (changed.kind === "ask") return askWebhook(turn, flight, changed.ask, { kind: "create" });
   if (changed.kind === "refused") return refusal(changed.status);
   const admitted = changed.object!;
-  const fresh = strategy.prepareForCreate(withSystemFields(turn, admitted));
-  const named = fresh.metadata.name === "" ? withGeneratedName(fresh, 0) : fresh;
+  const fresh = withSystemFields(turn, admitted);
+  const ready = strategy.prepareForCreate(fresh.metadata.name === "" ? withGeneratedName(fresh, 0) : fresh);
+  const named = stamped(turn, flight, strategy, ready, null);
   const object =
     resource === DEFINITIONS ? withAcceptedNames(named, contextOf(turn, flight).list(DEFINITIONS, "")) : named;
-  const refused =
-    invalidity(turn, object, resource, strategy.validate(object)) ?? admissionRefusal(turn, flight, object, null);
+  const errors = withSentErrors(flight, strategy, object, null, strategy.validate(object));
+  const refused = invalidity(turn, object, resource, errors) ?? admissionRefusal(turn, flight, object, null);
   if (refused !== null) return refusal(refused);
   const said = reviewed(turn, flight, "validating", "CREATE", object, null);
   if (said.kind === "ask") return askWebhook(turn, flight, said.ask, { kind: "create" });
   if (said.kind === "refused") return refusal(said.status);
+  const large = sizeRefusal(turn, flight, object);
+  if (large !== null) return refusal(large);
   const quotas = quotasFor(turn, flight, object);
   return quotas.length > 0 ? chargeNext(turn, flight, object, quotas) : createCharged(turn, flight, object);
+}
+
+/** A new object with its defaults and its managers. */
+function completed(turn: ServerTurn, flight: FlightDraft, strategy: Strategy, object: KubeObject): KubeObject | Status {
+  const request = flight.request as CreateRequest;
+  if (isSent(request)) return decodedObject(turn, flight, strategy, withoutSystemFields(object), null);
+  const complete = strategy.defaults(object);
+  return request.instead === undefined ? managed(turn, flight, strategy, complete, null) : complete;
 }
 
 /** Charges the first of these quotas. */
@@ -135,15 +152,20 @@ export function createCharged(turn: ServerTurn, flight: FlightDraft, object: Kub
 
 /** Sets the fields that only the server sets (rest/create.go, BeforeCreate; meta.go, FillObjectMetaSystemFields). */
 function withSystemFields(turn: ServerTurn, object: KubeObject): KubeObject {
+  const { metadata } = withoutSystemFields(object);
+  return { ...object, metadata: { ...metadata, uid: turn.newUid(), creationTimestamp: timeOf(turn.wall) } };
+}
+
+function withoutSystemFields(object: KubeObject): KubeObject {
   const {
     deletionTimestamp: _,
     deletionGracePeriodSeconds: __,
     resourceVersion: ___,
     generation: ____,
+    selfLink: _____,
     ...metadata
-  } = object.metadata;
-  const system = { uid: turn.newUid(), creationTimestamp: timeOf(turn.wall) };
-  return { ...object, metadata: { ...metadata, ...system } as ObjectMeta };
+  } = object.metadata as ObjectMeta & { readonly selfLink?: string };
+  return { ...object, metadata };
 }
 
 /** Makes a name from `generateName` (apiserver storage/names, SimpleNameGenerator). */
@@ -192,7 +214,7 @@ export function createAnswered(
   }
   const request = flight.request as CreateRequest;
   if (request.instead !== undefined) {
-    // Somebody else has created it meanwhile, so the configuration is applied to that.
+    // Somebody else has created it meanwhile, so the request changes that object.
     flight.request = request.instead;
     return beginWrite(turn, flight, request.resource, keyOf(object));
   }

@@ -1,4 +1,5 @@
 /** Who manages the fields of an object, and server-side apply (apiserver endpoints/handlers/patch.go, applyPatcher). */
+
 import type { PatchRequest, Status, Subresource } from "../../machinery/api.ts";
 import {
   applied,
@@ -8,9 +9,11 @@ import {
   type Operation,
   withUpdater,
 } from "../../machinery/apply/index.ts";
-import type { KubeObject } from "../../machinery/kinds/index.ts";
+import type { Json, KubeObject } from "../../machinery/kinds/index.ts";
 import { badRequest, failure } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
+import { structOfKind } from "../../machinery/types/index.ts";
+import { zeroObject } from "../kinds/stored/forms.ts";
 import { note } from "../notes.ts";
 import type { Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
@@ -28,8 +31,15 @@ function operationOf(turn: ServerTurn, flight: Flight, strategy: Strategy, objec
     apiVersion: object.apiVersion,
     subresource,
     now: timeOf(turn.wall),
+    ...("fieldValidation" in flight.request && structOfKind(object.apiVersion, object.kind) !== undefined
+      ? { empty: emptyOf(object) }
+      : {}),
     ignored: subresource === "status" ? NOT_BY_STATUS : NOT_BY_OBJECT,
   };
+}
+
+function emptyOf({ apiVersion, kind }: KubeObject): () => Json {
+  return () => zeroObject(apiVersion, kind) as unknown as Json;
 }
 
 /** Clients from outside say who they are. Components of the cluster have their names. */
@@ -51,11 +61,16 @@ export function managed(
   object: KubeObject,
   existing: KubeObject | null,
 ): KubeObject {
+  if (existing !== null && isReset(object)) return withoutManagers(object);
   const isManaged =
     existing === null
       ? "fieldManager" in flight.request && flight.request.fieldManager !== undefined
-      : (existing.metadata.managedFields ?? []).length > 0 && !isReset(object);
+      : (existing.metadata.managedFields ?? []).length > 0;
   return isManaged ? withUpdater(operationOf(turn, flight, strategy, object), existing, object) : object;
+}
+
+function withoutManagers({ metadata: { managedFields: _, ...metadata }, ...content }: KubeObject): KubeObject {
+  return { ...content, metadata };
 }
 
 /** Whether a client takes all managers away, by an empty list or one empty entry (internal/fieldmanager.go, isResetManagedFields). */

@@ -15,6 +15,7 @@ import {
   uidConflict,
 } from "../../machinery/status.ts";
 import type { FieldType } from "../../machinery/types/index.ts";
+import { encoded } from "../kinds/stored/forms.ts";
 import { note } from "../notes.ts";
 import type { FieldError, Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
@@ -25,6 +26,7 @@ import { appliedTo, managed } from "./managing.ts";
 import type { Outcome } from "./outcome.ts";
 import { reviewed } from "./reviews.ts";
 import { scaled, scaleOf } from "./scale.ts";
+import { decodedObject, isSent, sizeRefusal, stamped, undecodable, withSentErrors } from "./sent.ts";
 
 type Updating = UpdateRequest | PatchRequest;
 
@@ -41,25 +43,30 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
     turn.note(note.uidConflict);
     return refusal(uidConflict(resource, name, wanted, existing?.metadata.uid ?? ""));
   }
-  if (existing === null)
-    return isApply(request) ? appliedAnew(turn, flight, request) : refusal(notFound(resource, name));
+  if (existing === null) return withoutObject(turn, flight, request);
   const strategy = turn.strategyFor(resource, existing);
-  const asked = isApply(request)
-    ? appliedTo(turn, flight, strategy, request, existing)
-    : askedFor(request, existing, strategy);
+  // A client's patch is about the object as the client reads it.
+  const live = isSent(request) ? encoded(existing) : existing;
+  const asked = isApply(request) ? appliedTo(turn, flight, strategy, request, live) : askedFor(request, live, strategy);
   if (asked === undefined) return refusal(failure("Invalid", 422, UNPROCESSABLE));
   if (isStatus(asked)) return refusal(asked);
-  const misnamed = nameFlaw(request, asked);
+  if (isSent(request) && request.verb === "patch" && asked.kind !== existing.kind)
+    return refusal(undecodable(request, asked, `the kind must stay ${existing.kind}`));
+  const given = isSent(request)
+    ? decodedObject(turn, flight, strategy, asked, { stored: existing, encoded: live })
+    : completed(turn, flight, strategy, asked, existing);
+  if (isStatus(given)) return refusal(given);
+  const misnamed = nameFlaw(request, given);
   if (misnamed !== null) return refusal(misnamed);
-  const complete = strategy.defaults(asked);
-  const given = isApply(request) ? complete : managed(turn, flight, strategy, complete, existing);
   const changed = reviewed(turn, flight, "mutating", "UPDATE", admit(turn, flight, given, existing), existing);
   if (changed.kind === "ask") return changed;
   if (changed.kind === "refused") return refusal(changed.status);
   const admitted = changed.object!;
   const stale = versionConflictOf(turn, request, strategy, admitted, existing);
   if (stale !== null) return refusal(stale);
-  const { object, errors } = prepared(request, strategy, admitted, existing);
+  const ready = prepared(request, strategy, admitted, existing);
+  const object = stamped(turn, flight, strategy, ready, existing);
+  const errors = withSentErrors(flight, strategy, object, existing, errorsOf(request, strategy, object, existing));
   const flaw = invalidity(turn, object, resource, errors);
   if (flaw !== null) return refusal(flaw);
   const refused = admissionRefusal(turn, flight, object, existing);
@@ -71,9 +78,36 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
     turn.note(note.deletedByUpdate);
     return { kind: "remove", object };
   }
+  const large = sizeRefusal(turn, flight, object);
+  if (large !== null) return refusal(large);
   if (request.subresource === "scale") turn.note(note.scaled);
   if (request.subresource === "finalize") turn.note(note.namespaceFinalized);
   return { kind: "put", object, thenRemove: false };
+}
+
+/** The object of a component, with its defaults and its managers. */
+function completed(
+  turn: ServerTurn,
+  flight: Flight,
+  strategy: Strategy,
+  asked: KubeObject,
+  old: KubeObject,
+): KubeObject {
+  const complete = strategy.defaults(asked);
+  return isApply(flight.request as Updating) ? complete : managed(turn, flight, strategy, complete, old);
+}
+
+/** An apply creates an object that does not exist. For some kinds, a client's update does so too. */
+function withoutObject(turn: ServerTurn, flight: Flight, request: Updating): Outcome {
+  if (isApply(request)) return appliedAnew(turn, flight, request);
+  const { resource, name, namespace, subresource } = request;
+  if (request.verb !== "update" || !isSent(request) || subresource !== "") return refusal(notFound(resource, name));
+  const { object } = request;
+  const misnamed = nameFlaw(request, withMeta(object, { namespace: object.metadata.namespace || namespace }));
+  if (misnamed !== null) return refusal(misnamed);
+  return turn.strategyFor(resource, object).createsOnUpdate === true
+    ? { kind: "create", object }
+    : refusal(notFound(resource, name));
 }
 
 type ApplyRequest = PatchRequest & { readonly type: "apply" };
@@ -83,7 +117,7 @@ function isApply(request: Updating): request is ApplyRequest {
   return request.verb === "patch" && request.type === "apply" && request.subresource !== "scale";
 }
 
-function isStatus(value: KubeObject | Status): value is Status {
+export function isStatus(value: KubeObject | Status): value is Status {
   return value.kind === "Status";
 }
 
@@ -114,16 +148,23 @@ function askedFor(request: Updating, existing: KubeObject, { scale, type }: Stra
   const asked =
     request.verb === "update" ? request.object : patched(request, isScale ? scaleOf(existing, scale) : existing, type);
   if (asked === undefined) return undefined;
-  if (isScale) return scaled(existing, asked as Scale, scale);
-  const { namespace } = existing.metadata;
-  const placed =
-    namespace === undefined || asked.metadata.namespace !== undefined ? asked : withMeta(asked, { namespace });
-  if (request.subresource !== "finalize") return placed;
+  if (isScale)
+    return scaled(existing, { ...asked, spec: { replicas: (asked as Scale).spec?.replicas ?? 0 } } as Scale, scale);
+  const placed = inNamespace(asked, existing.metadata.namespace);
+  if (request.subresource !== "finalize" || isSent(request)) return placed;
   const finalizers = (placed as Namespace).spec?.finalizers ?? [];
   const { resourceVersion } = placed.metadata;
   const versioned =
     resourceVersion === undefined ? withoutVersionOf(existing) : withMeta(existing, { resourceVersion });
   return { ...versioned, spec: { ...(existing as Namespace).spec, finalizers } } as Namespace;
+}
+
+/** An object may leave out its namespace, and loses one if its kind has none (EnsureObjectNamespaceMatchesRequestNamespace). */
+export function inNamespace(object: KubeObject, namespace: string | undefined): KubeObject {
+  if (namespace !== undefined) return object.metadata.namespace ? object : withMeta(object, { namespace });
+  if (object.metadata.namespace === undefined) return object;
+  const { namespace: _, ...metadata } = object.metadata;
+  return { ...object, metadata };
 }
 
 function withoutVersionOf(object: KubeObject): KubeObject {
@@ -134,7 +175,16 @@ function withoutVersionOf(object: KubeObject): KubeObject {
 /** Applies a patch to the object as it is (apiserver endpoints/handlers/patch.go). Undefined: it does not give an object. */
 function patched({ type, patch }: PatchRequest, existing: KubeObject, fields: FieldType): KubeObject | undefined {
   const asked = APPLY[type](existing as unknown as Json, patch, fields) as unknown as KubeObject | undefined;
-  return typeof asked?.metadata === "object" && asked.metadata !== null ? asked : undefined;
+  if (typeof asked !== "object" || asked === null || Array.isArray(asked)) return undefined;
+  // Decoding adds the kind, and reports metadata of the wrong type.
+  if (asked.kind && asked.apiVersion && asked.metadata) return asked;
+  const { apiVersion, kind } = existing;
+  return {
+    ...asked,
+    apiVersion: asked.apiVersion || apiVersion,
+    kind: asked.kind || kind,
+    metadata: asked.metadata ?? { name: "" },
+  };
 }
 
 type Apply = (target: Json, patch: Json, type: FieldType) => Json | undefined;
@@ -183,31 +233,23 @@ function versionConflictOf(
   return conflict(resource, name);
 }
 
-interface Prepared {
-  readonly object: KubeObject;
-  readonly errors: readonly FieldError[];
+/** An update changes no status, and an update of the status nothing else (rest/update.go, BeforeUpdate). */
+function prepared({ subresource }: Updating, strategy: Strategy, object: KubeObject, old: KubeObject): KubeObject {
+  const kept = withKeptMeta(object, old);
+  if (subresource === "status") return strategy.prepareForStatusUpdate(kept, old);
+  const own = subresource === "" ? undefined : strategy.subresource?.(subresource);
+  return own === undefined ? strategy.prepareForUpdate(kept, old) : own.prepare(kept, old);
 }
 
-/** An update changes no status, and an update of the status nothing else (rest/update.go, BeforeUpdate). */
-function prepared({ subresource }: Updating, strategy: Strategy, object: KubeObject, old: KubeObject): Prepared {
-  const kept = withKeptMeta(object, old);
-  switch (subresource) {
-    case "status": {
-      const next = strategy.prepareForStatusUpdate(kept, old);
-      return { object: next, errors: strategy.validateStatusUpdate(next, old) };
-    }
-    case "finalize":
-      return { object: kept, errors: [] };
-    default: {
-      const own = subresource === "" ? undefined : strategy.subresource?.(subresource);
-      if (own !== undefined) {
-        const next = own.prepare(kept, old);
-        return { object: next, errors: own.validate(next, old) };
-      }
-      const next = strategy.prepareForUpdate(kept, old);
-      return { object: next, errors: strategy.validateUpdate(next, old) };
-    }
-  }
+function errorsOf(
+  { subresource }: Updating,
+  strategy: Strategy,
+  object: KubeObject,
+  old: KubeObject,
+): readonly FieldError[] {
+  if (subresource === "status") return strategy.validateStatusUpdate(object, old);
+  const own = subresource === "" ? undefined : strategy.subresource?.(subresource);
+  return own === undefined ? strategy.validateUpdate(object, old) : own.validate(object, old);
 }
 
 /** Keeps the metadata that an update cannot change; the update need not repeat it (rest/update.go, BeforeUpdate). */
@@ -258,10 +300,12 @@ export function answerOfUpdate(turn: ServerTurn, flight: Flight, object: KubeObj
 }
 
 /**
- * A warning for each field that the API does not know. The field is kept. Components of the system send no such fields.
+ * A warning for each field that the API does not know. The field is kept. Components of the system send no such fields,
+ * and over http they are dropped.
  */
 export function warningsOf(turn: ServerTurn, { user, request }: Flight, object: KubeObject): readonly string[] {
-  if (user.startsWith("system:") || ("subresource" in request && request.subresource !== "")) return NO_WARNINGS;
+  if (user.startsWith("system:") || isSent(request) || ("subresource" in request && request.subresource !== ""))
+    return NO_WARNINGS;
   const unknown = turn.strategyFor(request.resource, object).unknownFields(object);
   return unknown.length === 0 ? NO_WARNINGS : unknown.map((field) => `unknown field "${field}"`);
 }

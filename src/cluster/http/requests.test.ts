@@ -112,6 +112,8 @@ test("events and autoscalers have two versions", () => {
     metadata: { name: "e" },
     eventTime: "2026-01-01T00:00:00.000000Z",
     reportingController: "me",
+    reportingInstance: "me-1",
+    action: "Start",
     regarding: { kind: "Pod", name: "p", namespace: "default" },
     reason: "Started",
     note: "it has started",

@@ -8,7 +8,7 @@ import { parseYaml } from "../manifests/yaml.ts";
 import { BODY_TYPES, parseBody } from "./bodies.ts";
 import { toStoredVersion } from "./conversions.ts";
 import type { KindName } from "./discovery/resources.ts";
-import { duplicateFields } from "./duplicates.ts";
+import { duplicateFields, fieldsInOrder } from "./duplicates.ts";
 import { type HttpRequest, headerOf } from "./http.ts";
 import type { ResourcePath } from "./resource-paths.ts";
 import { isObject, notSupported, StatusError } from "./status-errors.ts";
@@ -44,9 +44,17 @@ export function patchType(http: HttpRequest, { resource }: ResourcePath): PatchR
   throw unsupported(accepted);
 }
 
+/** apiserver server/config.go, MaxRequestBodyBytes. */
+const BODY_BYTES_MAX = 3 * 1024 * 1024;
+
+function tooLarge(why: string): StatusError {
+  return new StatusError(failure("RequestEntityTooLarge", 413, `Request entity too large: ${why}`));
+}
+
 /** The content of the body. Undefined: there is none. */
 export function bodyOf(http: HttpRequest): unknown {
   if (http.body === "") return undefined;
+  if (http.body.length > BODY_BYTES_MAX) throw tooLarge(`limit is ${BODY_BYTES_MAX}`);
   const type = contentType(http);
   if (type !== "" && !BODY_TYPES.includes(type) && !Object.hasOwn(PATCHES, type)) throw unsupported(BODY_TYPES);
   try {
@@ -90,7 +98,7 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
     metadata: named,
   } as unknown as Json);
   const warnings = warningsFor(
-    duplicatesIn(http),
+    http,
     unknown,
     directiveIn(query, http.method === "PUT" ? "UpdateOptions" : "CreateOptions"),
     (text) => unreadable(wanted, wanted, text),
@@ -125,32 +133,48 @@ export function patchInBody(
 ): WriteBody<Json> {
   const body = (bodyOf(http) ?? null) as Json;
   const directive = directiveIn(query, "PatchOptions");
-  if (type === "json") return { value: body, warnings: [] };
+  if (type === "json") return { value: operationsIn(body), warnings: [] };
   if (!isObject(body)) throw new StatusError(badRequest("the body of the request has to be an object"));
   const wanted = kindAt(place);
   const { value, unknown } = pruneUnknownFields(wanted, schemaAt(place), body as Json);
-  if (type === "apply") return { value: applyIn(place, value, unknown), warnings: [] };
-  const warnings = warningsFor(duplicatesIn(http), unknown, directive, (text) => {
+  if (type === "apply")
+    return { value: applyIn(place, value, unknown), warnings: repeatedKeyWarnings(http, directive) };
+  const warnings = warningsFor(http, unknown, directive, (text) => {
     const message = `Invalid value: ${JSON.stringify(JSON.stringify(body))}: ${text}`;
     return invalid("", "", "", [{ field: "patch", reason: "FieldValueInvalid", message }]);
   });
   return { value: toStoredVersion(place.resource, value), warnings };
 }
 
+/** The most operations of a JSON patch (endpoints/handlers/patch.go, maxJSONPatchOperations). */
+const OPERATIONS_MAX = 10_000;
+
+function operationsIn(body: Json): Json {
+  if (!Array.isArray(body) || !body.every(isObject))
+    throw new StatusError(badRequest("error decoding patch: a JSON patch has to be a list of objects"));
+  if (body.length <= OPERATIONS_MAX) return body as Json;
+  throw tooLarge(`The allowed maximum operations in a JSON patch is ${OPERATIONS_MAX}, got ${body.length}`);
+}
+
 /** An apply has to name its object, and cannot have unknown fields (managedfields internal/structuredmerge.go). */
-function applyIn({ resource, name }: ResourcePath, value: Json, unknown: readonly string[]): Json {
+function applyIn(place: ResourcePath, value: Json, unknown: readonly string[]): Json {
+  const { resource, name } = place;
   const config = value as unknown as KubeObject;
-  if (config.apiVersion !== resource.apiVersion || config.kind !== resource.kind)
+  const { group, version, kind } = kindAt(place);
+  if (config.apiVersion !== (group === "" ? version : `${group}/${version}`) || config.kind !== kind)
     throw new StatusError(badRequest(`invalid object type: ${typeName(config.apiVersion, config.kind)}`));
-  if (unknown.length > 0) {
-    const errors = unknown.map((field) => `.${field}: field not declared in schema`);
+  const mistyped = mistypedIn(config.apiVersion, value);
+  const errors = unknown.map((field) => `.${field}: field not declared in schema`);
+  if (mistyped !== undefined) errors.push(mistyped);
+  if (errors.length > 0) {
     const text = errors.length === 1 ? errors[0] : `errors:\n${errors.map((error) => `  ${error}`).join("\n")}`;
     const own = config.metadata?.name ?? "";
-    const place = `${config.metadata?.namespace ?? ""}/${own}; ${typeName(config.apiVersion, config.kind)}`;
-    throw new StatusError(failure("", 500, `failed to create typed patch object (${place}): ${text}`));
+    const what = `${config.metadata?.namespace ?? ""}/${own}; ${typeName(config.apiVersion, config.kind)}`;
+    throw new StatusError(failure("", 500, `failed to create typed patch object (${what}): ${text}`));
   }
   const metadata = { ...config.metadata, name: config.metadata?.name ?? name };
-  return toStoredVersion(resource, { ...config, metadata }) as unknown as Json;
+  const named = { ...config, metadata };
+  return (kind === resource.kind ? toStoredVersion(resource, named) : named) as unknown as Json;
 }
 
 /** A kind with its version as Go prints it: `apps/v1, Kind=Deployment`, `/v1, Kind=Pod`. */
@@ -160,33 +184,67 @@ function typeName(apiVersion = "", kind = ""): string {
 
 // ---- Field validation
 
-const DIRECTIVES = ["Ignore", "Strict", "Warn"];
+type Directive = NonNullable<PatchRequest["fieldValidation"]>;
 
-function directiveIn(query: URLSearchParams, options: string): string {
+const DIRECTIVES: readonly string[] = ["Ignore", "Strict", "Warn"] satisfies Directive[];
+
+function directiveIn(query: URLSearchParams, options: string): Directive {
   const directive = query.get("fieldValidation") || "Warn";
-  if (DIRECTIVES.includes(directive)) return directive;
+  if (DIRECTIVES.includes(directive)) return directive as Directive;
   throw notSupported(options, "fieldValidation", directive, ["", ...DIRECTIVES]);
 }
 
-/** The fields that the body has twice. Protobuf cannot have any. */
-function duplicatesIn(http: HttpRequest): readonly string[] {
+function isJson(http: HttpRequest): boolean {
   const type = contentType(http);
-  if (type.endsWith("json") || (type.endsWith("yaml") && http.body.startsWith('{"'))) return duplicateFields(http.body);
-  if (!type.endsWith("yaml")) return [];
-  return parseYaml(Buffer.from(http.body, "latin1").toString()).repeated.map(({ path }) => renderPath(path));
+  return type === "" || type.endsWith("json") || (type.endsWith("yaml") && http.body.startsWith('{"'));
+}
+
+/** The message about the keys that a body in YAML has twice (sigs.k8s.io/yaml, YAMLToJSONStrict), or null. */
+function repeatedKeys(http: HttpRequest): string | null {
+  if (!contentType(http).endsWith("yaml")) return null;
+  const text = Buffer.from(http.body, "latin1").toString();
+  if (isJson(http) && duplicateFields(text).length === 0) return null;
+  const lines = parseYaml(text).repeated.map(({ at, path }) => {
+    return `  line ${text.slice(0, at).split("\n").length}: key ${JSON.stringify(path.at(-1))} already set in map`;
+  });
+  return lines.length === 0 ? null : `yaml: unmarshal errors:\n${lines.join("\n")}`;
+}
+
+/** endpoints/handlers/patch.go, applyPatcher. */
+function repeatedKeyWarnings(http: HttpRequest, directive: Directive): readonly string[] {
+  const text = directive === "Ignore" ? null : repeatedKeys(http);
+  if (text === null) return [];
+  if (directive === "Strict")
+    throw new StatusError(badRequest(`error strict decoding YAML: error converting YAML to JSON: ${text}`));
+  return asWarnings(text);
+}
+
+/** A header cannot have several lines (endpoints/handlers/rest.go, parseYAMLWarnings). */
+function asWarnings(text: string): readonly string[] {
+  return text.startsWith("yaml: ") ? text.split("\n  ").slice(1) : [text];
+}
+
+/** The messages about unknown and repeated fields, in the order in which the body has them (sigs.k8s.io/json). */
+function strictErrors(http: HttpRequest, unknown: readonly string[]): readonly string[] {
+  const texts = unknown.map((field) => `unknown field "${field}"`);
+  if (!isJson(http)) return [repeatedKeys(http) ?? [], texts].flat();
+  const found = fieldsInOrder(http.body).flatMap(({ path, isRepeated }) => {
+    if (!isRepeated && unknown.length === 0) return [];
+    const field = renderPath(path);
+    if (unknown.includes(field)) return [`unknown field "${field}"`];
+    return isRepeated ? [`duplicate field "${field}"`] : [];
+  });
+  return [...new Set([...found, ...texts])];
 }
 
 function warningsFor(
-  twice: readonly string[],
+  http: HttpRequest,
   unknown: readonly string[],
-  directive: string,
+  directive: Directive,
   refusal: (text: string) => ReturnType<typeof badRequest>,
 ): readonly string[] {
-  const texts = [
-    ...twice.map((field) => `duplicate field "${field}"`),
-    ...unknown.map((field) => `unknown field "${field}"`),
-  ];
-  if (texts.length === 0 || directive === "Ignore") return [];
-  if (directive === "Strict") throw new StatusError(refusal(`strict decoding error: ${texts.join(", ")}`));
-  return texts;
+  const texts = directive === "Ignore" ? [] : strictErrors(http, unknown);
+  if (texts.length > 0 && directive === "Strict")
+    throw new StatusError(refusal(`strict decoding error: ${texts.join(", ")}`));
+  return texts.flatMap(asWarnings);
 }

@@ -20,6 +20,11 @@ const KINDS: Readonly<Record<string, string>> = {
   ClusterRoleBinding: "everybody may do everything",
   ReplicationController: "it starts no pods",
   Endpoints: "services do not use it",
+  FlowSchema: "requests are not queued by priority",
+  PriorityLevelConfiguration: "requests are not queued by priority",
+  ResourceClaim: "no device is allocated",
+  ResourceClaimTemplate: "no claim is made from it",
+  ServiceCIDR: "services get no addresses from it",
   ValidatingWebhookConfiguration: "it refuses nothing",
   MutatingWebhookConfiguration: "it changes nothing",
   ValidatingAdmissionPolicy: "it refuses nothing",
@@ -75,6 +80,22 @@ export function ignoredFieldsIn(object: KubeObject): readonly IgnoredField[] {
   if (why !== null) return [{ what: kind, why, field: "" }];
   const found = [...structsIn(object)].flatMap(([struct, path]) => ignoredFields(object, struct, path));
   return kind === "Namespace" ? [...found, ...podSecurityOf(object)] : found;
+}
+
+/** Kinds and fields that have their effect if clients use the API, as with `serve` and operators. */
+const SIMULATED_FOR_CLIENTS: readonly string[] = [
+  ...["CustomResourceDefinition", "APIService", "CertificateSigningRequest"],
+  ...["ReplicationController", "Endpoints", "RuntimeClass", "runtimeClassName"],
+  ...["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding", POD_SECURITY_ENFORCE_LABEL],
+  ...["ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"],
+  ...["MutatingWebhookConfiguration", "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"],
+];
+
+/** The API's warnings about a built-in object that a client has written, as the server has stored it. */
+export function noEffectWarnings(object: KubeObject): readonly string[] {
+  return ignoredFieldsIn(object)
+    .filter(({ what }) => !SIMULATED_FOR_CLIENTS.includes(what.split(" ").at(-1)!))
+    .map(({ what, why, field }) => `seatrial: ${field || `this ${what}`} is stored, but has no effect: ${why}`);
 }
 
 /** Kinds that could change or refuse a pod before a scheduler sees it. */

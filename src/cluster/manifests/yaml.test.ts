@@ -57,10 +57,10 @@ spec:
     const api = new TestApi();
     const twice = pod("a", ", name: b");
     expect(api.ask("POST", `${PODS}?fieldValidation=Strict`, twice, YAML).body.message).toContain(
-      'duplicate field "metadata.name"',
+      'key "name" already set in map',
     );
     const { body, headers } = api.ask("POST", PODS, twice, YAML);
-    expect([body.metadata.name, headers["warning"]]).toEqual(["b", expect.stringContaining("duplicate field")]);
+    expect([body.metadata.name, headers["warning"]]).toEqual(["b", expect.stringContaining("already set in map")]);
   });
 
   test("a body may begin with a brace without being JSON, and has one document", () => {

@@ -2,7 +2,8 @@
 
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { parseApiVersion } from "../../../../models/machinery/resources.ts";
+import { parseApiVersion, resourceOfKind } from "../../../../models/machinery/resources.ts";
+import { toStoredVersion } from "../conversions.ts";
 import { agesAt } from "./age.ts";
 import { COLUMNS, DEFAULT_COLUMNS } from "./columns.ts";
 import { customTable } from "./custom.ts";
@@ -98,7 +99,7 @@ export function tableOf(objects: readonly KubeObject[], request: TableRequest): 
       return {
         cells: isBookmark(object)
           ? columns.map(({ type }) => (type === "string" ? "" : 0))
-          : cells(object as never, age),
+          : cells(inStoredVersion(request, object) as never, age),
         ...(conditions === undefined ? {} : { conditions }),
         object: objectIn(object, includeObject),
       };
@@ -117,6 +118,11 @@ function printerOf({ apiVersion, kind, definition }: TableRequest): {
     return cells === undefined ? { columns: DEFAULT_COLUMNS, cells: plainCells } : { columns: COLUMNS[kind]!, cells };
   }
   return customTable(definition, version);
+}
+
+/** The cells of a built-in kind are computed from the version in which it is stored. */
+function inStoredVersion({ apiVersion, kind, definition }: TableRequest, object: KubeObject): KubeObject {
+  return definition === undefined ? toStoredVersion(resourceOfKind(apiVersion, kind), object) : object;
 }
 
 /** A bookmark of a watch has the kind of its objects, but nothing else of them. */

@@ -1,0 +1,126 @@
+/**
+ * Objects that clients send over http. The server decodes them as Go does, and tells its client about them. Components
+ * of the cluster send objects that need none of this.
+ */
+import type { ApiRequest, Status } from "../../machinery/api.ts";
+import type { KubeObject } from "../../machinery/kinds/index.ts";
+import { badRequest, failure, invalid } from "../../machinery/status.ts";
+import { timeOf } from "../../machinery/time.ts";
+import { structOfKind } from "../../machinery/types/index.ts";
+import { typeErrorsOf } from "../kinds/decoding.ts";
+import { canonical, encoded, keepingUnchanged, withoutDisabled } from "../kinds/stored/forms.ts";
+import type { FieldError, Strategy } from "../strategy.ts";
+import type { ServerTurn } from "../turn.ts";
+import type { Flight } from "../types.ts";
+import { warn } from "../warnings.ts";
+import { managed } from "./managing.ts";
+
+/** Whether the request has come over http. */
+export function isSent(request: ApiRequest): boolean {
+  return "fieldValidation" in request;
+}
+
+/**
+ * The object of a request, or the result of its patch, as the server goes on with it: canonical, with its defaults and
+ * its managers.
+ *
+ * @param old the stored object and its encoded form; null: there is none
+ */
+export function decodedObject(
+  turn: ServerTurn,
+  flight: Flight,
+  strategy: Strategy,
+  asked: KubeObject,
+  old: { readonly stored: KubeObject; readonly encoded: KubeObject } | null,
+): KubeObject | Status {
+  const request = flight.request.verb === "create" ? (flight.request.instead ?? flight.request) : flight.request;
+  const struct = structOfKind(asked.apiVersion, asked.kind);
+  const { object, unknown, unparsed, hasDisabled } = canonical(asked);
+  const flaw = (struct === undefined ? undefined : typeErrorsOf(struct, asked)[0]?.message) ?? unparsed[0];
+  if (flaw !== undefined) return undecodable(request, asked, flaw);
+  // The HTTP layer has removed those of other bodies.
+  if (request.verb === "patch" && request.type === "json" && request.fieldValidation !== "Ignore") {
+    const texts = unknown.map((field) => `unknown field "${field}"`);
+    if (request.fieldValidation === "Strict" && texts.length > 0)
+      return undecodable(request, asked, `strict decoding error: ${texts.join(", ")}`);
+    for (const text of texts) warn(flight, text);
+  }
+  const complete = strategy.defaults(object);
+  const seen = encoded(complete);
+  const isApply = request.verb === "patch" && request.type === "apply";
+  const kept = hasDisabled ? withoutDisabled(complete) : complete;
+  const { metadata, ...content } =
+    old === null ? kept : keepingUnchanged(kept, old.stored, [hasDisabled ? encoded(kept) : seen, old.encoded]);
+  if (isApply) return { ...content, metadata };
+  // An empty list, which takes all managers away, is not a part of the canonical form.
+  const listed = asked.metadata.managedFields?.length === 0 ? { ...seen.metadata, managedFields: [] } : seen.metadata;
+  const { managedFields } = managed(
+    turn,
+    flight,
+    strategy,
+    { ...seen, metadata: listed },
+    old?.encoded ?? null,
+  ).metadata;
+  const { managedFields: _, ...others } = metadata;
+  return { ...content, metadata: managedFields === undefined ? others : { ...others, managedFields } };
+}
+
+/** The answer to an object that Go cannot read (endpoints/handlers: rest.go, transformDecodeError; patch.go). */
+export function undecodable(request: ApiRequest, object: KubeObject, flaw: string): Status {
+  const { apiVersion, kind, metadata } = object;
+  if (request.verb !== "patch")
+    return badRequest(`${kind} in version "${apiVersion.split("/").at(-1)}" cannot be handled as a ${kind}: ${flaw}`);
+  if (request.type === "apply") {
+    const place = `${metadata.namespace ?? ""}/${metadata.name}; ${apiVersion}, Kind=${kind}`;
+    return failure("", 500, `failed to convert new object (${place}) to proper version: ${flaw}`);
+  }
+  const message = `Invalid value: ${JSON.stringify(JSON.stringify(object))}: ${flaw}`;
+  return invalid("", "", "", [{ field: "patch", reason: "FieldValueInvalid", message }]);
+}
+
+/** Completes a prepared object, if a client has sent it. */
+export function stamped(
+  turn: ServerTurn,
+  { request }: Flight,
+  strategy: Strategy,
+  object: KubeObject,
+  old: KubeObject | null,
+): KubeObject {
+  return isSent(request) ? (strategy.stamp?.(object, old, timeOf(turn.wall)) ?? object) : object;
+}
+
+/** The errors of an object, with those that only a client can make. A client whose object has none gets its warnings. */
+export function withSentErrors(
+  flight: Flight,
+  strategy: Strategy,
+  object: KubeObject,
+  old: KubeObject | null,
+  errors: readonly FieldError[],
+): readonly FieldError[] {
+  const { request } = flight;
+  if (!isSent(request) || errors.some(({ reason }) => reason === "FieldValueTypeInvalid")) return errors;
+  const { subresource, apiVersion = object.apiVersion } = request as Extract<ApiRequest, { verb: "update" }>;
+  const all = [...errors, ...(strategy.validateSent?.(object, old, { subresource, apiVersion }) ?? [])];
+  if (all.length === 0 && subresource === "")
+    for (const text of strategy.warnings?.(object, old) ?? []) warn(flight, text);
+  return all;
+}
+
+/** The largest request of etcd, and the largest message of its client (--max-request-bytes; clientv3, MaxCallSendMsgSize). */
+const STORED_BYTES_MAX = 1.5 * 1024 * 1024;
+const SENT_BYTES_MAX = 2 * 1024 * 1024;
+
+/**
+ * Why the store would refuse a client's object, or null. Its size is that of its JSON, which is more than that of
+ * protobuf; so ConfigMaps and Secrets, whose own limit is lower, are left out.
+ */
+export function sizeRefusal(turn: ServerTurn, { request }: Flight, object: KubeObject): Status | null {
+  if (!isSent(request) || request.resource === "configmaps" || request.resource === "secrets") return null;
+  if (turn.encode(object).length <= STORED_BYTES_MAX) return null;
+  // The real server tries again without the managers (endpoints/handlers, isTooLargeError).
+  const { managedFields: _, ...metadata } = object.metadata;
+  const bytes = turn.encode({ ...object, metadata }).length;
+  if (bytes <= STORED_BYTES_MAX) return null;
+  const exhausted = `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${bytes} vs. ${SENT_BYTES_MAX})`;
+  return failure("", 500, bytes > SENT_BYTES_MAX ? exhausted : "etcdserver: request is too large");
+}
