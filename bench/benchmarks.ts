@@ -172,6 +172,7 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
           note: `${pods} pods, ${listMiB.toFixed(1)} MiB${clock(list.seconds)}`,
         },
         { name: "serve memory full", value: full, unit: "MiB", note: `with ${pods} pods` },
+        ...(await (await import("./serve-peer.ts")).besideApiServer()),
       ];
     },
   },

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
@@ -9,7 +9,9 @@ import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { parseValue } from "../src/cluster/manifests/documents.ts";
 
-const SEATRIAL = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));
+/** The program that is measured: that of an installed package, or else this checkout, which compiles as it starts. */
+export const PACKAGE_PROGRAM = process.env["SEATRIAL_PROGRAM"];
+const SEATRIAL = PACKAGE_PROGRAM ?? fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));
 /** How many requests are under way at the same time. */
 const CLIENTS = 16;
 const PODS = "/api/v1/namespaces/default/pods";
@@ -20,53 +22,63 @@ export interface Taken {
   readonly processorSeconds: number;
 }
 
-/** A served cluster in a process of its own. */
+/** An API of Kubernetes that has just become ready, and the processes that serve it. */
 export class ServedProcess {
   readonly ready: Taken;
-  readonly #child: ChildProcess;
-  readonly #folder: string;
+  readonly #pids: readonly number[];
+  readonly #stop: () => Promise<void>;
   readonly #server: string;
   readonly #token: string;
   readonly #agent: Agent;
 
-  private constructor(child: ChildProcess, folder: string, seconds: number) {
-    this.#child = child;
-    this.#folder = folder;
-    const { clusters, users } = parseValue(readFileSync(join(folder, "kubeconfig"), "utf8")) as {
-      clusters: [{ cluster: { server: string; "certificate-authority-data": string } }];
+  /** @param seconds how long the start has taken */
+  constructor(kubeconfig: string, pids: readonly number[], seconds: number, stop: () => Promise<void>) {
+    this.#pids = pids;
+    this.#stop = stop;
+    this.ready = { seconds, processorSeconds: this.#processorSeconds() };
+    const { clusters, users } = parseValue(readFileSync(kubeconfig, "utf8")) as {
+      clusters: [{ cluster: { server: string; "certificate-authority"?: string; "certificate-authority-data": string } }];
       users: [{ user: { token: string } }];
     };
-    const { server, "certificate-authority-data": authority } = clusters[0].cluster;
+    const { server, "certificate-authority": file, "certificate-authority-data": data } = clusters[0].cluster;
     this.#server = server;
     this.#token = users[0].user.token;
-    this.#agent = new Agent({ keepAlive: true, maxSockets: CLIENTS, ca: Buffer.from(authority, "base64") });
-    this.ready = { seconds, processorSeconds: this.#processorSeconds() };
+    const ca = file === undefined ? Buffer.from(data, "base64") : readFileSync(file);
+    this.#agent = new Agent({ keepAlive: true, maxSockets: CLIENTS, ca });
   }
 
+  /** Starts `seatrial serve` in a process of its own. */
   static async start(...options: readonly string[]): Promise<ServedProcess> {
     const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-    const files = ["--kubeconfig", join(folder, "kubeconfig"), "--record", join(folder, "served.json")];
+    const kubeconfig = join(folder, "kubeconfig");
+    const files = ["--kubeconfig", kubeconfig, "--record", join(folder, "served.json")];
     const from = performance.now();
     const child = spawn(process.execPath, [SEATRIAL, "serve", ...files, ...options], {
       stdio: ["ignore", "pipe", "inherit"],
     });
-    await new Promise<void>((ready) => {
+    await new Promise<void>((ready, failed) => {
       let said = "";
-      child.stdout!.on("data", (text: Buffer) => {
+      child.once("exit", (status) => failed(new Error(`${SEATRIAL} serve ended with status ${status}`)));
+      child.stdout.on("data", (text: Buffer) => {
         said += text;
         if (/^Ready/m.test(said)) ready();
       });
     });
-    return new ServedProcess(child, folder, (performance.now() - from) / 1000);
+    return new ServedProcess(kubeconfig, [child.pid!], (performance.now() - from) / 1000, async () => {
+      child.kill("SIGINT");
+      await once(child, "exit");
+      rmSync(folder, { recursive: true });
+    });
   }
 
   get memoryMiB(): number {
-    const [, kiB] = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${this.#child.pid}/status`, "utf8")) ?? [];
-    return Number(kiB) / 1024;
+    const kiBOf = (pid: number) => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+    return this.#pids.reduce((sum, pid) => sum + kiBOf(pid) / 1024, 0);
   }
 
   async ask(method: string, path: string, body?: object): Promise<Buffer> {
-    const headers = { authorization: `Bearer ${this.#token}`, "content-type": "application/json" };
+    const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
+    const headers = { authorization: `Bearer ${this.#token}`, "content-type": type };
     const asked = request(`${this.#server}${path}`, { method, headers, agent: this.#agent });
     asked.end(body === undefined ? undefined : JSON.stringify(body));
     const [response] = (await once(asked, "response")) as [IncomingMessage];
@@ -86,20 +98,37 @@ export class ServedProcess {
     return { seconds: (performance.now() - from) / 1000, processorSeconds: this.#processorSeconds() - processor };
   }
 
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
     this.#agent.destroy();
-    this.#child.kill("SIGINT");
-    await once(this.#child, "exit");
-    rmSync(this.#folder, { recursive: true });
+    return this.#stop();
   }
 
-  /** Fields 14 and 15 of /proc/PID/stat, in hundredths of a second. */
+  /** Of all threads, in user mode and in the kernel. */
   #processorSeconds(): number {
-    const fields = readFileSync(`/proc/${this.#child.pid}/stat`, "utf8")
-      .replace(/^.*\) /, "")
-      .split(" ");
-    return (Number(fields[11]) + Number(fields[12])) / 100;
+    return this.#pids.map(statOf).reduce((sum, fields) => sum + (Number(fields[11]) + Number(fields[12])) / 100, 0);
   }
+}
+
+/** The fields of /proc/PID/stat after the name: state, parent, and so on. Times are in hundredths of a second. */
+export function statOf(pid: number): readonly string[] {
+  return readFileSync(`/proc/${pid}/stat`, "utf8")
+    .replace(/^.*\) /s, "")
+    .split(" ");
+}
+
+/** No server adds a token's volume to such a pod, so all store the same. */
+export function createPods(served: ServedProcess, pods: number): Promise<Taken> {
+  return served.times(pods, (index) =>
+    served.ask("POST", PODS, {
+      metadata: { name: `pod-${index}`, labels: { app: `app-${index % 100}` } },
+      spec: { automountServiceAccountToken: false, containers: [{ name: "main", image: "registry.example.com/app:1" }] },
+    }),
+  );
+}
+
+export function patchPods(served: ServedProcess, pods: number): Promise<Taken> {
+  const patch = { metadata: { labels: { tier: "web" } } };
+  return served.times(pods, (index) => served.ask("PATCH", `${PODS}/pod-${index}`, patch));
 }
 
 export interface ServeFigures {
@@ -112,11 +141,7 @@ export interface ServeFigures {
 
 /** Creates pods, reads each, and lists all of them. */
 export async function servePods(served: ServedProcess, pods: number): Promise<ServeFigures> {
-  const pod = (index: number) => ({
-    metadata: { name: `pod-${index}`, labels: { app: `app-${index % 100}` } },
-    spec: { containers: [{ name: "main", image: "registry.example.com/app:1" }] },
-  });
-  const writes = await served.times(pods, (index) => served.ask("POST", PODS, pod(index)));
+  const writes = await createPods(served, pods);
   const reads = await served.times(pods, (index) => served.ask("GET", `${PODS}/pod-${index}`));
   let listMiB = 0;
   const list = await served.times(1, async () => {

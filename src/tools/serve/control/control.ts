@@ -96,6 +96,7 @@ export class FaultController {
       if (atUs <= now) {
         this.#restarts.delete(crash);
         cluster.driver.heal(crash);
+        this.#faulted(crash.targets, true);
       }
     for (const tracked of this.#tracked.values()) {
       this.#look(tracked);
