@@ -24,7 +24,8 @@ export function activityIn(before: ApiServerState, after: ApiServerState): ApiAc
   // It has its first list, and answers from now on.
   if (before.reflector.phase !== after.reflector.phase) return "change";
   let news: ApiActivity = "nothing";
-  for (const [i, cache] of after.caches.entries()) {
+  for (let i = 0; i < after.caches.length; i++) {
+    const cache = after.caches[i]!;
     const old = before.caches[i];
     if (cache === old || cache.objects === old?.objects || !isClientVisible(cache.resource)) continue;
     for (const event of changesAfter(before.reflector.revision, cache)) {

@@ -51,7 +51,9 @@ const CHECKPOINT_US = 250_000;
 
 /** How long an answer usually takes; until then, nothing else comes between. */
 const ANSWER_US = 50_000;
-const ANSWER_STEP_US = 250;
+const ANSWER_STEP_US = 500;
+/** Well below the number of requests that an API server handles at a time. */
+const QUEUED_MAX = 64;
 /** How long it takes until all API servers, and those who watch, know of a change. */
 const KNOWN_US = 5000;
 /** A watch ends by the client's clock, and not by that of the cluster. */
@@ -75,8 +77,10 @@ export interface Interceptor {
 
 /** Keeps the time of a cluster in step with that of its clients. */
 interface Pacing {
-  /** A client is about to make a request, or to open a watch. */
-  asked(request: ApiRequest | null): void;
+  /** Something is about to come from a client, so the cluster has to be at the clients' time. */
+  catchUp(): void;
+  /** A client is about to make this request. */
+  asked(request: ApiRequest): void;
   /** Time is about to pass, so that a request gets its answer. */
   answering(): void;
   /** The caches of an API server have changed. */
@@ -108,6 +112,11 @@ export class ServedCluster implements ApiBackend {
   whenControlled: () => void = () => {};
   /** Called before a client hears that its write is done. */
   whenWritten: () => void = () => {};
+  /**
+   * If it is set, requests are only queued, and it has to see to a call of {@link answerQueued}. Requests that arrive
+   * together then pass each stage together, and share their writes to the log and to the recording.
+   */
+  whenQueued: (() => void) | null = null;
   /** Null: nobody compares the cluster's time with another. */
   pacing: Pacing | null = null;
   isCalendarHeld = false;
@@ -117,6 +126,7 @@ export class ServedCluster implements ApiBackend {
   readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
   /** The requests of clients that faults may affect, while they have no answer. */
   readonly #intercepted = new Map<RequestId, () => void>();
+  #queued: (() => RequestId)[] = [];
   readonly #watches = new ClientWatches();
   readonly #lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
   /** How many admission webhooks are being called. */
@@ -202,8 +212,9 @@ export class ServedCluster implements ApiBackend {
   /** Something comes from outside. */
   happen(event: UntimedEvent): RequestId {
     const index = this.#events++;
-    const atUs = this.world.act(() => applyServedEvent(this.world, { ...event, atMs: 0 } as ServedEvent, index));
-    this.#record({ ...event, atMs: atUs / 1000 } as ServedEvent);
+    const timed = Object.assign({ kind: event.kind, atMs: 0 }, event);
+    timed.atMs = this.world.act(() => applyServedEvent(this.world, timed, index)) / 1000;
+    this.#record(timed);
     if (this.#events % CHECKPOINT_EVENTS === 0) this.checkpoint();
     return requestId(index, 0);
   }
@@ -248,7 +259,7 @@ export class ServedCluster implements ApiBackend {
   ask(request: ApiRequest): ApiResponse {
     for (;;) {
       let answer: ApiResponse | null | undefined;
-      this.#call("own", request, (response) => {
+      this.note(request, (response) => {
         answer = response;
       });
       while (answer === undefined) this.pass(this.world.now + ANSWER_US);
@@ -259,12 +270,12 @@ export class ServedCluster implements ApiBackend {
 
   /** Makes a request, and does not wait longer than usual for its answer. */
   note(request: ApiRequest, answer: (response: ApiResponse | null) => void = () => {}): void {
-    this.#call("own", request, answer);
+    this.#await([this.#send("own", request, answer)]);
   }
 
   call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void {
     this.requests++;
-    this.pacing?.asked(request);
+    const connection = String(http.headers[CONNECTION_HEADER]);
     const interceptors = this.meddlings();
     const isControl = isWriteRequest(request) && request.resource.endsWith(`.${CONTROL_API_GROUP}`);
     const done = (response: ApiResponse | null) => {
@@ -275,19 +286,40 @@ export class ServedCluster implements ApiBackend {
       if (isWriteRequest(request)) this.whenWritten();
       answer(response);
     };
+    if (this.whenQueued !== null && interceptors.length === 0 && !isControl) {
+      this.#queued.push(() => {
+        this.pacing?.asked(request);
+        return this.#send(connection, request, done);
+      });
+      if (this.#queued.length === QUEUED_MAX) this.answerQueued();
+      else if (this.#queued.length === 1) this.whenQueued();
+      return;
+    }
+    this.answerQueued();
+    this.pacing?.catchUp();
+    this.pacing?.asked(request);
     const proceed = (from: number): void => {
       if (from < interceptors.length) interceptors[from]!.before(request, () => proceed(from + 1));
-      else this.#call(String(http.headers[CONNECTION_HEADER]), request, done, interceptors);
+      else this.#await([this.#send(connection, request, done, interceptors)]);
     };
     proceed(0);
   }
 
-  #call(
+  /** Makes the requests that are queued, and lets time pass until they have their answers. */
+  answerQueued(): void {
+    const queued = this.#queued;
+    if (queued.length === 0) return;
+    this.#queued = [];
+    this.pacing?.catchUp();
+    this.#await(queued.map((send) => send()));
+  }
+
+  #send(
     connection: string,
     request: ApiRequest,
     answer: (response: ApiResponse | null) => void,
     interceptors: readonly Interceptor[] = [],
-  ): void {
+  ): RequestId {
     const isWrite = isWriteRequest(request) && isClientVisible(request.resource);
     if (isWrite) this.busyAtUs = this.clockUs();
     const id = this.#ask({ kind: "call", connection, user: USER, request });
@@ -296,22 +328,23 @@ export class ServedCluster implements ApiBackend {
       this.#intercepted.set(id, () => {
         for (const interceptor of interceptors) interceptor.during(id, request);
       });
-    this.#await(id);
     // What a controller says in a status is the end of something, not the beginning.
     const isCause = isWrite && !("subresource" in request && request.subresource === "status");
     if (isCause) this.causedAt = this.world.now;
+    return id;
   }
 
-  /** Lets time pass until a request has its answer, needs a webhook, or takes longer than usual. */
-  #await(id: RequestId): void {
+  /** Lets time pass until requests have their answers, need webhooks, or take longer than usual. */
+  #await(ids: readonly RequestId[]): void {
     const { reviewing, world } = this;
     const until = world.now + ANSWER_US;
-    this.#intercepted.get(id)?.();
-    while (this.#calls.has(id) && this.reviewing === reviewing && world.now < until) this.hurry(ANSWER_STEP_US);
+    for (const id of ids) this.#intercepted.get(id)?.();
+    const waiting = () => ids.reduce((count, id) => count + Number(this.#calls.has(id)), 0);
+    while (waiting() > this.reviewing - reviewing && world.now < until) this.hurry(ANSWER_STEP_US);
   }
 
   watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void {
-    this.pacing?.asked(null);
+    this.pacing?.catchUp();
     const seconds = request.timeoutSeconds === 0 ? WATCH_SECONDS_DEFAULT : request.timeoutSeconds;
     const id = this.#ask({
       kind: "watch",
@@ -389,7 +422,6 @@ export class ServedCluster implements ApiBackend {
   /** Gives the clients what the cluster has answered. */
   #tell(): void {
     if (this.#written.length > 0) this.#writeEvents();
-    this.#watches.tellLate(this.clockUs(), this.#lagUs);
     if (this.#replies.length === 0) return;
     for (const { id, response } of this.#replies.splice(0)) {
       if (response.kind === "review") {
@@ -411,9 +443,9 @@ export class ServedCluster implements ApiBackend {
     this.reviewing++;
     this.reviewer(call, review).then((outcome) => {
       this.reviewing--;
-      this.pacing?.asked(null);
+      this.pacing?.catchUp();
       this.#ask({ kind: "reviewed", server, id, flight, outcome });
-      this.#await(id);
+      this.#await([id]);
     });
   }
 }

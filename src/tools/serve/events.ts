@@ -36,15 +36,15 @@ export class EventWriter {
     const from = Math.max(this.#revision, before.reflector.revision);
     if (after.reflector.revision <= from) return [];
     this.#revision = after.reflector.revision;
-    return after.caches.flatMap((cache, i) => {
-      const tell = REPORTERS[cache.resource];
-      if (tell === undefined || cache === before.caches[i]) return [];
-      return [...changesAfter(from, cache)]
-        .reverse()
-        .filter(({ type }) => type !== "deleted")
-        .flatMap(({ object, old }) => tell(object, old))
-        .map((reports) => this.#eventOf(reports, time));
-    });
+    const events: Event[] = [];
+    for (let i = 0; i < after.caches.length; i++) {
+      const cache = after.caches[i]!;
+      const tell = cache === before.caches[i] ? undefined : REPORTERS[cache.resource];
+      if (tell === undefined) continue;
+      for (const { type, object, old } of [...changesAfter(from, cache)].reverse())
+        if (type !== "deleted") for (const report of tell(object, old)) events.push(this.#eventOf(report, time));
+    }
+    return events;
   }
 
   #eventOf({ about, by, reason, message, isWarning = false }: Report, time: Time): Event {

@@ -60,10 +60,8 @@ export class ClockPacer {
     this.#from = { ownUs, calendarUs: cluster.clientsWallUs() };
     this.#clientsOffsetUs = cluster.clientsWallUs() - ownUs;
     cluster.pacing = {
-      asked: (request) => {
-        if (request !== null) waits.asked(request);
-        this.#catchUp(cluster.clockUs(), 0);
-      },
+      catchUp: () => void this.#catchUp(cluster.clockUs(), 0),
+      asked: (request) => waits.asked(request),
       answering: () => this.#holdIfAhead(cluster.clockUs()),
       changed: (before, after) => {
         if (waits.observe(before, after) && this.#isSkipping) cluster.world.stopped = true;

@@ -81,11 +81,13 @@ export async function startServing(
   const { token } = credentials;
   const pace = new ClockPacer(cluster, options.speed, clockUs());
   const ticker = new Ticker(() => {
+    cluster.answerQueued();
     const waitMs = pace.step(clockUs());
     cluster.checkpointIfDue();
     recording.flush();
     return waitMs;
   });
+  cluster.whenQueued = () => ticker.wake();
   const api = apiListener(cluster, token, pageListener(cluster, pace.control), credentials.authFor(cluster, warn));
   answer = (request, response) => {
     api(request, response);
