@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { PLUGINS } from "../../../models/apiserver/admission/dynamic/types.ts";
 import { DEFAULT_ADMISSION } from "../../../models/apiserver/admission/index.ts";
 import { portRange } from "../../../models/apiserver/allocation/index.ts";
 import { apiServerConfig } from "../../../models/apiserver/index.ts";
@@ -79,7 +80,12 @@ const apiServer = {
   serviceClusterIPRange: withDefault(Schema.String.check(isCidr), API_SERVER_DEFAULTS.serviceClusterIPRange),
   serviceNodePortRange: withDefault(Schema.String.check(isPortRange), API_SERVER_DEFAULTS.serviceNodePortRange),
   disableAdmissionPlugins: optional(
-    Schema.Array(Schema.Literals(DEFAULT_ADMISSION.map(({ name }) => name))),
+    Schema.Array(
+      Schema.Literals([
+        ...DEFAULT_ADMISSION.map(({ name }) => name),
+        ...Object.values(PLUGINS).flatMap(Object.values<string>),
+      ]),
+    ),
     "All default admission plugins of kube-apiserver run, except these. Left out: only those that the built-in controllers need.",
   ),
   defaultObjects: optional(

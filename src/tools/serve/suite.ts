@@ -91,7 +91,8 @@ export function withNamespaceDefaults(system: ClusterOptions, authority: string)
     "custom-resource-cleanup": {},
     "root-ca-certificate-publisher": { authority },
   };
-  return withAllKinds({ ...system, config: { ...config, controllers } });
+  const kubelet = { readsCommands: true, ...config?.kubelet };
+  return withAllKinds({ ...system, config: { ...config, controllers, kubelet } });
 }
 
 const FAULTS_OF_CLIENTS = ["conflicts", "watchLag", ...Object.keys(API_FAULTS)];

@@ -3,7 +3,7 @@ import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
 import { runtime } from "../../../models/runtime/index.ts";
 import { withApiFaults } from "../../cluster/api-faults/machine.ts";
 import { hashPair } from "../../cluster/etcd/raft-members.ts";
-import { matchesCelCondition, strategyWithRules } from "../../cluster/http/validation-rules.ts";
+import { rulesWithCel } from "../../cluster/http/admission-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { apiServerWith } from "../../cluster/system/api-server-machine.ts";
 import { clusterWithGuests } from "../../cluster/system/guests.ts";
@@ -28,10 +28,7 @@ export const CLIENTS = "clients";
 
 /** API servers check all rules of custom resources, and have their admission webhooks called from outside. */
 const API = {
-  machine: withApiFaults(
-    apiServerWith({ strategyFor: strategyWithRules, holds: matchesCelCondition }),
-    (client) => client === CLIENTS,
-  ),
+  machine: withApiFaults(apiServerWith(rulesWithCel(false)), (client) => client === CLIENTS),
   webhooks: CLIENTS,
 };
 

@@ -59,7 +59,7 @@ export async function startServing(
   const objects = loadObjects(options.manifests ?? [], warn);
   const identity = await createTlsIdentity();
   const isBare = options.bare === true;
-  const spec = withApiDefaults(systemFor(options, objects), identity.ca, isBare);
+  const spec = withApiDefaults(systemFor(options, objects), identity.ca, isBare, credentials.secretKey);
   const scenario = servedScenario(withNamespaceDefaults(spec, identity.ca));
   const first = isBare ? [...objects, ...bareFaults()] : objects;
   let answer: Listener = () => {};

@@ -13,6 +13,6 @@ test("a webhook is called as envtest describes it: by its own certificate, and w
   const trusted = await callWebhook({ ...call, caBundle } as never, {});
   const unknown = await callWebhook(call as never, {});
   server.close();
-  expect(trusted).toEqual({ kind: "answered", review: { url: "/mutate" } });
+  expect(trusted).toEqual({ kind: "answered", review: { url: "/mutate?timeout=5s" } });
   expect(unknown).toMatchObject({ kind: "failed", message: expect.stringContaining("certificate") });
 });
