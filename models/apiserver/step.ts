@@ -18,6 +18,7 @@ import { pageRead, startListing, takeStream } from "./cacher/listing.ts";
 import { nextWatchDue, ping, stopWatch, watchesDue } from "./cacher/watches.ts";
 import { dueForDefinitions } from "./definitions.ts";
 import { note } from "./notes.ts";
+import { dueForPolicies } from "./policy-checks.ts";
 import { conversionAnswered } from "./rest/conversion-outcomes.ts";
 import { convertAnswer, storeAnswered } from "./rest/converted-answers.ts";
 import { apiCall, apiWatch, beginFlight, flightsDue, reviewReceived } from "./rest/handler.ts";
@@ -165,7 +166,7 @@ function tick(turn: ServerTurn): void {
 const DEFINITION_RETRY_US = 1_000_000;
 
 function definitionsDue(turn: ServerTurn): void {
-  for (const [id, request] of dueForDefinitions(turn)) {
+  for (const [id, request] of [...dueForDefinitions(turn), ...dueForPolicies(turn)]) {
     if (mapGet(turn.state.flights, id) === undefined) beginFlight(turn, "", id, "system:apiserver", request);
     turn.wakeBy(turn.now + DEFINITION_RETRY_US);
   }

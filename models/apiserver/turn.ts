@@ -5,6 +5,7 @@ import type { Json, KubeObject, Uid } from "../machinery/kinds/index.ts";
 import { RESOURCES, type ResourceInfo, resourceNamed } from "../machinery/resources.ts";
 import { statusResponse } from "../machinery/status.ts";
 import type { KeyValue } from "../store/types.ts";
+import type { AdmissionLibraries } from "./admission/dynamic/types.ts";
 import { isOfBuiltIn } from "./kinds/custom/schema.ts";
 import { DEFINITIONS } from "./kinds/index.ts";
 import type { AdmissionPlugin, Authorize, Strategy } from "./strategy.ts";
@@ -18,10 +19,9 @@ export interface ApiRules {
   readonly authorize: Authorize;
   /** Objects that each server creates if they are missing: the system's namespaces and priority classes. */
   readonly bootstrap: readonly KubeObject[];
-  /**
-   * Whether a condition in CEL holds for these variables; undefined: it has no value. Left out: webhooks are asked whatever their
-   * `matchConditions` say.
-   */
+  /** CEL and conversions for policies and webhooks. Left out: no policy runs, and `holds` decides match conditions. */
+  readonly dynamicAdmission?: AdmissionLibraries;
+  /** Whether a condition in CEL holds for these variables; undefined: it has no value. Left out: all conditions hold. */
   holds?(expression: string, variables: Readonly<Record<string, Json>>): boolean | undefined;
   /**
    * `decode` and `encode` of storage/codec.ts, or functions that give the same results faster, for instance from a

@@ -6,6 +6,7 @@ import { dueForDefinitions } from "../definitions.ts";
 import { specChanged } from "../kinds/base.ts";
 import { DEFINITIONS } from "../kinds/index.ts";
 import { note } from "../notes.ts";
+import { CHECKED_POLICIES, dueForPolicies } from "../policy-checks.ts";
 import { type CallOutcome, callStore } from "../storage/calls.ts";
 import { after, isOfCache, placeOf, REGISTRY } from "../storage/keys.ts";
 import { readRange } from "../storage/requests.ts";
@@ -124,19 +125,20 @@ function isRedefined({ type, object, old }: CacheEvent): boolean {
   return type === "deleted" || (old !== null && specChanged(object, old));
 }
 
-/** Whether a definition has changed, or an object of one that is being deleted. */
+/** Whether a definition or a policy has changed, or an object of one that is being deleted. */
 function concernsDefinitions(turn: ServerTurn, before: readonly Cache[]): boolean {
   const { caches } = turn.state;
   for (let position = RESOURCES.length; position < caches.length; position++) {
     const { resource, objects } = caches[position]!;
     if (objects === before[position]?.objects) continue;
+    if (resource === CHECKED_POLICIES) return true;
     if (resource === DEFINITIONS || turn.definitionOf(resource)?.metadata.deletionTimestamp !== undefined) return true;
   }
   return false;
 }
 
 function wakeForDefinitions(turn: ServerTurn): void {
-  if (dueForDefinitions(turn).length > 0) turn.wakeBy(turn.now);
+  if (dueForDefinitions(turn).length + dueForPolicies(turn).length > 0) turn.wakeBy(turn.now);
 }
 
 /** The store has sent all events up to a revision (etcd's progress notification). */

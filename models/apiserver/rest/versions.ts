@@ -7,6 +7,7 @@ import { canonicalJson, uidFrom } from "../../machinery/hash.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
 import { forbidden } from "../../machinery/status.ts";
+import type { Asking } from "../admission/dynamic/types.ts";
 import { callFor, conversionFailure, definitionFor } from "../conversion-calls.ts";
 import {
   conversionReview,
@@ -17,7 +18,6 @@ import {
 } from "../kinds/custom/conversion.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
-import type { Asking } from "./reviews.ts";
 
 export type Converted =
   | { readonly kind: "converted"; readonly object: KubeObject }

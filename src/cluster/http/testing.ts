@@ -6,10 +6,10 @@ import { userNamed } from "../../../models/machinery/users.ts";
 import { raftRules } from "../../../models/raft/index.ts";
 import { storeMember } from "../../../models/store/index.ts";
 import { testConfig } from "../../../models/store/testing/cluster.ts";
+import { rulesWithCel } from "./admission-rules.ts";
 import type { AuthContext } from "./auth/context.ts";
 import { cachedObjects } from "./auth/readers.ts";
 import { customResources, type HttpRequest, parseApiRequest, toHttpResponse } from "./index.ts";
-import { matchesCelCondition, strategyWithRules } from "./validation-rules.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: answers are looked at as they come
 type Loose = any;
@@ -27,7 +27,7 @@ const PATCHES: Readonly<Record<string, string>> = {
   apply: "application/apply-patch+yaml",
 };
 
-const SERVER = apiServerOf({ ...API_RULES, strategyFor: strategyWithRules, holds: matchesCelCondition });
+const SERVER = apiServerOf({ ...API_RULES, ...rulesWithCel(false) });
 
 /** An API server of the models that is asked over http, without sockets. */
 export class TestApi {
