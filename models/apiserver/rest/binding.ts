@@ -9,6 +9,7 @@ import type { Flight } from "../types.ts";
 import { refusal } from "./answers.ts";
 import { admissionRefusal, admit } from "./chain.ts";
 import type { Outcome } from "./outcome.ts";
+import { reviewedAtOnce } from "./reviews.ts";
 
 /**
  * Binds a pod to a node. That is refused if the pod already has a node, is being deleted, or has scheduling gates
@@ -34,8 +35,10 @@ export function bindingOf(turn: ServerTurn, flight: Flight, existing: KubeObject
   }
   const refused = admissionRefusal(turn, flight, binding, pod);
   if (refused !== null) return refusal(refused);
+  const said = reviewedAtOnce(turn, flight, binding, null);
+  if (said.kind !== "passed") return said.kind === "ask" ? said : refusal(said.status);
   turn.note(note.bound);
-  return { kind: "put", object: bound(turn, pod, binding), thenRemove: false };
+  return { kind: "put", object: bound(turn, pod, said.object as Binding), thenRemove: false };
 }
 
 function flawOf({ metadata, spec }: Pod): string | null {

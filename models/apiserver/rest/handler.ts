@@ -8,6 +8,7 @@ import type { ApiClientMessage, ApiRequest, ApiResponse, ResourceName, UserName 
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { resourceNamed } from "../../machinery/resources.ts";
 import { objectResponse, statusResponse, success, timeout } from "../../machinery/status.ts";
+import { hasOwnKind } from "../admission/dynamic/request.ts";
 import { cacheFor } from "../cacher/listing.ts";
 import { openWatch } from "../cacher/watches.ts";
 import { DEFINITIONS } from "../kinds/index.ts";
@@ -149,11 +150,9 @@ export function reviewReceived(turn: ServerTurn, { flight: id, id: review, outco
   const waiting = reviewAnswered(turn, id, review, outcome);
   if (waiting === null) return;
   const { flight, after } = waiting;
-  const next =
-    after.kind === "create"
-      ? createNow(turn, flight)
-      : attempt(turn, flight, after.write, after.existing, after.fromCache);
-  proceed(turn, flight, next);
+  if (after.kind === "write")
+    proceed(turn, flight, attempt(turn, flight, after.write, after.existing, after.fromCache));
+  else proceed(turn, flight, hasOwnKind(flight.request) ? begin(turn, flight) : createNow(turn, flight));
 }
 
 /** Continues a request until it waits or its client has the answer. */
