@@ -1,10 +1,14 @@
 /** Calls of conversion webhooks. They go the way of admission webhooks: another process makes them. */
-import { emptyOrderedMap, mapSet } from "../kernel/index.ts";
-import type { ApiRequest, ApiWatchRequest, ReviewCall, Status } from "../machinery/api.ts";
+import { emptyOrderedMap, mapEntries, mapGet, mapSet } from "../kernel/index.ts";
+import type { ApiRequest, ApiWatchRequest, ResourceName, ReviewCall, Status } from "../machinery/api.ts";
 import { uidFrom } from "../machinery/hash.ts";
-import type { KubeObject } from "../machinery/kinds/index.ts";
+import type { KubeObject, Service } from "../machinery/kinds/index.ts";
+import { keyFor } from "../machinery/meta.ts";
 import { failure } from "../machinery/status.ts";
+import { serviceFailure } from "./admission/dynamic/services.ts";
+import type { ObjectReader } from "./authorization/authorizer.ts";
 import type { Conversion } from "./conversions.ts";
+import { NO_CODE } from "./kinds/custom/client-config.ts";
 import { type ConversionTask, conversionReview, convertedBy } from "./kinds/custom/conversion.ts";
 import type { Definition } from "./kinds/custom/schema.ts";
 import type { ServerTurn } from "./turn.ts";
@@ -23,14 +27,37 @@ export function conversionFailure(message: string): Status {
 
 /** How the webhook of a task is called, or the answer to a request that needs it if it cannot be. */
 export function callFor(turn: ServerTurn, task: ConversionTask): ReviewCall | Status {
-  const { metadata, spec } = task.definition as Definition;
-  const { url, caBundle } = spec.conversion?.webhook?.clientConfig ?? {};
-  const call =
-    turn.state.config.webhooks === undefined || url === undefined
-      ? "this cluster calls no webhooks"
-      : { name: metadata.name, url, timeoutSeconds: TIMEOUT_SECONDS, ...(caBundle === undefined ? {} : { caBundle }) };
+  const call = resolved(turn, task.definition as Definition);
   if (typeof call !== "string") return call;
   return conversionFailure(convertedBy(task, "", { kind: "failed", message: call }) as string);
+}
+
+/** Of Services, only one with an external name leads to a program. */
+function resolved(turn: ServerTurn, { metadata, spec }: Definition): ReviewCall | string {
+  if (turn.state.config.webhooks === undefined) return "this cluster calls no webhooks";
+  const { url, service, caBundle } = spec.conversion?.webhook?.clientConfig ?? {};
+  const call = {
+    name: metadata.name,
+    timeoutSeconds: TIMEOUT_SECONDS,
+    ...(caBundle === undefined ? {} : { caBundle }),
+  };
+  if (service === undefined) return { ...call, url: url ?? "" };
+  const { namespace = "", name = "", port = 443, path = "/" } = service;
+  const objects = cachedObjects(turn);
+  const { externalName } = (objects.get("services", namespace, name) as Service | null)?.spec ?? {};
+  if (externalName !== undefined) return { ...call, url: `https://${externalName}:${port}${path}` };
+  return serviceFailure(objects, service, TIMEOUT_SECONDS) ?? NO_CODE;
+}
+
+function cachedObjects(turn: ServerTurn): ObjectReader {
+  const objectsOf = (resource: ResourceName) => turn.cacheOf(resource)!.objects;
+  return {
+    get: (resource, namespace, name) => mapGet(objectsOf(resource), keyFor(namespace, name)) ?? null,
+    list: (resource, namespace) =>
+      mapEntries(objectsOf(resource)).flatMap(([, object]) =>
+        object.metadata.namespace === namespace ? [object] : [],
+      ),
+  };
 }
 
 /** Calls a webhook for something that is no part of a request in flight. Returns null, or why it cannot be called. */

@@ -2,7 +2,6 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ApiWatchRequest, Status, WatchEvent } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResponseFormat } from "./content-types.ts";
-import { toRequestedVersion } from "./conversions.ts";
 import type { ServedResource } from "./discovery/resources.ts";
 import { expiredPageResponse } from "./expired-pages.ts";
 import { type HttpResponse, jsonResponse, statusObject, toStatusResponse } from "./http.ts";
@@ -10,6 +9,7 @@ import { metricsResponse } from "./metrics.ts";
 import { podLogResponse } from "./pods.ts";
 import { PROTOBUF, toProtobuf, toProtobufFrame } from "./protobuf-encoding.ts";
 import { answerTokenRequest } from "./reviews.ts";
+import { asSent, warningsAboutStored } from "./sent-objects.ts";
 import { tableOf } from "./tables/index.ts";
 
 /** A request of the API, and how its client wants the answer. */
@@ -37,7 +37,11 @@ export interface ApiWatch {
 export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Micros): HttpResponse {
   const { request, resource, form } = asked;
   const more = response.kind === "list" ? [] : (response.warnings ?? []);
-  const headers = warningHeader(resource, [...asked.warnings, ...more]);
+  const headers = warningHeader(resource, [
+    ...asked.warnings,
+    ...more,
+    ...warningsAboutStored(resource, request, response),
+  ]);
   switch (response.kind) {
     case "status": {
       const answer = expiredPageResponse(request, response.status) ?? toStatusResponse(response.status, resource);
@@ -47,7 +51,7 @@ export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Mi
       if (form.kind === "log") return podLogResponse(response.object, form);
       if (form.kind === "token") return answerTokenRequest(response.object, form, wallUs);
       const status = request.verb === "create" || response.isNew === true ? 201 : 200;
-      const content = inForm(resource, form, [toRequestedVersion(resource, response.object)], wallUs, {}, false);
+      const content = inForm(resource, form, [asSent(resource, response.object)], wallUs, {}, false);
       return encoded(form, status, content, headers);
     }
     case "list":
@@ -75,7 +79,7 @@ type List = Extract<ApiResponse, { readonly kind: "list" }>;
 
 function listOf({ resource, form }: ApiCall, list: List, wallUs: Micros): object {
   const { resourceVersion, continue: token, remainingItemCount } = list;
-  const items = list.items.map((item) => toRequestedVersion(resource, item));
+  const items = list.items.map((item) => asSent(resource, item));
   const metadata = {
     resourceVersion,
     ...(token === "" ? {} : { continue: token }),
@@ -141,7 +145,7 @@ export function watchLines(
 ): string {
   return events
     .map(({ type, object }, i) => {
-      const told = toRequestedVersion(resource, type === "BOOKMARK" ? bookmark(resource, object) : object);
+      const told = type === "BOOKMARK" ? bookmark(resource, object) : asSent(resource, object);
       if (form.kind === "protobuf") return toProtobufFrame(type, told);
       return `${JSON.stringify({ type, object: inForm(resource, form, [told], wallUs, {}, !isFirst || i > 0) })}\n`;
     })

@@ -40,3 +40,6 @@ export function isValidCaBundle(bundle = ""): boolean {
   if (bundle === "") return true;
   return /^-----BEGIN CERTIFICATE-----\s+M[\w+/=\s]+^-----END CERTIFICATE-----/m.test(atob(bundle));
 }
+
+export const NO_CODE =
+  "the containers behind a Service run no code here; give the conversion webhook a url, or its Service an externalName";

@@ -4,6 +4,7 @@ import type { FieldError } from "../../strategy.ts";
 import { type KindRules, specChanged } from "../base.ts";
 import { decoded, typeErrorsOf } from "../decoding.ts";
 import { typeInvalid } from "../fields.ts";
+import { NO_CODE } from "./client-config.ts";
 import { withFields, withItems } from "./complete.ts";
 import { validateDefinition, validateDefinitionChange } from "./definition-validation.ts";
 import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
@@ -33,7 +34,10 @@ export function definitionRules(libraries: SchemaLibraries): KindRules<Definitio
     warnings(definition, old) {
       const before = old === null ? [] : unknownFormats(old);
       const added = unknownFormats(definition).filter((format) => !before.includes(format));
-      return added.map((format) => `unrecognized format ${JSON.stringify(format)}`);
+      const isBehindService = definition.spec.conversion?.webhook?.clientConfig?.service !== undefined;
+      const ofConversion =
+        isBehindService && definition.spec.versions.length > 1 ? [`objects cannot be converted: ${NO_CODE}`] : [];
+      return [...added.map((format) => `unrecognized format ${JSON.stringify(format)}`), ...ofConversion];
     },
   };
 }
