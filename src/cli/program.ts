@@ -224,6 +224,14 @@ function addServe(root: Command): Command {
         "only the API, as envtest has it, for tests that play the controllers themselves: no controllers, scheduler or nodes",
       ).conflicts("nodes"),
     )
+    .option(
+      "--assume-secrets",
+      "start pods although a Secret or ConfigMap that they need is missing, for charts whose Jobs would create it",
+    )
+    .option(
+      "--missing-images <pattern...>",
+      "images that cannot be pulled; * at the beginning or end stands for any text",
+    )
     .option("--port <n>", "the port to listen on (default: a free one)", integerOption(1, 65_535), 0)
     .option(
       "--speed <speed>",
