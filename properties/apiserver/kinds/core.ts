@@ -236,8 +236,7 @@ const rootSchema: Shape = {
   rules: [
     rule(
       "must be the structural schema of an object",
-      (schema) =>
-        (schema.type ?? "object") === "object" && isStructural(merged(schema, { properties: { metadata: null } })),
+      (schema) => (schema.type ?? "object") === "object" && isStructural(schema),
       ...[
         {},
         { type: "string" },
@@ -257,9 +256,11 @@ const rootSchema: Shape = {
 };
 
 const version = { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: rootSchema.sample } };
+const isWord = (name: string) => isDnsLabel(name) && /^[a-z]/.test(name);
+const lowerWord = text("other", rule("must be a DNS label that begins with a letter", isWord, "a.b", "1a", "A"));
 const word = text(
   "Other",
-  rule("must be a DNS label in lower case", (name) => isDnsLabel(name.toLowerCase()), "a.b"),
+  rule("must be such a label in lower case", (name) => isWord(name.toLowerCase()), "a.b"),
 );
 const names = { plural: "things", kind: "Thing" };
 const definition = { group: "example.com", scope: "Namespaced", names, versions: [version] };
@@ -278,16 +279,16 @@ const definitionSpec = object(definition, {
   conversion: withDefault(anything, { strategy: "None" }),
   names: required(
     object(names, {
-      plural: required(briefly({ ...word, sample: "things" })),
+      plural: required(briefly({ ...lowerWord, sample: "things" })),
       kind: required(word),
-      singular: withDefault({ ...word, sample: "other" }, ({ kind }) => kind?.toLowerCase()),
+      singular: withDefault(lowerWord, ({ kind }) => kind?.toLowerCase()),
       listKind: withDefault(word, ({ kind }) => kind && `${kind}List`),
     }),
   ),
   versions: required(
     list(
       object(version, {
-        name: anything,
+        name: required(briefly({ ...lowerWord, sample: "v1" })),
         served: anything,
         storage: anything,
         schema: required(object(version.schema, { openAPIV3Schema: required(rootSchema) })),
