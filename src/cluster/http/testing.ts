@@ -57,6 +57,8 @@ export class TestApi {
           ? ""
           : Buffer.from(typeof body === "string" ? body : JSON.stringify(body)).toString("latin1"),
     };
+    // The controllers of the server do what the last request has left for them.
+    this.world.advance(0);
     const definitions = this.world.call("a", listRequest("customresourcedefinitions.apiextensions.k8s.io"));
     const asked = parseApiRequest(
       request,

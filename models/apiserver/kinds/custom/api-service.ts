@@ -91,5 +91,5 @@ export const API_SERVICE: KindRules<ApiService> = {
       if (!STATUSES.includes(value)) errors.push(notSupported(`status.conditions[${i}].status`, value, STATUSES));
     });
   },
-  warnings: ({ spec }) => (spec.service === undefined ? [] : [NOT_PROXIED]),
+  warnings: ({ spec }) => (spec.service === undefined ? [] : [`seatrial: ${NOT_PROXIED}`]),
 };

@@ -85,10 +85,14 @@ function decodedMetadata(metadata: Json): Json {
   const struct = structNamed("meta.v1.ObjectMeta");
   const present = decoded(struct, metadata ?? {});
   if (!isObject(present)) return metadata;
-  const isEmpty = (value: Json) => !value || (typeof value === "object" && Object.keys(value).length === 0);
   return withFields(present, (value, name) =>
     isEmpty(value) && !struct.fields.get(name)?.isPointer ? undefined : value,
   );
+}
+
+/** Whether Go leaves the value out of JSON, unless it is behind a pointer. */
+export function isEmpty(value: Json): boolean {
+  return !value || (typeof value === "object" && Object.keys(value).length === 0);
 }
 
 /** Schemas never change. Most have many fields and few defaults. */

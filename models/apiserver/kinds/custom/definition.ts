@@ -5,7 +5,7 @@ import { type KindRules, specChanged } from "../base.ts";
 import { decoded, typeErrorsOf } from "../decoding.ts";
 import { typeInvalid } from "../fields.ts";
 import { NO_CODE } from "./client-config.ts";
-import { withFields, withItems } from "./complete.ts";
+import { isEmpty, withFields, withItems } from "./complete.ts";
 import { validateDefinition, validateDefinitionChange } from "./definition-validation.ts";
 import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
 import { validateNames } from "./name-checks.ts";
@@ -36,7 +36,9 @@ export function definitionRules(libraries: SchemaLibraries): KindRules<Definitio
       const added = unknownFormats(definition).filter((format) => !before.includes(format));
       const isBehindService = definition.spec.conversion?.webhook?.clientConfig?.service !== undefined;
       const ofConversion =
-        isBehindService && definition.spec.versions.length > 1 ? [`objects cannot be converted: ${NO_CODE}`] : [];
+        isBehindService && definition.spec.versions.length > 1
+          ? [`seatrial: objects cannot be converted: ${NO_CODE}`]
+          : [];
       return [...added.map((format) => `unrecognized format ${JSON.stringify(format)}`), ...ofConversion];
     },
   };
@@ -101,19 +103,21 @@ function mistyped(definition: Definition): readonly FieldError[] {
 
 /**
  * `items` and `additionalProperties` have one of two types, so the table of types leaves them open. Go decodes them by
- * themselves, and drops their unknown fields without a word.
+ * themselves, and drops their unknown and empty fields without a word. `isOpen`: the schema is below one of them.
  */
-function decodedSchema(schema: Json, errors: FieldError[]): Json {
-  const inner = (one: Json) => decodedSchema(one, errors);
+function decodedSchema(schema: Json, errors: FieldError[], isOpen = false): Json {
+  const struct = structNamed("apiextensions.v1.JSONSchemaProps");
+  const inner = (one: Json) => decodedSchema(one, errors, isOpen);
   return withFields(schema as JsonObject, (value, name) => {
+    const field = struct.fields.get(name);
+    if (isOpen && (field === undefined || (!field.isPointer && isEmpty(value)))) return undefined;
     if (name === "properties") return withFields(value as JsonObject, inner);
     if (name === "allOf" || name === "anyOf" || name === "oneOf") return withItems(value as readonly Json[], inner);
     if (name === "not") return inner(value);
     if (name !== "items" && name !== "additionalProperties") return value;
     if (name === "items" ? Array.isArray(value) : typeof value === "boolean") return value;
-    const struct = structNamed("apiextensions.v1.JSONSchemaProps");
     const present = isObject(value) ? decoded(struct, value) : null;
-    if (present !== null) return inner(withFields(present, (one, key) => (struct.fields.has(key) ? one : undefined)));
+    if (present !== null) return decodedSchema(present, errors, true);
     if (name === "items" && !isObject(value)) return undefined;
     errors.push(
       isObject(value) ? typeErrorsOf(struct, value)[0]! : typeInvalid(name, "boolean or JSON schema expected"),
