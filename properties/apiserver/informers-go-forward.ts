@@ -1,7 +1,7 @@
 import { mapDifference, mapEach, mapGet, type ProcessId } from "../../models/kernel/index.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf, selectionOf } from "../cluster/informers.ts";
+import { apiOf, earlierInformer, selectionOf } from "../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 
 /** Watch events are compared with the changes since the previous version, and a list with all objects. */
@@ -20,8 +20,8 @@ export const informersGoForward: ClusterProperty = {
         const now = apiOf(after);
         if (old === null || now === null || old.informers === now.informers || old.bootedAt !== now.bootedAt) return;
         for (let i = 0; i < now.informers.length; i++) {
-          const earlier = old.informers[i];
           const informer = now.informers[i]!;
+          const earlier = earlierInformer(old.informers, informer, i);
           if (earlier !== undefined && earlier !== informer) compare(context, ledger, id, earlier, informer);
         }
       },

@@ -4,7 +4,7 @@ import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
-import { apiOf } from "../cluster/informers.ts";
+import { apiOf, earlierInformer } from "../cluster/informers.ts";
 import { isTerminal, keyOf, same } from "../cluster/objects.ts";
 import { usageOf } from "../cluster/quota-usage.ts";
 import { quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
@@ -35,7 +35,10 @@ export const quotaUsageIsCounted: ClusterProperty = {
         if (queue === undefined || quotaControllerOf(before) === undefined) return;
         for (const quota of quotasToCount(apiOf(before)!.informers, after.api.informers)) {
           const key = keyOf(quota);
-          const why = mapHas(queue.dirty, key) || mapHas(queue.processing, key) ? null : whyWrong(quota, after);
+          // The objects of a new definition cannot be counted before their first list.
+          const awaitsList = mapHas(queue.failures, key) && after.api.informers.some(({ synced }) => !synced);
+          const isDue = mapHas(queue.dirty, key) || mapHas(queue.processing, key) || awaitsList;
+          const why = isDue ? null : whyWrong(quota, after);
           if (why !== null) context.violate(`${id} sees a change for quota ${key}, and leaves a status that ${why}`);
         }
       },
@@ -60,8 +63,12 @@ function objectsIn(informer: Informer | undefined): readonly KubeObject[] {
 function quotasToCount(before: readonly Informer[], after: readonly Informer[]): readonly ResourceQuota[] {
   const quotas = () => objectsIn(after.find(({ spec }) => spec.resource === "resourcequotas")) as ResourceQuota[];
   const found: ResourceQuota[] = [];
-  after.forEach(({ spec: { resource }, objects }, i) => {
-    const earlier = before[i]?.objects ?? objects;
+  after.forEach((informer, i) => {
+    const {
+      objects,
+      spec: { resource },
+    } = informer;
+    const earlier = earlierInformer(before, informer, i)?.objects ?? objects;
     if (earlier === objects || resource === "events") return;
     mapDifference(earlier, objects, (key) => {
       const [old, now] = [mapGet(earlier, key), mapGet(objects, key)] as ResourceQuota[];

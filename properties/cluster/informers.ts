@@ -30,8 +30,15 @@ export function cachedKeys(state: ClusterState, resource: ResourceName): readonl
 export function selectionOf({ spec }: Informer): ((object: KubeObject) => boolean) | null {
   if (spec.labelSelector !== "") return null;
   if (spec.fieldSelector === "") return () => true;
+  const [, name, namespace] = /^metadata\.name=([^,]+),metadata\.namespace=([^,]+)$/.exec(spec.fieldSelector) ?? [];
+  if (name !== undefined) return ({ metadata }) => metadata.name === name && metadata.namespace === namespace;
   const [, field, value] = /^([\w.]+)=([^,!=]+)$/.exec(spec.fieldSelector) ?? [];
   if (field === "spec.nodeName") return (object) => ((object as Pod).spec.nodeName ?? "") === value;
   if (field === "metadata.name") return (object) => object.metadata.name === value;
   return null;
+}
+
+/** The earlier state of the informer at a position. Informers that come and go move those after them. */
+export function earlierInformer(before: readonly Informer[], { spec }: Informer, at: number): Informer | undefined {
+  return before[at]?.spec === spec ? before[at] : before.find((one) => one.spec === spec);
 }

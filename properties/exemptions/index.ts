@@ -17,8 +17,9 @@ import { type CallLedger, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf, templateOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { controllerOf, isActive, isDeleting, isReady, isTerminal, same, uidOf } from "../cluster/objects.ts";
+import { controllerOf, isActive, isDeleting, isReady, isTerminal, joinKey, same, uidOf } from "../cluster/objects.ts";
 import { type Programs, programsOf } from "../cluster/programs.ts";
+import { meets, type Need, needsOf } from "../cluster/secrets.ts";
 import { sharedByRun } from "../cluster/shared.ts";
 import { isReadyInTheFuture, LateTimers } from "./clocks.ts";
 import { Flapping } from "./flapping.ts";
@@ -38,6 +39,7 @@ export class Exemptions {
   readonly #flapping: Flapping;
   readonly #refusals: Refusals;
   readonly #lateTimers: LateTimers;
+  #awaitsSecrets: boolean | undefined;
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -76,7 +78,17 @@ export class Exemptions {
     if (!isActive(pod)) return null;
     const isService = (pod.spec.restartPolicy ?? "Always") === "Always";
     if (isService && this.#programs.neverReady(pod.spec)) return "program";
+    if (this.#lacksSecret(pod)) return "noSecret";
     return this.#placement.obstacleOf(pod) ?? this.ofPreemption(pod);
+  }
+
+  #lacksSecret(pod: Pod): boolean {
+    this.#awaitsSecrets ??= this.#context.processes.some(
+      ({ config }) => config.kind === "kubelet" && config.awaitsSecrets,
+    );
+    const stored = ({ resource, name }: Need) =>
+      this.ledger.get(resource, joinKey(pod.metadata.namespace, name))?.object;
+    return this.#awaitsSecrets && needsOf(pod).some((need) => !meets(stored(need), need));
   }
 
   /**

@@ -8,6 +8,7 @@ export const REASONS = {
   noNode: "a pod fits on no node",
   noScheduler: "a pod is gated or has another scheduler",
   noVolume: "a claim has no volume",
+  noSecret: "a pod needs a Secret or ConfigMap that is missing",
   quota: "a quota refuses a new object",
   "limit range": "a limit range refuses a new object",
   "priority class": "a priority class does not exist",

@@ -12,6 +12,7 @@ import { evictionsAreDue } from "./evictions-are-due.ts";
 import { firstListsAreFresh } from "./first-lists-are-fresh.ts";
 import { heartbeatsKeepComing } from "./heartbeats-keep-coming.ts";
 import { hooksAreAwaited } from "./hooks-are-awaited.ts";
+import { hostPortsAreExclusive } from "./host-ports-are-exclusive.ts";
 import { killsWaitForTheGracePeriod } from "./kills-wait-for-the-grace-period.ts";
 import { kubeletDeletesWhatItWasTold } from "./kubelet-deletes-what-it-was-told.ts";
 import { namesAreReleased } from "./names-are-released.ts";
@@ -20,6 +21,7 @@ import { nodeNameSetOnce } from "./node-name-set-once.ts";
 import { oneInstanceOfAContainer } from "./one-instance-of-a-container.ts";
 import { podAddressesAreUnique } from "./pod-addresses-are-unique.ts";
 import { podStatusesAreTrue } from "./pod-statuses-are-true.ts";
+import { podsWaitForTheirSecrets } from "./pods-wait-for-their-secrets.ts";
 import { podsWaitForTheirVolumes } from "./pods-wait-for-their-volumes.ts";
 import { preemptionsAreNeeded } from "./preemptions-are-needed.ts";
 import { probesKeepTheirTimes } from "./probes-keep-their-times.ts";
@@ -90,6 +92,8 @@ export const nodeProperties: readonly ClusterProperty[] = [
   runtimesKeepTheirRecords,
   reasonsAreTrue,
   podsWaitForTheirVolumes,
+  podsWaitForTheirSecrets,
+  hostPortsAreExclusive,
   statusesReachTheApi,
   ...nodeSituations,
 ];

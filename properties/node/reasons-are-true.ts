@@ -4,6 +4,7 @@ import type { CriRequest } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf } from "../cluster/containers.ts";
 import { conditionOf, isTrue } from "../cluster/objects.ts";
+import { needsOfVariables } from "../cluster/secrets.ts";
 import { dueContainers } from "./kubelet/due-containers.ts";
 import { containerText, currentSandbox, isInit, newest, podText, statusNamed } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
@@ -99,6 +100,7 @@ function wrongReason(
     ErrImagePull: hasFailed("pullImage"),
     ImagePullBackOff: failures?.hasPullFailed === true,
     CreateContainerError: hasFailed("createContainer"),
+    CreateContainerConfigError: kubelet.config.awaitsSecrets === true && needsOfVariables(spec).length > 0,
     RunContainerError: hasFailed("startContainer"),
     PostStartHookError: spec.lifecycle?.postStart !== undefined,
   };

@@ -31,7 +31,7 @@ export const refusalsAreDue: ClusterProperty = {
 };
 
 /** Whether a pod may have held resources when another arrived in the latest step: it could run, or still did. */
-function mayHold(kubelet: KubeletView, other: PodWorker, arrived: PodWorker): boolean {
+export function mayHold(kubelet: KubeletView, other: PodWorker, arrived: PodWorker): boolean {
   const { before } = kubelet;
   const old = mapGet(before.workers, other.uid);
   if (other.source === "runtime" || old?.phase === "terminated" || old?.isRemoved) return false;

@@ -2,12 +2,14 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { needsOfVariables, needsOfVolumes } from "../cluster/secrets.ts";
 import { dueContainers } from "./kubelet/due-containers.ts";
 import { backoffUs, containerText, currentSandbox, newest, podText, SECOND_US } from "./kubelet/pods.ts";
+import { isListing, unmet } from "./kubelet/secrets.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
-/** Pods that wait for a network or for volumes are exempt, and containers whose image must not be pulled. */
+/** Pods that wait for a network, volumes or Secrets are exempt, and containers whose image must not be pulled. */
 export const startsAreNotLate: ClusterProperty = {
   id: "node/starts-are-not-late",
   kind: "always",
@@ -26,12 +28,14 @@ function listen(kubelet: KubeletView): KubeletListener {
   const restarts = new Map<string, number>();
   /** By pod: a container that was killed in order to start it again, until the next start begins. */
   const replaced = new Map<Uid, string>();
-  const mayWait = (worker: PodWorker, { name, imagePullPolicy }: Container) => {
-    if (imagePullPolicy === "Never") return true;
+  const mayWait = (worker: PodWorker, container: Container) => {
+    const { name, imagePullPolicy } = container;
+    if (imagePullPolicy === "Never" || unmet(kubelet, worker, () => needsOfVariables(container))) return true;
     const real = newest(kubelet.snapshot(worker), name);
     if (real?.state !== "exited") return false;
     // A restart that fails lengthens the backoff too.
-    const times = failed.has(worker.uid) ? Infinity : (restarts.get(`${worker.uid} ${name}`) ?? 0);
+    const mayHaveFailed = failed.has(worker.uid) || (config.awaitsSecrets && needsOfVariables(container).length > 0);
+    const times = mayHaveFailed ? Infinity : (restarts.get(`${worker.uid} ${name}`) ?? 0);
     const isForgotten = real.finishedAt - real.createdAt > 2 * config.backoffMaxUs && times !== Infinity;
     const waitUs = isForgotten ? 0 : longestBackoffUs(times, config.backoffUs, config.backoffMaxUs);
     return waitUs > 0 && kubelet.wall < real.finishedAt + waitUs;
@@ -79,7 +83,10 @@ function longestBackoffUs(failures: number, firstUs: Micros, maxUs: Micros): Mic
   return backoffUs(failures, firstUs, Math.max(firstUs, maxUs));
 }
 
-function mayHaveSandbox({ config, state }: KubeletView, { pod: { spec } }: PodWorker): boolean {
+function mayHaveSandbox(kubelet: KubeletView, worker: PodWorker): boolean {
+  const { config, state } = kubelet;
+  const { spec } = worker.pod;
+  if (isListing(kubelet) || unmet(kubelet, worker, () => needsOfVolumes(worker.pod))) return false;
   const awaitsVolume = config.awaitsVolumes && spec.volumes?.some((one) => one.persistentVolumeClaim ?? one.ephemeral);
   return !awaitsVolume && (spec.hostNetwork === true || state.runtime.podCIDR !== "");
 }

@@ -34,7 +34,7 @@ export const endpointsFollowPods: ClusterProperty = {
 };
 
 /** By address and pod, because pods on the host's network share an address. `twice`: the slices list it more than once. */
-type Endpoints = Map<string, Endpoint>;
+export type Endpoints = Map<string, Endpoint>;
 
 interface Endpoint {
   readonly address: string;
@@ -43,12 +43,15 @@ interface Endpoint {
   readonly twice: boolean;
 }
 
-function add(endpoints: Endpoints, address: string, pod: string, ready: boolean): void {
+export function add(endpoints: Endpoints, address: string, pod: string, ready: boolean): void {
   const key = `${address} ${pod}`;
   endpoints.set(key, { address, pod, ready, twice: endpoints.has(key) });
 }
 
-function wantedIn(ledger: ClusterLedger): Map<string, Endpoints> {
+export function wantedIn(
+  ledger: ClusterLedger,
+  counts: (service: Service, pod: Pod) => boolean = () => true,
+): Map<string, Endpoints> {
   const wanted = new Map<string, Endpoints>();
   for (const { key, object } of ledger.all<Service>("services").values()) {
     const { selector, publishNotReadyAddresses = false, type } = object.spec;
@@ -57,6 +60,7 @@ function wantedIn(ledger: ClusterLedger): Map<string, Endpoints> {
     const endpoints: Endpoints = new Map();
     for (const stored of ledger.all<Pod>("pods").values()) {
       if (namespaceOf(stored.key) !== namespaceOf(key) || isTerminal(stored.object)) continue;
+      if (!counts(object, stored.object)) continue;
       const address = stored.object.status?.podIP ?? "";
       if (address === "" || !selects({ matchLabels: selector }, stored.object.metadata.labels)) continue;
       const ready = publishNotReadyAddresses || (isReady(stored.object) && !isDeleting(stored.object));
@@ -67,7 +71,7 @@ function wantedIn(ledger: ClusterLedger): Map<string, Endpoints> {
   return wanted;
 }
 
-function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
+export function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
   const told = new Map<string, Endpoints>();
   for (const { key, object } of ledger.all<EndpointSlice>("endpointslices").values()) {
     const name = object.metadata.labels?.[SERVICE_NAME_LABEL];
@@ -81,7 +85,7 @@ function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
   return told;
 }
 
-function whyDifferent(service: string, wanted: Endpoints, told: Endpoints): string | null {
+export function whyDifferent(service: string, wanted: Endpoints, told: Endpoints): string | null {
   for (const [key, { address, ready, pod }] of wanted) {
     const endpoint = told.get(key);
     if (endpoint === undefined) return `service ${service} has no endpoint for pod ${pod} at ${address}`;

@@ -14,7 +14,9 @@ import { deletedObjectsGo } from "./deleted-objects-go.ts";
 import { deploymentsConverge } from "./deployments-converge.ts";
 import { disksHaveOneNode } from "./disks-have-one-node.ts";
 import { endStateIsDesired } from "./end-state-is-desired.ts";
+import { endpointsAreMirrored } from "./endpoints-are-mirrored.ts";
 import { endpointsFollowPods } from "./endpoints-follow-pods.ts";
+import { endpointsObjectsFollowPods } from "./endpoints-objects-follow-pods.ts";
 import { evictionRespectsBudget } from "./eviction-respects-budget.ts";
 import { evictionsByTaintAreDue } from "./evictions-by-taint-are-due.ts";
 import { failedDaemonsWait } from "./failed-daemons-wait.ts";
@@ -35,6 +37,7 @@ import { recoveredNodesAreUntainted } from "./recovered-nodes-are-untainted.ts";
 import { refusedTaintsAreTriedAgain } from "./refused-taints-are-tried-again.ts";
 import { replicaSetNoOvershoot } from "./replicaset-no-overshoot.ts";
 import { replicaSetsConverge } from "./replicasets-converge.ts";
+import { replicationControllersConverge } from "./replication-controllers-converge.ts";
 import { rollingUpdateWithinBounds } from "./rolling-update-within-bounds.ts";
 import { slicesAreMadeOnce } from "./slices-are-made-once.ts";
 import { rareSituations, workloadSituations } from "./sometimes/index.ts";
@@ -77,6 +80,7 @@ export const workloadProperties: readonly ClusterProperty[] = [
   updatesEndAvailable,
   recoveredNodesAreUntainted,
   replicaSetsConverge,
+  replicationControllersConverge,
   deploymentsConverge,
   availablePodsAreCounted,
   statefulSetsConverge,
@@ -85,6 +89,8 @@ export const workloadProperties: readonly ClusterProperty[] = [
   jobsEnd,
   autoscalersConverge,
   endpointsFollowPods,
+  endpointsObjectsFollowPods,
+  endpointsAreMirrored,
   danglingDependentsGo,
   deletedObjectsGo,
   nothingOutlivesItsNamespace,

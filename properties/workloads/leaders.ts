@@ -2,7 +2,7 @@ import { mapGet, type RequestId } from "../../models/kernel/index.ts";
 import type { ElectionState } from "../../models/machinery/client/election.ts";
 import type { PendingCall } from "../../models/machinery/client/types.ts";
 import type { Lease } from "../../models/machinery/kinds/index.ts";
-import type { ClusterProcess } from "../cluster/cluster-property.ts";
+import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { joinKey } from "../cluster/objects.ts";
 
@@ -33,4 +33,9 @@ export function controllerCalling({ state }: ClusterProcess, id: RequestId): str
   const call: PendingCall | undefined = mapGet(state.api.calls, id);
   const slot = (call?.tag as { readonly slot?: number } | null | undefined)?.slot;
   return slot === undefined ? null : (state.slots[slot]?.name ?? null);
+}
+
+/** Whether the managers run a controller that is disabled by default. */
+export function runsController({ processes }: ClusterContext, name: string): boolean {
+  return processes.some(({ config }) => config.kind === "controllerManager" && config.controllers.includes(name));
 }

@@ -14,7 +14,8 @@ export const replicaSetsConverge: ClusterProperty = {
   monitor: (context) => watchConvergence(context, "replicasets", whyPending),
 };
 
-function whyPending(exemptions: Exemptions, stored: Stored<ReplicaSet>): string | null {
+/** It reads no selector, so it also holds for a ReplicationController. */
+export function whyPending(exemptions: Exemptions, stored: Stored<ReplicaSet>): string | null {
   const { key, object: set } = stored;
   if (exemptions.ofPreemption(set) !== null) return null;
   const pods = podsOf(exemptions.ledger, set.metadata.uid ?? "").filter(({ object }) => !isTerminal(object));
@@ -23,13 +24,17 @@ function whyPending(exemptions: Exemptions, stored: Stored<ReplicaSet>): string 
   const demanded = pods.filter(({ object }) => exemptions.ofPod(object) === null);
   const isRight = pods.length === wanted && demanded.every(({ object }) => isReady(object) && !isDeleting(object));
   if (!isRight)
-    return whyNotAllReady(`ReplicaSet ${key}`, [...demanded, ...pods.filter((pod) => !demanded.includes(pod))], wanted);
+    return whyNotAllReady(
+      `${set.kind} ${key}`,
+      [...demanded, ...pods.filter((pod) => !demanded.includes(pod))],
+      wanted,
+    );
   if (exemptions.isStatusLate(stored)) return null;
   const { replicas: told = 0, readyReplicas: ready = 0 } = set.status ?? {};
   // A program that crashes again and again is ready in between.
   const readyMax = pods.filter(({ object }) => object.spec.nodeName !== undefined).length;
   if (!isObserved(set)) return whyNotObserved(stored);
   if (told !== wanted || ready < demanded.length || ready > Math.max(readyMax, demanded.length))
-    return `the status of ReplicaSet ${key} says ${told} replicas, ${ready} ready, but there are ${wanted}`;
+    return `the status of ${set.kind} ${key} says ${told} replicas, ${ready} ready, but there are ${wanted}`;
   return null;
 }

@@ -32,7 +32,7 @@ const LATE_LOOKS = 2;
 export function expectInTime(
   term: Term,
   controller: string,
-  resources: readonly ResourceName[],
+  resources: readonly ResourceName[] | (() => readonly ResourceName[]),
   duties: () => Iterable<Duty>,
 ): void {
   if (term.slot(controller) === undefined) return;
@@ -61,7 +61,8 @@ export function expectInTime(
       if (!before.has(id)) fresh.push(duty);
       beginWaiting();
       const waitedUs = awakeUs - Math.max(duty.sinceUs, term.failedAt(controller));
-      const isFree = term.isIdle(controller) && resources.every((resource) => views.isCurrent(resource, ledger));
+      const read = typeof resources === "function" ? resources() : resources;
+      const isFree = term.isIdle(controller) && read.every((resource) => views.isCurrent(resource, ledger));
       duty.lateLooks = isFree && waitedUs >= withinUs ? duty.lateLooks + 1 : 0;
       if (duty.lateLooks >= LATE_LOOKS)
         violate(`has not ${what}, although nothing has hindered it for ${Math.round(waitedUs / 1_000)} ms`);

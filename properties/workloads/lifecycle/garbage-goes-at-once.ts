@@ -5,7 +5,7 @@ import { type Duty, expectInTime } from "./duties.ts";
 import {
   awaits,
   blocks,
-  COLLECTED,
+  collectedIn,
   dependentsIn,
   FOREGROUND,
   GARBAGE_COLLECTOR,
@@ -29,14 +29,14 @@ export const garbageGoesAtOnce: ClusterProperty = {
   monitor: eachTerm((term) => {
     /** By owner: what the informers showed before the list or the events in which its foreground deletion began. */
     const waiting = new Map<Uid, Views>();
-    for (const resource of COLLECTED)
-      term.onSeen(resource, (_key, before, after) => {
-        const isWaiting = after !== undefined && awaits(after, FOREGROUND);
-        if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), term.earlierViews);
-        else if (!isWaiting && before !== undefined) waiting.delete(uidOf(before));
-      });
-    expectInTime(term, GARBAGE_COLLECTOR, COLLECTED, function* () {
-      for (const resource of COLLECTED)
+    term.onSeen("*", (_key, before, after) => {
+      const isWaiting = after !== undefined && awaits(after, FOREGROUND);
+      if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), term.earlierViews);
+      else if (!isWaiting && before !== undefined) waiting.delete(uidOf(before));
+    });
+    const collected = () => collectedIn(term.views);
+    expectInTime(term, GARBAGE_COLLECTOR, collected, function* () {
+      for (const resource of collected())
         for (const object of term.views.all(resource)) {
           const what = isDeleting(object) ? deletionDue(term, object) : collectionDue(term, resource, object, waiting);
           if (what !== null) yield { what, version: versionOf(object) } satisfies Duty;
@@ -53,7 +53,7 @@ function deletionDue({ views }: Term, object: KubeObject): string | null {
 }
 
 function collectionDue(
-  { ledger }: Term,
+  { ledger, views }: Term,
   resource: string,
   object: KubeObject,
   waiting: ReadonlyMap<Uid, Views>,
@@ -64,6 +64,6 @@ function collectionDue(
   );
   if (lost === undefined || hasInvalidOwner(object)) return null;
   // The collector has no informers for other kinds of owners.
-  if (!COLLECTED.includes(placeOfOwner(object, lost)!.resource)) return null;
+  if (!collectedIn(views).includes(placeOfOwner(object, lost)!.resource)) return null;
   return `collected ${nameOf(object)}, or removed its reference to ${lost.kind} ${lost.name}`;
 }

@@ -10,9 +10,15 @@ export const FOREGROUND = "foregroundDeletion";
 export const ORPHAN = "orphan";
 
 /** The resources that the collector watches, without leases: those change all the time. */
-export const COLLECTED: readonly ResourceName[] = RESOURCES.map(({ name }) => name).filter(
+const COLLECTED: readonly ResourceName[] = RESOURCES.map(({ name }) => name).filter(
   (name) => name !== "events" && name !== "leases",
 );
+
+/** With discovery, the collector gets the events of all informers. Only discovery watches pod templates. */
+export function collectedIn({ informers }: Views): readonly ResourceName[] {
+  const all = informers.map(({ spec }) => spec.resource);
+  return all.includes("podtemplates") ? all.filter((name) => name !== "leases") : COLLECTED;
+}
 
 export function ownersOf({ metadata }: KubeObject): readonly OwnerReference[] {
   return metadata.ownerReferences ?? [];
@@ -24,7 +30,9 @@ export function awaits(object: KubeObject, finalizer: string): boolean {
 }
 
 export function dependentsIn(views: Views, owner: Uid): readonly KubeObject[] {
-  return COLLECTED.flatMap((resource) => views.all(resource).filter((one) => referenceTo(one, owner) !== undefined));
+  return collectedIn(views).flatMap((resource) =>
+    views.all(resource).filter((one) => referenceTo(one, owner) !== undefined),
+  );
 }
 
 function referenceTo(dependent: KubeObject, owner: Uid): OwnerReference | undefined {

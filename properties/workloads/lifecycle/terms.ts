@@ -7,6 +7,7 @@ import type { PendingCall } from "../../../models/machinery/client/types.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
 import type { ClusterContext, ClusterInput, ClusterProcess } from "../../cluster/cluster-property.ts";
+import { earlierInformer } from "../../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
 import { isMissing, isSuccess, Sync } from "./sync.ts";
@@ -80,6 +81,7 @@ export class Term {
     return this.#failedAt.get(controller) ?? 0;
   }
 
+  /** `*`: all resources but leases, which change all the time. */
   onSeen<O extends KubeObject>(resource: ResourceName, listener: Seen<O>): void {
     this.#seen.set(resource, [...(this.#seen.get(resource) ?? []), listener as Seen<KubeObject>]);
   }
@@ -125,10 +127,13 @@ export class Term {
     const old = this.views;
     this.earlierViews = old;
     this.views = views;
-    for (const [at, { spec, objects }] of views.informers.entries()) {
-      const known = old.informers[at]?.objects ?? emptyOrderedMap<KubeObject>();
-      const listeners = known === objects ? undefined : this.#seen.get(spec.resource);
-      if (listeners === undefined) continue;
+    for (const [at, informer] of views.informers.entries()) {
+      const { spec, objects } = informer;
+      const known = earlierInformer(old.informers, informer, at)?.objects ?? emptyOrderedMap<KubeObject>();
+      if (known === objects) continue;
+      const ofAny = spec.resource === "leases" ? [] : (this.#seen.get("*") ?? []);
+      const listeners = [...(this.#seen.get(spec.resource) ?? []), ...ofAny];
+      if (listeners.length === 0) continue;
       mapDifference(known, objects, (key, before, after) => {
         for (const listener of listeners) listener(key, before, after);
       });

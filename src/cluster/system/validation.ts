@@ -1,4 +1,4 @@
-import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
+import { STORED_RESOURCES } from "../../../models/machinery/resources.ts";
 import { NameValidator, type ScenarioError } from "../etcd/name-checks.ts";
 import { raftConfigError } from "../etcd/raft-config.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
@@ -107,9 +107,9 @@ function operationContradiction(
 
 /** A resource has a plural name, and a custom one also its group: `widgets.example.com`. */
 function resourceNameError(resource: string): string | null {
-  if (resource.includes(".") || KNOWN_RESOURCES.some(({ name }) => name === resource)) return null;
+  if (resource.includes(".") || STORED_RESOURCES.some(({ name }) => name === resource)) return null;
   const singular = resource.toLowerCase();
-  const meant = KNOWN_RESOURCES.find(({ name, kind }) => kind.toLowerCase() === singular || name === singular);
+  const meant = STORED_RESOURCES.find(({ name, kind }) => kind.toLowerCase() === singular || name === singular);
   const hint = meant === undefined ? "" : ` (did you mean ${meant.name}?)`;
   return `Expected the plural name of a resource, such as deployments, not ${resource}${hint}`;
 }

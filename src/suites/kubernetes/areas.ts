@@ -13,6 +13,7 @@ import { BUDGET_FEATURES } from "./features/batch/budgets.ts";
 import { CRON_JOB_FEATURES } from "./features/batch/cron-jobs.ts";
 import { JOB_FEATURES } from "./features/batch/jobs.ts";
 import { type FeatureTable, SERVING_KINDS } from "./features/feature.ts";
+import { KIND_FEATURES } from "./features/kinds.ts";
 import { NAMESPACE_FEATURES } from "./features/lifecycle/namespaces.ts";
 import { NODE_FEATURES } from "./features/lifecycle/nodes.ts";
 import { OWNER_FEATURES } from "./features/lifecycle/owners.ts";
@@ -110,6 +111,12 @@ const AREAS: Readonly<Record<string, Area>> = {
     workloads: [SERVING_KINDS, SERVING_KINDS],
     features: SERVICE_FEATURES,
     episodes: ["servicesChange", "eventsLost"],
+  },
+  kinds: {
+    weight: 1,
+    workloads: [SERVING_KINDS],
+    features: KIND_FEATURES,
+    episodes: ["managerDies", "eventsLost", "cutWatch", "servicesChange"],
   },
   masters: {
     weight: 2,

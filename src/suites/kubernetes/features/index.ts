@@ -2,6 +2,7 @@ import { ADMISSION_FEATURES } from "./admission.ts";
 import { APPS_FEATURES } from "./apps.ts";
 import { BATCH_FEATURES } from "./batch.ts";
 import type { FeatureTable } from "./feature.ts";
+import { KIND_FEATURES } from "./kinds.ts";
 import { LIFECYCLE_FEATURES } from "./lifecycle.ts";
 import { POD_FEATURES } from "./pods.ts";
 import { SCHEDULING_FEATURES } from "./scheduling.ts";
@@ -16,4 +17,5 @@ export const FEATURES: FeatureTable = {
   ...LIFECYCLE_FEATURES,
   ...ADMISSION_FEATURES,
   ...SERVICE_FEATURES,
+  ...KIND_FEATURES,
 };

@@ -1,7 +1,13 @@
 import type { FeatureTable } from "./feature.ts";
 import { CONTAINER_FEATURES } from "./pods/containers.ts";
+import { DEPENDENCY_FEATURES } from "./pods/dependencies.ts";
 import { NODE_FEATURES } from "./pods/nodes.ts";
 import { SPEC_FEATURES } from "./pods/spec.ts";
 
 /** Features of pods that their kubelet implements, and of kubelets and runtimes. */
-export const POD_FEATURES: FeatureTable = { ...CONTAINER_FEATURES, ...SPEC_FEATURES, ...NODE_FEATURES };
+export const POD_FEATURES: FeatureTable = {
+  ...CONTAINER_FEATURES,
+  ...SPEC_FEATURES,
+  ...NODE_FEATURES,
+  ...DEPENDENCY_FEATURES,
+};

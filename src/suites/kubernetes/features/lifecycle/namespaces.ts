@@ -5,6 +5,7 @@ import { episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
 import { type Action, barePod, HOLD, release } from "./actions.ts";
+import { definitionOf } from "./definitions.ts";
 
 const SESSION = 1;
 const NAMESPACE = "tenant";
@@ -23,18 +24,6 @@ const CONTENTS: readonly (readonly [resource: string, manifest: ManifestSpec])[]
 function namespaceWith(finalizers: readonly string[]): ManifestSpec {
   return { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE }, spec: { finalizers } };
 }
-
-const DEFINITION: ManifestSpec = {
-  apiVersion: "apiextensions.k8s.io/v1",
-  kind: "CustomResourceDefinition",
-  metadata: { name: "widgets.example.com" },
-  spec: {
-    group: "example.com",
-    scope: "Namespaced",
-    names: { plural: "widgets", singular: "widget", kind: "Widget" },
-    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
-  },
-};
 
 /** Features of namespaces, and of what is in them. */
 export const NAMESPACE_FEATURES: FeatureTable = {
@@ -59,7 +48,9 @@ export const NAMESPACE_FEATURES: FeatureTable = {
           const objects = contents.map(([resource, manifest]) =>
             held.includes(resource) ? { ...manifest, metadata: { ...metadata, finalizers: [HOLD] } } : manifest,
           );
-          const custom = isCustom ? [DEFINITION, { apiVersion: "example.com/v1", kind: "Widget", metadata }] : [];
+          const custom = isCustom
+            ? [definitionOf("Widget"), { apiVersion: "example.com/v1", kind: "Widget", metadata }]
+            : [];
           const late = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "late" } };
           const releasedAt = Math.min(context.chaosMs, atMs + heldMs);
           return {

@@ -12,7 +12,7 @@ import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
 import { type Action, hold, joined, type ObjectRef, propagation, release, sequence } from "./actions.ts";
 
 /** An object that can own others, and be owned. */
-interface Member {
+export interface Member {
   readonly ref: ObjectRef;
   readonly manifest: ManifestSpec & { readonly apiVersion: string; readonly kind: string };
 }
@@ -141,8 +141,8 @@ function viewFaults({ cast }: FeatureContext, atMs: number): Arbitrary<readonly 
 }
 
 /** Four objects get their owners, and finalizers hold some. Then one of the first is deleted, perhaps twice. */
-function family(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
-  const anyMembers = fc.tuple(...[1, 2, 3, 4].map((number) => anyMember(`${name}-${number}`, number === 1)));
+export function family(context: FeatureContext, name: string, draw = anyMember): Arbitrary<ClusterPart> {
+  const anyMembers = fc.tuple(...[1, 2, 3, 4].map((number) => draw(`${name}-${number}`, number === 1)));
   return fc
     .tuple(anyMembers, episodeStart(context, 8000), weighted([4, 0], [1, 1]))
     .chain(([members, atMs, target]) => {

@@ -1,0 +1,27 @@
+/** What a kubelet knows of the Secrets and ConfigMaps of its pods. */
+import { mapGet } from "../../../models/kernel/index.ts";
+import type { PodWorker } from "../../../models/kubelet/types.ts";
+import { joinKey } from "../../cluster/objects.ts";
+import { meets, type Need } from "../../cluster/secrets.ts";
+import type { KubeletView } from "./view.ts";
+
+/** The first need that no informer of the kubelet meets. Undefined also if it does not wait for such objects. */
+export function unmet(
+  { config, state }: KubeletView,
+  worker: PodWorker,
+  needs: () => readonly Need[],
+): Need | undefined {
+  if (config.awaitsSecrets !== true) return undefined;
+  return needs().find(
+    (need) =>
+      !state.api.informers.some(
+        ({ spec, objects }) =>
+          spec.resource === need.resource && meets(mapGet(objects, joinKey(worker.namespace, need.name)), need),
+      ),
+  );
+}
+
+/** Whether an informer of the kubelet has not completed its first list. */
+export function isListing({ state }: KubeletView): boolean {
+  return state.api.informers.some(({ synced }) => !synced);
+}
