@@ -5,13 +5,14 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting } from "../cluster/objects.ts";
 import { type Admission, admissionListenersOf } from "./admissions.ts";
 import { versionsSince } from "./history.ts";
+import { isRefusedByPodSecurity } from "./pod-security-is-enforced.ts";
 
 /** `apiserver/quotas-are-charged` says what a quota must refuse. */
 export const admissionRefusesWhenDue: ClusterProperty = {
   id: "apiserver/admission-refuses-when-due",
   kind: "always",
   summary:
-    "A new object is forbidden if its namespace is being deleted, or a limit range or a missing priority class refuses it; and otherwise only by a quota.",
+    "A new object is forbidden if its namespace is being deleted, or a limit range or a missing priority class refuses it; and otherwise only by a quota or by Pod Security.",
   source: "kubernetes reference, Admission Control: NamespaceLifecycle, LimitRanger, Priority, ResourceQuota",
   monitor(context) {
     const calls = callLedgerOf(context);
@@ -44,6 +45,7 @@ export const admissionRefusesWhenDue: ClusterProperty = {
 /** A kubelet may create only some objects, and a pod that states its priority must agree with its class. */
 function isForbiddenByPolicy({ call, request, response }: Admission): boolean {
   if (response.kind !== "status" || response.status.code !== 403 || call.user.startsWith("system:node:")) return false;
+  if (isRefusedByPodSecurity(response)) return false;
   const spec = request.resource === "pods" ? (request.object as Pod).spec : undefined;
   return spec?.priority === undefined && spec?.preemptionPolicy === undefined;
 }

@@ -19,6 +19,7 @@ import { noLostUpdate } from "./no-lost-update.ts";
 import { observedGenerationNotAhead } from "./observed-generation-not-ahead.ts";
 import { oneControllerOwner } from "./one-controller-owner.ts";
 import { onlyLeadersWrite } from "./only-leaders-write.ts";
+import { podSecurityIsEnforced } from "./pod-security-is-enforced.ts";
 import { quotaUsageConverges } from "./quota-usage-converges.ts";
 import { quotaUsageIsCounted } from "./quota-usage-is-counted.ts";
 import { quotasAreCharged } from "./quotas-are-charged.ts";
@@ -55,6 +56,7 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   deletionsFollowOptions,
   inFlightLimitsHold,
   admissionRefusesWhenDue,
+  podSecurityIsEnforced,
   admissionSetsDefaults,
   quotasAreCharged,
   quotaUsageIsCounted,

@@ -14,6 +14,8 @@ function roleRules(isNamespaced: boolean): KindRules<Role> {
   return {
     name: pathSegment,
     createsOnUpdate: true,
+    // Go writes this field even if it is empty.
+    defaults: (role) => (role.rules?.length ? role : { ...role, rules: null }),
     validate({ rules, aggregationRule }, errors) {
       for (const [i, rule] of (rules ?? []).entries()) validateRule(rule, isNamespaced, `rules[${i}]`, errors);
       if (isNamespaced || aggregationRule === undefined) return;

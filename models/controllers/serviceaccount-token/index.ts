@@ -26,6 +26,8 @@ interface Secret extends KubeObject {
   readonly data?: StringMap;
 }
 
+const RECHECK_US = 1_000_000;
+
 /** The Secret whose account is being read from the server. Null: the sync ends with the answer. */
 type Task = Secret | null;
 type Turn = ControllerTurn<null, TokenConfig>;
@@ -53,10 +55,14 @@ export const serviceAccountTokens: Controller<null, Task, TokenConfig> = {
     // The cache may not have the account yet.
     return { kind: "call", request: getRequest("serviceaccounts", namespace, accountNameOf(secret)), task: secret };
   },
-  answered(turn, _key, secret, response) {
+  answered(turn, key, secret, response) {
     if (secret === null)
       return isSuccess(response) || isNotFound(response) || isConflict(response) ? DONE : retry(errorOf(response));
-    if (response?.kind === "object" && isAccountOf(secret, response.object)) return fill(turn, secret, response.object);
+    if (response?.kind === "object" && isAccountOf(secret, response.object)) {
+      // If the account goes before the cache has seen it, no event tells of that.
+      turn.enqueueAfter(key, RECHECK_US);
+      return fill(turn, secret, response.object);
+    }
     if (response?.kind !== "object" && !isNotFound(response)) return retry(errorOf(response));
     turn.note(note.deleted);
     const { namespace = "", name, uid = "" } = secret.metadata;

@@ -1,0 +1,59 @@
+import type { KubeObject, StringMap } from "../../../models/machinery/kinds/index.ts";
+import {
+  ACCOUNT_NAME_ANNOTATION,
+  ACCOUNT_UID_ANNOTATION,
+  TOKEN_SECRET_TYPE,
+} from "../../../models/machinery/well-known.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, joinKey, keyOf } from "../../cluster/objects.ts";
+import { expectInTime } from "../lifecycle/duties.ts";
+import { isMissing } from "../lifecycle/sync.ts";
+import { eachTerm } from "../lifecycle/terms.ts";
+import { versionOf } from "../lifecycle/views.ts";
+
+const CONTROLLER = "serviceaccount-token";
+const ACCOUNTS = "serviceaccounts";
+/** The controller looks again this often while its cache lacks an account that the server has. */
+const RECHECK_US = 1_000_000;
+
+interface Secret extends KubeObject {
+  readonly type?: string;
+  readonly data?: StringMap;
+}
+
+export const tokensFollowAccounts: ClusterProperty = {
+  id: "workloads/security/tokens-follow-accounts",
+  kind: "always",
+  summary: "The token Secret of a service account gets a token, and is deleted exactly if that account is gone.",
+  source: "kubernetes reference, Managing Service Accounts: Token controller",
+  monitor: eachTerm((term) => {
+    term.judge(CONTROLLER, (request, sync) => {
+      const secret = request.verb === "delete" ? sync.views.get<Secret>("secrets", keyOfRequest(request)) : undefined;
+      if (secret === undefined) return null;
+      const key = accountKeyOf(secret);
+      const told = sync.told(ACCOUNTS, key);
+      const isGone = told === undefined ? isMissing(sync.answerTo("get", ACCOUNTS, key)) : !belongsTo(secret, told);
+      return isGone ? null : `deletes Secret ${keyOf(secret)} without being told that its account is gone`;
+    });
+    expectInTime(term, CONTROLLER, ["secrets", ACCOUNTS], function* () {
+      for (const secret of term.views.all<Secret>("secrets")) {
+        if (secret.type !== TOKEN_SECRET_TYPE || isDeleting(secret)) continue;
+        const account = term.views.get(ACCOUNTS, accountKeyOf(secret));
+        const duty = { version: versionOf(secret), withinUs: RECHECK_US };
+        if (account === undefined || !belongsTo(secret, account))
+          yield { ...duty, what: `deleted Secret ${keyOf(secret)}, whose account is gone` };
+        else if (!secret.data?.["token"]) yield { ...duty, what: `put a token into Secret ${keyOf(secret)}` };
+      }
+    });
+  }),
+};
+
+function accountKeyOf({ metadata }: Secret): string {
+  return joinKey(metadata.namespace, metadata.annotations?.[ACCOUNT_NAME_ANNOTATION] ?? "");
+}
+
+function belongsTo({ metadata }: Secret, account: KubeObject): boolean {
+  const uid = metadata.annotations?.[ACCOUNT_UID_ANNOTATION];
+  return uid === undefined || uid === account.metadata.uid;
+}
