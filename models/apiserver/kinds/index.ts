@@ -9,6 +9,7 @@ import { SIGNING_REQUEST, SIGNING_REQUESTS } from "./certificates.ts";
 import { PRIORITY_CLASS, STORAGE_CLASS } from "./classes.ts";
 import { CONFIG_MAP, SECRET } from "./configuration.ts";
 import { CRON_JOB } from "./cronjob.ts";
+import { API_SERVICE } from "./custom/api-service.ts";
 import { CUSTOM_RESOURCE_DEFINITION } from "./custom/definition.ts";
 import { definedStrategy } from "./custom/strategy.ts";
 import { DAEMON_SET } from "./daemonset.ts";
@@ -66,10 +67,8 @@ export const DEFINITIONS: ResourceName = "customresourcedefinitions.apiextension
 
 /** Kinds that no component of the simulation uses. */
 const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([
-  other(DEFINITIONS, "apiextensions.k8s.io/v1", "CustomResourceDefinition", {
-    ...CUSTOM_RESOURCE_DEFINITION,
-    needsVersion: true,
-  }),
+  other(DEFINITIONS, "apiextensions.k8s.io/v1", "CustomResourceDefinition", CUSTOM_RESOURCE_DEFINITION),
+  other("apiservices.apiregistration.k8s.io", "apiregistration.k8s.io/v1", "APIService", API_SERVICE),
   other("replicationcontrollers", "v1", "ReplicationController", REPLICATION_CONTROLLER),
   other(ROLES, `${RBAC_GROUP}/v1`, "Role", ROLE),
   other(CLUSTER_ROLES, `${RBAC_GROUP}/v1`, "ClusterRole", CLUSTER_ROLE),

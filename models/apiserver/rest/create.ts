@@ -25,6 +25,7 @@ import { askWebhook, reviewed } from "./reviews.ts";
 import { decodedObject, isSent, sizeRefusal, stamped, withSentErrors } from "./sent.ts";
 import { failed, neededBy, revert, take } from "./services.ts";
 import { inNamespace, isStatus, warningsOf } from "./update.ts";
+import { toStorage } from "./versions.ts";
 import { attempt, beginWrite } from "./write.ts";
 
 /** registry/store.go, maxNameGenerationCreateAttempts. */
@@ -118,8 +119,13 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   if (said.kind === "refused") return refusal(said.status);
   const large = sizeRefusal(turn, flight, object);
   if (large !== null) return refusal(large);
+  const stored = toStorage(turn, flight, object);
+  if (stored.kind === "ask") return askWebhook(turn, flight, stored.ask, { kind: "create" });
+  if (stored.kind === "refused") return refusal(stored.status);
   const quotas = quotasFor(turn, flight, object);
-  return quotas.length > 0 ? chargeNext(turn, flight, object, quotas) : createCharged(turn, flight, object);
+  return quotas.length > 0
+    ? chargeNext(turn, flight, stored.object, quotas)
+    : createCharged(turn, flight, stored.object);
 }
 
 /** A new object with its defaults and its managers. */

@@ -34,7 +34,7 @@ function operationOf(turn: ServerTurn, flight: Flight, strategy: Strategy, objec
     ...("fieldValidation" in flight.request && structOfKind(object.apiVersion, object.kind) !== undefined
       ? { empty: emptyOf(object) }
       : {}),
-    ignored: subresource === "status" ? NOT_BY_STATUS : NOT_BY_OBJECT,
+    ignored: subresource === "status" ? NOT_BY_STATUS : strategy.resource.hasStatus ? NOT_BY_OBJECT : {},
   };
 }
 

@@ -15,6 +15,7 @@ import {
   uidConflict,
 } from "../../machinery/status.ts";
 import type { FieldType } from "../../machinery/types/index.ts";
+import { definitionFor } from "../conversion-calls.ts";
 import { encoded } from "../kinds/stored/forms.ts";
 import { note } from "../notes.ts";
 import type { FieldError, Strategy } from "../strategy.ts";
@@ -50,7 +51,13 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   const asked = isApply(request) ? appliedTo(turn, flight, strategy, request, live) : askedFor(request, live, strategy);
   if (asked === undefined) return refusal(failure("Invalid", 422, UNPROCESSABLE));
   if (isStatus(asked)) return refusal(asked);
-  if (isSent(request) && request.verb === "patch" && asked.kind !== existing.kind)
+  // The strategy of a custom resource has its own error for that.
+  if (
+    isSent(request) &&
+    request.verb === "patch" &&
+    asked.kind !== existing.kind &&
+    definitionFor(turn, request) === undefined
+  )
     return refusal(undecodable(request, asked, `the kind must stay ${existing.kind}`));
   const given = isSent(request)
     ? decodedObject(turn, flight, strategy, asked, { stored: existing, encoded: live })
@@ -294,7 +301,8 @@ function isRemovedByUpdate(object: KubeObject, { metadata: old }: KubeObject): b
 export function answerOfUpdate(turn: ServerTurn, flight: Flight, object: KubeObject): ApiResponse {
   const { request } = flight;
   if (request.verb === "create") return createdStatus();
-  if ("subresource" in request && request.subresource === "scale")
+  // The scale of a custom resource is taken from the converted object.
+  if ("subresource" in request && request.subresource === "scale" && definitionFor(turn, request) === undefined)
     return objectResponse(scaleOf(object, turn.strategyFor(request.resource).scale));
   return objectResponse(object, warningsOf(turn, flight, object));
 }

@@ -3,6 +3,7 @@
  * the cache or in the store. The store carries the write out if the object is still at that version; else the rule
  * decides again.
  */
+
 import { assert, mapGet, unreachable } from "../../kernel/index.ts";
 import type { ApiResponse, DeleteRequest, ResourceName } from "../../machinery/api.ts";
 import { deepEqual } from "../../machinery/equality.ts";
@@ -25,6 +26,7 @@ import { chargedQuota } from "./quota.ts";
 import { askWebhook, reviewed } from "./reviews.ts";
 import { failed, giveBack, planOf, releasedBy, revert, take } from "./services.ts";
 import { answerOfUpdate, updateOf } from "./update.ts";
+import { versionedOutcome } from "./versioned-outcome.ts";
 
 type Writing = Extract<Stage, { readonly kind: "write" }>;
 
@@ -184,7 +186,7 @@ function outcomeOf(
 ): Outcome {
   switch (change.kind) {
     case "request":
-      return requestOutcome(turn, flight, existing);
+      return versionedOutcome(turn, flight, existing, requestOutcome);
     case "delete":
       return deletionOf(turn, flight, resource, splitKey(key)[1], change.options, existing);
     case "remove":

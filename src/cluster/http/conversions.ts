@@ -2,8 +2,8 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
 
 /**
- * Converts objects between the versions of a resource. The API server of the models has each in one version only. The
- * versions of a custom resource differ only in their names (`strategy: None`).
+ * Converts objects between the versions of a resource. The API server of the models has a built-in resource in one
+ * version only, and converts custom resources itself.
  */
 
 type Loose = { readonly [key: string]: unknown };
@@ -37,10 +37,10 @@ export function versionOfRequest({ apiVersion, defined }: Versioned): { readonly
   return defined !== undefined || apiVersion === "apiextensions.k8s.io/v1" ? { apiVersion } : {};
 }
 
-/** An object, or a patch of one, in the version that the API server has. */
+/** An object, or a patch of one, in the version that the API server takes. */
 export function toStoredVersion<T>(resource: Versioned, object: T): T {
   const stored = storedVersion(resource);
-  if (stored === resource.apiVersion) return object;
+  if (stored === resource.apiVersion || resource.defined !== undefined) return object;
   return withVersion(converted(resource, object as Loose, "stored"), stored) as T;
 }
 

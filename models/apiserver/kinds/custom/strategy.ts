@@ -97,6 +97,8 @@ function strategyOf(
     validateUpdate: (object, old) =>
       mistaken(object) ?? validator.errors(object, old, [...plain.validateUpdate(object, old)]),
     validateStatusUpdate: (object, old) => validator.statusErrors(object, old),
+    validateSent: (object, _old, { apiVersion }) =>
+      object.apiVersion === apiVersion ? [] : [invalid("apiVersion", object.apiVersion, `must be ${apiVersion}`)],
     warnings: (object, old) => [...validator.warnings(object), ...finalizerWarnings(object, old)],
     fields: (object) => selectableValues(definition, object),
   };
