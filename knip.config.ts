@@ -27,6 +27,7 @@ export default {
     "bench/{bench.mjs,main.ts,throughput-worker.mjs}",
     "test/fixtures/{*,mutation/simulation}.ts",
     "upstream/**/record.ts",
+    "upstream/conformance/run.ts",
   ],
   project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
   compilers: { json: compileCompatMap },

@@ -24,6 +24,8 @@ const { values: options, positionals } = parseArgs({
 const binaries = resolve(positionals[0]!);
 const pattern = positionals[1];
 const SEATRIAL = fileURLToPath(new URL("../../src/cli/seatrial.mjs", import.meta.url));
+/** Three tests stall a rollout with an image that no registry has. */
+const MISSING_IMAGES = ["foo:non-existent", "webserver:404", "*:nonexistent"];
 
 /** A line that main.go writes. */
 interface Report extends ConformanceTest {
@@ -102,19 +104,13 @@ async function runOnNewCluster(tests: readonly ConformanceTest[], index: number)
   const home = join(folder, `cluster-${index}`);
   mkdirSync(home);
   const log = openSync(join(home, "serve.log"), "w");
-  const server = spawn(process.execPath, [SEATRIAL, "serve"], { cwd: home, stdio: ["ignore", log, log] });
+  const server = spawn(process.execPath, [SEATRIAL, "serve", "--missing-images", ...MISSING_IMAGES], {
+    cwd: home,
+    stdio: ["ignore", log, log],
+  });
   const ended = once(server, "exit");
   try {
     await until("the cluster to be ready", () => existsSync(join(home, "kubeconfig")));
-    spawnSync(join(binaries, "kubectl"), [
-      "--kubeconfig",
-      join(home, "kubeconfig"),
-      "create",
-      "service",
-      "clusterip",
-      "kubernetes",
-      "--tcp=443",
-    ]);
     return await runTests(home, [
       `--kubectl-path=${join(binaries, "kubectl")}`,
       `--test-timeout=${options["test-timeout"]}`,
