@@ -16,6 +16,7 @@ import { createIfAbsent, getKey, valueInstead } from "../storage/requests.ts";
 import type { Strategy } from "../strategy.ts";
 import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Allocation, Next, Stage } from "../types.ts";
+import { uidFor } from "./admission-host.ts";
 import { answer, plainFailure, refusal, storeFailure } from "./answers.ts";
 import { admissionRefusal, admit, contextOf, invalidity } from "./chain.ts";
 import { startEviction } from "./eviction.ts";
@@ -106,7 +107,7 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   if (changed.kind === "ask") return askWebhook(turn, flight, changed.ask, { kind: "create" });
   if (changed.kind === "refused") return refusal(changed.status);
   const admitted = changed.object!;
-  const fresh = withSystemFields(turn, admitted);
+  const fresh = withSystemFields(turn, flight, admitted);
   const ready = strategy.prepareForCreate(fresh.metadata.name === "" ? withGeneratedName(fresh, 0) : fresh);
   const named = stamped(turn, flight, strategy, ready, null);
   const object =
@@ -157,9 +158,9 @@ export function createCharged(turn: ServerTurn, flight: FlightDraft, object: Kub
 }
 
 /** Sets the fields that only the server sets (rest/create.go, BeforeCreate; meta.go, FillObjectMetaSystemFields). */
-function withSystemFields(turn: ServerTurn, object: KubeObject): KubeObject {
+function withSystemFields(turn: ServerTurn, flight: FlightDraft, object: KubeObject): KubeObject {
   const { metadata } = withoutSystemFields(object);
-  return { ...object, metadata: { ...metadata, uid: turn.newUid(), creationTimestamp: timeOf(turn.wall) } };
+  return { ...object, metadata: { ...metadata, uid: uidFor(turn, flight), creationTimestamp: timeOf(turn.wall) } };
 }
 
 function withoutSystemFields(object: KubeObject): KubeObject {

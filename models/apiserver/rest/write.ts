@@ -23,7 +23,7 @@ import { deletionOf, removalOf } from "./deletion.ts";
 import { checkAndDecrement, markEvicted } from "./disruption.ts";
 import type { Outcome } from "./outcome.ts";
 import { chargedQuota } from "./quota.ts";
-import { askWebhook, reviewed } from "./reviews.ts";
+import { askWebhook, deletionHalt } from "./reviews.ts";
 import { failed, giveBack, planOf, releasedBy, revert, take } from "./services.ts";
 import { answerOfUpdate, updateOf } from "./update.ts";
 import { versionedOutcome } from "./versioned-outcome.ts";
@@ -188,7 +188,10 @@ function outcomeOf(
     case "request":
       return versionedOutcome(turn, flight, existing, requestOutcome);
     case "delete":
-      return deletionOf(turn, flight, resource, splitKey(key)[1], change.options, existing);
+      return (
+        deletionHalt(turn, flight, existing) ??
+        deletionOf(turn, flight, resource, splitKey(key)[1], change.options, existing)
+      );
     case "remove":
       return removalOf(turn, resource, key, change.uid, existing);
     case "budget":
@@ -208,14 +211,11 @@ function requestOutcome(turn: ServerTurn, flight: Flight, existing: KubeObject |
     case "update":
     case "patch":
       return updateOf(turn, flight, request, existing);
-    case "delete": {
-      if (existing !== null) {
-        const said = reviewed(turn, flight, "validating", "DELETE", null, existing);
-        if (said.kind === "ask") return said;
-        if (said.kind === "refused") return refusal(said.status);
-      }
-      return deletionOf(turn, flight, request.resource, request.name, request.options, existing);
-    }
+    case "delete":
+      return (
+        deletionHalt(turn, flight, existing) ??
+        deletionOf(turn, flight, request.resource, request.name, request.options, existing)
+      );
     default:
       return bindingOf(turn, flight, existing);
   }
