@@ -76,7 +76,7 @@ function leftOut(test: ConformanceTest): Result {
 function resultOf({ file, name }: ConformanceTest): Result {
   const report = reports.find((one) => one.name === name);
   const outcome = report?.state === "passed" ? "passed" : "failed";
-  const reason = report === undefined ? "it did not start" : (report.failure?.split("\n")[0]!.slice(0, 200) ?? "");
+  const reason = report === undefined ? "it did not start" : (report.failure?.split("\n")[0]?.slice(0, 200) ?? "");
   return { file, name, outcome, seconds: Math.round(report?.seconds ?? 0), reason };
 }
 
