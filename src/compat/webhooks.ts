@@ -2,7 +2,7 @@ import { matchedVersion } from "../../models/apiserver/admission/dynamic/matchin
 import { admissionRequestOf } from "../../models/apiserver/admission/dynamic/request.ts";
 import {
   type Change,
-  GROUP,
+  isRegistration,
   type Phase,
   REGISTERED,
   type Webhook,
@@ -19,7 +19,7 @@ type Variables = Readonly<Record<string, Json>>;
 
 /** @deprecated The webhooks with a URL that a change has to pass. A server now matches each one when its turn comes. */
 export function webhooksFor(context: AdmissionContext, phase: Phase, change: Change): readonly Webhook[] {
-  if (change.request.resource.endsWith(`.${GROUP}`)) return [];
+  if (isRegistration(change.request.resource)) return [];
   return (context.list(REGISTERED[phase].webhooks, "") as readonly WebhookConfiguration[])
     .flatMap(({ webhooks = [] }) => webhooks)
     .filter(({ clientConfig }) => clientConfig.url !== undefined)

@@ -9,7 +9,7 @@ import { describeKind } from "./dynamic/bindings.ts";
 import { conditionsHold } from "./dynamic/evaluation.ts";
 import { inVersion, matchedVersion } from "./dynamic/matching.ts";
 import type { Reinvocation } from "./dynamic/reinvocation.ts";
-import { admissionRequestOf, forbiddenChange } from "./dynamic/request.ts";
+import { admissionRequestOf, forbiddenChange, jsonOf } from "./dynamic/request.ts";
 import { serviceFailure } from "./dynamic/services.ts";
 import {
   type Answered,
@@ -70,11 +70,12 @@ function ask(host: Host, phase: Phase, webhook: Webhook, change: Change, key: st
     if (asked.kind !== "passed") return asked;
     outcome = host.isComplete ? verified(webhook, phase, asked.value) : asked.value.outcome;
   }
-  const decision = decisionOf(webhook, phase, outcome, change.object);
+  const shown = jsonOf(change.object) as unknown as KubeObject | null;
+  const decision = decisionOf(webhook, phase, outcome, shown);
   for (const warning of decision.warnings ?? []) context.warn?.(warning);
   if (decision.kind === "refused") return refused(decision.status);
-  if (decision.object === change.object) return passed(change.object);
-  const object = host.complete(decision.object as unknown as Json);
+  if (decision.object === shown) return passed(change.object);
+  const object = host.complete(decision.object as unknown as Json, change.object!);
   return typeof object === "string" ? refused(internalError(object)) : passed(object);
 }
 
@@ -94,7 +95,7 @@ export function reviewOf(
   change: Change,
   apiVersion = "admission.k8s.io/v1",
 ): Json {
-  const objects = { object: change.object as unknown as Json, oldObject: change.old as unknown as Json };
+  const objects = { object: jsonOf(change.object), oldObject: jsonOf(change.old) };
   return { kind: "AdmissionReview", apiVersion, request: { uid, ...admissionRequestOf(context, change), ...objects } };
 }
 

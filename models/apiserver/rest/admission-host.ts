@@ -3,13 +3,15 @@ import type { ReviewCall } from "../../machinery/api.ts";
 import { structType } from "../../machinery/apply/index.ts";
 import { uidFrom } from "../../machinery/hash.ts";
 import type { Json, KubeObject } from "../../machinery/kinds/index.ts";
+import { withMeta } from "../../machinery/meta.ts";
 import { structNamed, structOfKind } from "../../machinery/types/index.ts";
 import type { Expressions } from "../admission/dynamic/expressions.ts";
-import { hasOwnKind } from "../admission/dynamic/request.ts";
+import { hasOwnKind, jsonOf } from "../admission/dynamic/request.ts";
 import { servedBy } from "../admission/dynamic/resources.ts";
 import { type Answered, type Change, type Host, type Outcome, passed } from "../admission/dynamic/types.ts";
 import { type Definition, isObject } from "../kinds/custom/schema.ts";
 import { typeErrorsOf } from "../kinds/decoding.ts";
+import { canonical, keepingUnchanged, withoutDisabled } from "../kinds/stored/forms.ts";
 import type { ApiRules, ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 import { contextOf } from "./chain.ts";
@@ -52,16 +54,14 @@ export function hostOf(turn: ServerTurn, flight: Flight, { object, old }: Change
     return outcome.kind === "converted" ? passed(outcome.object) : outcome;
   };
 
-  const complete = (patched: Json): KubeObject | string => {
-    if (!isObject(patched) || !isObject(patched["metadata"]) || patched["kind"] !== subject.kind)
-      return `the patched object is no ${subject.kind}`;
-    const next = patched as unknown as KubeObject;
-    const struct = structOfKind(String(next.apiVersion), next.kind) ?? structNamed("meta.v1.PartialObjectMetadata");
-    const [error] = typeErrorsOf(struct, next);
-    if (error !== undefined) return `${error.field}: ${error.message}`;
-    const isOfResource =
+  const complete: Host["complete"] = (patched, before) => {
+    const next = decodedPatch(patched, before);
+    if (typeof next === "string") return next;
+    // Of a built-in resource, only the stored version has a strategy.
+    const hasDefaults =
       !hasOwnKind(flight.request) && (definition !== undefined || next.apiVersion === subject.apiVersion);
-    return isOfResource ? turn.strategyFor(resource, next).defaults(next) : next;
+    const whole = withoutDisabled(hasDefaults ? turn.strategyFor(resource, next).defaults(next) : next);
+    return keepingUnchanged(whole, before, [jsonOf(whole), jsonOf(before)]);
   };
 
   return {
@@ -82,13 +82,28 @@ export function hostOf(turn: ServerTurn, flight: Flight, { object, old }: Change
   };
 }
 
+/** The result of a patch in canonical form, or why Go could not read it. */
+function decodedPatch(patched: Json, { apiVersion, kind }: KubeObject): KubeObject | string {
+  if (
+    !isObject(patched) ||
+    !isObject(patched["metadata"]) ||
+    patched["kind"] !== kind ||
+    patched["apiVersion"] !== apiVersion
+  )
+    return `the patched object is no ${kind} of ${apiVersion}`;
+  const [error] = typeErrorsOf(structOfKind(apiVersion, kind) ?? structNamed("meta.v1.PartialObjectMetadata"), patched);
+  if (error !== undefined) return `${error.field}: ${error.message}`;
+  const { object, unparsed } = canonical(patched as unknown as KubeObject);
+  return unparsed[0] ?? withMeta(object, { name: object.metadata.name ?? "" });
+}
+
 /** For a server without CEL. It runs no policies, and calls a webhook unless `holds` says that a condition is false. */
 function conditionsOnly(holds: ApiRules["holds"]): Pick<Expressions, "evaluator"> {
   return {
     evaluator:
       (_scope, { object, oldObject, request }) =>
       (expression) => {
-        const value = holds === undefined || holds(expression, { object, oldObject, request } as Record<string, Json>);
+        const value = holds === undefined || holds(expression, { object, oldObject, request });
         return value === undefined ? { error: `expression '${expression}' has no value`, cost: 0 } : { value, cost: 0 };
       },
   };

@@ -7,14 +7,15 @@ import type { ReviewOutcome } from "../../machinery/api.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Scale } from "../../machinery/kinds/index.ts";
 import { mutateByPolicies } from "../admission/dynamic/mutating-policies.ts";
+import { paramRefusal } from "../admission/dynamic/param-access.ts";
 import { Reinvocation } from "../admission/dynamic/reinvocation.ts";
 import { hasOwnKind } from "../admission/dynamic/request.ts";
 import {
   type Asking,
   type Change,
-  GROUP,
   type Halt,
   type Host,
+  isRegistration,
   type Operation,
   type Outcome,
   type Phase,
@@ -29,7 +30,7 @@ import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Flight, Review, Reviewing } from "../types.ts";
 import { hostOf } from "./admission-host.ts";
 import { refusal } from "./answers.ts";
-import { admit } from "./chain.ts";
+import { admit, contextOf } from "./chain.ts";
 import type { Outcome as ObjectOutcome } from "./outcome.ts";
 import { scaled, scaleOf } from "./scale.ts";
 
@@ -47,9 +48,13 @@ export function reviewed(
   old: KubeObject | null,
 ): Reviewed {
   const { request } = flight;
+  // No hook can get in the way of its own removal (webhook/predicates/rules, IsExemptAdmissionConfigurationResource).
+  if (isRegistration(request.resource)) {
+    const isChecked = phase === "validating" && turn.state.config.disableAdmissionPlugins !== undefined;
+    const status = isChecked ? paramRefusal(contextOf(turn, flight), { operation, request, object, old }) : null;
+    return status === null ? { kind: "passed", object } : { kind: "refused", status };
+  }
   if (!runs(turn, phase, "policies") && !runs(turn, phase, "webhooks")) return { kind: "passed", object };
-  // Nothing can get in the way of its own removal (webhook/predicates/rules, IsExemptAdmissionConfigurationResource).
-  if (request.resource.endsWith(`.${GROUP}`)) return { kind: "passed", object };
   const isScale = "subresource" in request && request.subresource === "scale";
   const paths = isScale ? turn.strategyFor(request.resource, old!).scale : null;
   const shown = (one: KubeObject | null) => (isScale ? scaleOf(one!, paths) : one);

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../machinery/kinds/index.ts";
 import { userInfoOf } from "../../../machinery/users.ts";
 import { decideAccess } from "../../authorization/authorizer.ts";
 import type { Evaluated, Role, Scope } from "./expressions.ts";
-import { admissionRequestOf, attributesOf, namespaceOf, subjectOf } from "./request.ts";
+import { admissionRequestOf, attributesOf, jsonOf, namespaceOf, subjectOf } from "./request.ts";
 import type { Change, Hook, Host, Policy } from "./types.ts";
 
 /** apiserver apis/cel/config.go. */
@@ -29,10 +29,10 @@ export class Evaluation {
     const hasNamespace = !isOfConditions && subjectOf(change).kind !== "Namespace";
     this.#budget = isOfConditions ? CONDITIONS_BUDGET : POLICY_BUDGET;
     this.#evaluate = host.expressions.evaluator(scope, {
-      object: change.object,
-      oldObject: change.old,
-      params,
-      namespaceObject: hasNamespace ? namespaceOf(context, change) : null,
+      object: jsonOf(change.object),
+      oldObject: jsonOf(change.old),
+      params: jsonOf(params),
+      namespaceObject: hasNamespace ? jsonOf(namespaceOf(context, change)) : null,
       request: admissionRequestOf(context, change),
       user: userInfoOf(context.user, change.request),
       resource,

@@ -1,5 +1,5 @@
 /** What admission needs of CEL. The models have no implementation of it: a server gets one with its rules. */
-import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
+import type { Json } from "../../../machinery/kinds/index.ts";
 import type { Struct } from "../../../machinery/types/index.ts";
 import type { UserInfo } from "../../../machinery/users.ts";
 import type { Decision } from "../../authorization/authorizer.ts";
@@ -23,10 +23,10 @@ export interface Scope {
 }
 
 export interface Inputs {
-  readonly object: KubeObject | null;
-  readonly oldObject: KubeObject | null;
-  readonly params: KubeObject | null;
-  readonly namespaceObject: KubeObject | null;
+  readonly object: Json;
+  readonly oldObject: Json;
+  readonly params: Json;
+  readonly namespaceObject: Json;
   /** The AdmissionRequest, without its objects. */
   readonly request: Json;
   /** For `authorizer`: who asks, for what, and the decision on any question. */

@@ -11,7 +11,7 @@ import { conditionsHold, Evaluation, scopeOf } from "./evaluation.ts";
 import type { Evaluated } from "./expressions.ts";
 import { inVersion } from "./matching.ts";
 import type { Reinvocation } from "./reinvocation.ts";
-import { forbiddenChange } from "./request.ts";
+import { forbiddenChange, jsonOf } from "./request.ts";
 import { type Change, type Host, type Mutation, type Outcome, passed, refused } from "./types.ts";
 
 /** The change after all policies, or the denials of those that failed. */
@@ -69,7 +69,7 @@ function mutate(
       deny(patched.error);
       continue;
     }
-    const object = host.complete(patched.value);
+    const object = host.complete(patched.value, change.object!);
     if (typeof object === "string") return refused(internalError(object));
     change = { ...change, object };
   }
@@ -77,7 +77,7 @@ function mutate(
 }
 
 function patchedBy(mutation: Mutation, evaluation: Evaluation, type: FieldType, object: KubeObject): Evaluated {
-  const live = object as unknown as Json;
+  const live = jsonOf(object);
   if (mutation.jsonPatch !== undefined) {
     const patch = evaluation.of(mutation.jsonPatch.expression, "jsonPatch");
     return patch.error === undefined ? withOperations(live, patch.value as readonly Json[]) : patch;

@@ -4,8 +4,18 @@ import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
 import { parseApiVersion, resourceNamed } from "../../../machinery/resources.ts";
 import { forbidden } from "../../../machinery/status.ts";
 import { userInfoOf } from "../../../machinery/users.ts";
+import { encoded } from "../../kinds/stored/forms.ts";
 import type { AdmissionContext } from "../../strategy.ts";
 import type { Change } from "./types.ts";
+
+const ENCODED = new WeakMap<KubeObject, Json>();
+
+/** An object as Go writes it. Patches rely on its empty structs, such as the `resources` of a container. */
+export function jsonOf(object: KubeObject | null): Json {
+  if (object === null) return null;
+  if (!ENCODED.has(object)) ENCODED.set(object, encoded(object) as unknown as Json);
+  return ENCODED.get(object)!;
+}
 
 /** The object that is changed. */
 export function subjectOf({ object, old }: Change): KubeObject {

@@ -25,6 +25,12 @@ export const REGISTERED = {
   },
 } as const;
 
+const ALL_REGISTERED: ReadonlySet<ResourceName> = new Set(Object.values(REGISTERED).flatMap(Object.values<string>));
+
+export function isRegistration(resource: ResourceName): boolean {
+  return ALL_REGISTERED.has(resource);
+}
+
 /** The names by which a cluster's settings disable the plugins. */
 export const PLUGINS = {
   mutating: { policies: "MutatingAdmissionPolicy", webhooks: "MutatingAdmissionWebhook" },
@@ -160,7 +166,7 @@ export interface Host {
   typeOf(object: KubeObject): FieldType;
   convert(resource: ResourceName, object: KubeObject, apiVersion: string): Outcome<KubeObject>;
   /** A patched object with its defaults, or why it is no object of its kind. */
-  complete(patched: Json): KubeObject | string;
+  complete(patched: Json, before: KubeObject): KubeObject | string;
   /** The answer of a webhook to the question with this key, or the call that has to come first. */
   ask(key: string, call: ReviewCall, review: (uid: string) => Json): Outcome<Answered>;
 }

@@ -6,7 +6,6 @@ import type {
   Role,
   Scope,
 } from "../../../../models/apiserver/admission/dynamic/expressions.ts";
-import type { Json } from "../../../../models/machinery/kinds/index.ts";
 import { overload } from "../language/functions.ts";
 import { compile, describeUncompiled, type Program, type Result, type Uncompiled } from "../language/program.ts";
 import { BOOL, DYN, formatType, isSameType, listOf, NULL, STRING, structType, type Type } from "../language/types.ts";
@@ -157,7 +156,7 @@ function evaluator(scope: Scope, inputs: Inputs): ReturnType<Expressions["evalua
   const input = (name: string): Value => {
     if (name === "variables") return variables;
     if (AUTHORIZER_TYPES.has(name)) return authorizerValue(name, { decide, user, about });
-    if (!values.has(name)) values.set(name, fromJson(inputs[name as "request"] as Json));
+    if (!values.has(name)) values.set(name, fromJson(inputs[name as "request"]));
     return values.get(name) ?? null;
   };
   const variables = new Variables(compiler.variables, input);

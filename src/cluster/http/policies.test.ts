@@ -1,0 +1,163 @@
+import { beforeEach, expect, test } from "vitest";
+import { TestApi } from "./testing.ts";
+
+const api = new TestApi({ disableAdmissionPlugins: ["ServiceAccount"] });
+
+type Phase = "mutating" | "validating";
+const GROUP = "/apis/admissionregistration.k8s.io/v1";
+const DEFAULT = "/api/v1/namespaces/default";
+
+/** Creates a policy for a resource of the core group, and a binding. Returns the answer to the policy. */
+function bind(phase: Phase, name: string, resource: string, spec: object, binding: object = {}) {
+  const resourceRules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: [resource] }];
+  const [ofPolicy, ofBinding] =
+    phase === "mutating" ? [{ reinvocationPolicy: "Never" }, {}] : [{}, { validationActions: ["Deny"] }];
+  const metadata = { name };
+  const bound = { policyName: name, ...ofBinding, ...binding };
+  expect(api.ask("POST", `${GROUP}/${phase}admissionpolicybindings`, { metadata, spec: bound }).code).toBe(201);
+  return api.ask("POST", `${GROUP}/${phase}admissionpolicies`, {
+    metadata,
+    spec: { matchConstraints: { resourceRules }, ...ofPolicy, ...spec },
+  });
+}
+
+const validate = (expression: string, spec: object = {}, binding: object = {}) =>
+  bind("validating", "p", "configmaps", { validations: [{ expression }], ...spec }, binding);
+const applying = (expression: string) => ({ patchType: "ApplyConfiguration", applyConfiguration: { expression } });
+const patching = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });
+const configMap = (data?: object) =>
+  api.ask("POST", `${DEFAULT}/configmaps?dryRun=All`, { metadata: { name: "c" }, data });
+const pod = () =>
+  api.ask("POST", `${DEFAULT}/pods?dryRun=All`, {
+    metadata: { name: "p" },
+    spec: { containers: [{ name: "main", image: "app" }] },
+  });
+
+beforeEach(() => {
+  for (const phase of ["mutating", "validating"])
+    for (const part of ["policies", "policybindings"]) api.ask("DELETE", `${GROUP}/${phase}admission${part}`);
+});
+
+test("a policy denies what breaks a validation, with its reason and message", () => {
+  validate("", {
+    variables: [{ name: "size", expression: "int(object.data.size)" }],
+    validations: [
+      {
+        expression: "variables.size < 9",
+        messageExpression: "'%d is large'.format([variables.size])",
+        reason: "Forbidden",
+      },
+      { expression: "variables.size > 0 && namespaceObject.metadata.name == request.namespace" },
+    ],
+  });
+  expect(configMap({ size: "3" }).code).toBe(201);
+  expect(configMap({ size: "12" }).body).toMatchObject({
+    code: 403,
+    message: `configmaps "c" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'p' denied request: 12 is large`,
+  });
+  expect(configMap({ size: "0" }).body).toMatchObject({
+    code: 422,
+    message: expect.stringContaining("failed expression"),
+  });
+  expect(configMap().body.message).toContain('composited variable "size" fails to evaluate: no such key: data');
+});
+
+test.each([
+  ["it ignores failures", { failurePolicy: "Ignore" }, {}],
+  ["a condition is false", { matchConditions: [{ name: "c", expression: "has(object.data)" }] }, {}],
+  ["its binding selects other objects", {}, { matchResources: { objectSelector: { matchLabels: { a: "b" } } } }],
+  ["its binding selects other namespaces", {}, { matchResources: { namespaceSelector: { matchLabels: { a: "b" } } } }],
+  ["its binding names another policy", {}, { policyName: "other" }],
+  ["its binding only audits", {}, { validationActions: ["Audit"] }],
+])("a policy without a value denies nothing if %s", (_, spec, binding) => {
+  expect(validate("object.data.a == ''", spec, binding).code).toBe(201);
+  expect(configMap().code).toBe(201);
+});
+
+test("a binding may warn instead", () => {
+  validate("false", {}, { validationActions: ["Warn"] });
+  const { code, headers } = configMap();
+  expect([code, JSON.stringify(headers)]).toEqual([201, expect.stringContaining("Validation failed for")]);
+});
+
+test("a policy runs with each of its parameters, and without any if its binding allows that", () => {
+  const paramRef = { selector: { matchLabels: { limit: "yes" } }, parameterNotFoundAction: "Deny" };
+  validate("object.data.a != params.metadata.name", { paramKind: { apiVersion: "v1", kind: "Secret" } }, { paramRef });
+  expect(configMap({ a: "x" }).body.message).toContain("failed to configure binding: no params found");
+  api.ask("merge", `${GROUP}/validatingadmissionpolicybindings/p`, {
+    spec: { paramRef: { parameterNotFoundAction: "Allow" } },
+  });
+  expect(configMap({ a: "x" }).code).toBe(201);
+  for (const name of ["x", "y"])
+    api.ask("POST", `${DEFAULT}/secrets`, { metadata: { name, labels: { limit: "yes" } } });
+  expect(["x", "y", "z"].map((a) => configMap({ a }).code)).toEqual([422, 422, 201]);
+});
+
+test("a policy can ask what a service account may do", () => {
+  validate(
+    "authorizer.serviceAccount('default', 'a').group('').resource('pods').namespace('default').check('get').allowed()",
+  );
+  expect(configMap().code).toBe(422);
+  const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
+  const metadata = { name: "r" };
+  api.ask("POST", `${rbac}/roles`, { metadata, rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }] });
+  const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "r" };
+  api.ask("POST", `${rbac}/rolebindings`, { metadata, roleRef, subjects: [{ kind: "ServiceAccount", name: "a" }] });
+  expect(configMap().code).toBe(201);
+});
+
+test("the status of a policy warns of fields that its kinds do not have", () => {
+  validate("object.date.a == ''");
+  api.world.advance(100_000);
+  const { status } = api.ask("GET", `${GROUP}/validatingadmissionpolicies/p`).body;
+  const warning = expect.stringContaining("/v1, Kind=ConfigMap: ERROR: <input>:1:7: undefined field 'date'");
+  expect(status).toEqual({
+    observedGeneration: 1,
+    typeChecking: { expressionWarnings: [{ fieldRef: "spec.validations[0].expression", warning }] },
+  });
+  api.ask("merge", `${GROUP}/validatingadmissionpolicies/p`, {
+    spec: { validations: [{ expression: "object.data.a == ''" }] },
+  });
+  api.world.advance(100_000);
+  expect(api.ask("GET", `${GROUP}/validatingadmissionpolicies/p`).body.status).toEqual({
+    observedGeneration: 2,
+    typeChecking: {},
+  });
+});
+
+test("mutations merge and patch, and a policy that asks for it sees what a later one has added", () => {
+  const count = `[JSONPatch{op: 'add', path: '/metadata/labels', value: {'count': string(size(object.spec.containers))}},
+    JSONPatch{op: 'add', path: '/metadata/labels/' + jsonpatch.escapeKey('a.b/c'), value: 'd'}]`;
+  bind("mutating", "a", "pods", { reinvocationPolicy: "IfNeeded", mutations: [patching(count)] });
+  const side = "Object{spec: Object.spec{containers: [Object.spec.containers{name: 'side', image: 'proxy:1'}]}}";
+  const untested = "[JSONPatch{op: 'remove', path: '/spec'}, JSONPatch{op: 'test', path: '/kind', value: 'Job'}]";
+  bind("mutating", "b", "pods", { mutations: [applying(side), patching(untested)] });
+  expect(pod().body).toMatchObject({
+    metadata: { labels: { count: "2", "a.b/c": "d" } },
+    spec: { containers: [{ name: "main" }, { name: "side", imagePullPolicy: "IfNotPresent" }] },
+  });
+});
+
+test.each([
+  [applying("Object{spec: Object.status{}}"), 'unexpected type name "Object.status", expected "Object.spec"'],
+  [applying("Object{spec: Object.spec{colour: 'red'}}"), ".spec.colour: field not declared in schema"],
+  [
+    applying("Object{spec: Object.spec{tolerations: []}}"),
+    "may not mutate atomic arrays, maps or structs: .spec.tolerations",
+  ],
+  [patching("[JSONPatch{op: 'remove', path: '/nothing'}]"), "JSON Patch: remove operation does not apply"],
+])("the mutation %j denies the request", (mutation, message) => {
+  bind("mutating", "a", "pods", { mutations: [mutation] });
+  expect(pod().body).toMatchObject({ code: 403, reason: "Invalid", message: expect.stringContaining(message) });
+});
+
+test.each([
+  ["validating", { validations: [{ expression: "object.a" }] }, "must evaluate to bool but got dyn"],
+  ["validating", { validations: [{ expression: "variables.a" }] }, "undefined field 'a'"],
+  ["validating", { validations: [{ expression: "Object{} == null" }] }, "undeclared reference to 'Object'"],
+  ["validating", {}, "validations or auditAnnotations must contain at least one item"],
+  ["mutating", { mutations: [applying("{'a': 1}")] }, "must evaluate to Object but got map(string, int)"],
+  ["mutating", { mutations: [{ patchType: "JSONPatch" }] }, "must be specified when patchType is JSONPatch"],
+] as const)("a %s policy with %j is refused", (phase, spec, message) => {
+  expect(bind(phase, "p", "pods", spec).body).toMatchObject({ code: 422, message: expect.stringContaining(message) });
+});
