@@ -32,7 +32,8 @@ test.each([
     ],
     undefined,
   ],
-  [{ a: 1 }, [{ op: "replace", path: "/b", value: 2 }], undefined],
+  [{ a: 1 }, [{ op: "replace", path: "/b", value: 2 }], { a: 1, b: 2 }],
+  [{ a: 1 }, [{ op: "replace", path: "/b/c", value: 2 }], undefined],
   [{ a: [1] }, [{ op: "add", path: "/a/2", value: 3 }], undefined],
   [{ a: 1 }, { a: 2 }, undefined],
 ])("%j with %j is %j", (target, patch, expected) => {

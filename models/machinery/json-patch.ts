@@ -87,7 +87,8 @@ function withValue(
     return changed === undefined ? undefined : holder.with(at, changed);
   }
   if (!isObject(holder)) return undefined;
-  if (!Object.hasOwn(holder, key) && (inner.length > 0 || how !== "add")) return undefined;
+  // Against the RFC, the library of Kubernetes lets `replace` add a field.
+  if (!Object.hasOwn(holder, key) && (inner.length > 0 || how === "remove")) return undefined;
   if (inner.length === 0 && how === "remove") {
     const { [key]: _, ...rest } = holder;
     return rest;

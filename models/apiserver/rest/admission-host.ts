@@ -92,7 +92,7 @@ function decodedPatch(patched: Json, { apiVersion, kind }: KubeObject): KubeObje
   )
     return `the patched object is no ${kind} of ${apiVersion}`;
   const [error] = typeErrorsOf(structOfKind(apiVersion, kind) ?? structNamed("meta.v1.PartialObjectMetadata"), patched);
-  if (error !== undefined) return `${error.field}: ${error.message}`;
+  if (error !== undefined) return error.message;
   const { object, unparsed } = canonical(patched as unknown as KubeObject);
   return unparsed[0] ?? withMeta(object, { name: object.metadata.name ?? "" });
 }

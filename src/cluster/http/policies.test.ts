@@ -153,7 +153,8 @@ test.each([
 
 test.each([
   ["validating", { validations: [{ expression: "object.a" }] }, "must evaluate to bool but got dyn"],
-  ["validating", { validations: [{ expression: "variables.a" }] }, "undefined field 'a'"],
+  ["validating", { validations: [{ expression: "variables.a" }] }, "undeclared reference to 'variables'"],
+  ["validating", { variables: [{ name: "a" }], validations: [{ expression: "true" }] }, "expression is not specified"],
   ["validating", { validations: [{ expression: "Object{} == null" }] }, "undeclared reference to 'Object'"],
   ["validating", {}, "validations or auditAnnotations must contain at least one item"],
   ["mutating", { mutations: [applying("{'a': 1}")] }, "must evaluate to Object but got map(string, int)"],

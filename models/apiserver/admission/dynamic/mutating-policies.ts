@@ -6,6 +6,7 @@ import { jsonPatch } from "../../../machinery/json-patch.ts";
 import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
 import { internalError } from "../../../machinery/status.ts";
 import type { FieldType } from "../../../machinery/types/index.ts";
+import { canonical } from "../../kinds/stored/forms.ts";
 import { type Denial, type Invocation, invocationsOf } from "./bindings.ts";
 import { conditionsHold, Evaluation, scopeOf } from "./evaluation.ts";
 import type { Evaluated } from "./expressions.ts";
@@ -71,6 +72,9 @@ function mutate(
     }
     const object = host.complete(patched.value, change.object!);
     if (typeof object === "string") return refused(internalError(object));
+    // Unlike that of a webhook, the patch of a policy may not add unknown fields to a built-in kind.
+    const [unknown] = canonical(patched.value as unknown as KubeObject).unknown;
+    if (unknown !== undefined) return refused(internalError(`strict decoding error: unknown field "${unknown}"`));
     change = { ...change, object };
   }
   return passed(change);
@@ -84,37 +88,42 @@ function patchedBy(mutation: Mutation, evaluation: Evaluation, type: FieldType, 
   }
   const config = evaluation.of(mutation.applyConfiguration?.expression ?? "", "applyConfiguration");
   if (config.error !== undefined) return config;
-  const unknown = pathsIn(type, config.value, isUndeclared);
-  if (unknown.length > 0)
-    return {
-      error: `error applying patch: failed to convert patch object to typed object: ${unknown[0]}: ${UNDECLARED}`,
-    };
+  const [unfit] = pathsIn(type, config.value, isUnfit);
+  if (unfit !== undefined) {
+    const why = pathsIn(type, config.value, isUndeclared).includes(unfit)
+      ? "field not declared in schema"
+      : "wrong type";
+    return { error: `error applying patch: failed to convert patch object to typed object: ${unfit}: ${why}` };
+  }
   const atomic = pathsIn(type, config.value, isAtomic);
   if (atomic.length === 0) return { value: merged(type, live, config.value) };
   const why = `may not mutate atomic arrays, maps or structs: ${atomic.join(", ")}`;
   return { error: `error applying patch: invalid ApplyConfiguration: ${why}` };
 }
 
-/** A `test` that fails leaves the object as it is. */
+/** A `test` that finds another value leaves the object as it is. */
 function withOperations(live: Json, operations: readonly Json[]): Evaluated {
   let value = live;
   for (const operation of operations) {
-    const { op, path } = operation as { readonly op?: string; readonly path?: string };
+    const { op = "", path = "" } = operation as { readonly op?: string; readonly path?: string };
     const next = jsonPatch(value, [operation]);
+    const hasPlace = () => jsonPatch(value, [{ op: "replace", path, value: null }]) !== undefined;
+    if (next === undefined && op === "test" && hasPlace()) return { value: live };
     if (next === undefined)
-      return op === "test"
-        ? { value: live }
-        : { error: `JSON Patch: ${op} operation does not apply: doc is missing path: "${path}"` };
+      return { error: `JSON Patch: ${op} operation does not apply: doc is missing path: ${path}: missing value` };
     value = next;
   }
   return { value };
 }
 
-const UNDECLARED = "field not declared in schema";
-
 /** `type` undefined: the struct around the value has no such field. */
 function isUndeclared(type: FieldType | undefined): boolean {
   return type === undefined;
+}
+
+function isUnfit(type: FieldType | undefined, value: Json): boolean {
+  if (type === undefined || value === null) return isUndeclared(type);
+  return type.kind === "basic" ? !type.accepts(value) : type.kind === "list" ? !Array.isArray(value) : !isObject(value);
 }
 
 function isAtomic(type: FieldType | undefined, value: Json): boolean {

@@ -16,6 +16,7 @@ export function serviceFailure(
   const service = objects.get("services", namespace, name) as Service | null;
   if (service === null) return failed(`service "${name}" not found`);
   if (service.spec.type === "ExternalName") return null;
+  if (service.spec.clusterIP === "None") return failed('cannot route to service with ClusterIP "None"');
   if (!service.spec.ports?.some((one) => one.port === port))
     return failed(`no service port ${port} found for service "${name}"`);
   const isReady = (objects.list("endpointslices", namespace) as readonly EndpointSlice[]).some(

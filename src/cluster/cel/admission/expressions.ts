@@ -55,11 +55,12 @@ class Compiler {
       ["oldObject", object],
       ["request", REQUEST],
       ["namespaceObject", NAMESPACE],
-      ["variables", structType("kubernetes.variables", typeOf)],
+      ...(variables.length === 0 ? [] : [["variables", structType("kubernetes.variables", typeOf)] as const]),
       ...(hasParams ? [["params", params] as const] : []),
     ];
     // Each variable sees only those before it.
-    for (const { name, expression } of variables) this.variables.set(name, this.#checked(expression, "variable"));
+    for (const { name, expression = "" } of variables)
+      if (expression.trim() !== "") this.variables.set(name, this.#checked(expression, "variable"));
   }
 
   compile(expression: string, role: Role): Program | Uncompiled {
@@ -149,18 +150,25 @@ class Variables extends MapValue {
   }
 }
 
-function evaluator(scope: Scope, inputs: Inputs): ReturnType<Expressions["evaluator"]> {
-  const compiler = compilerOf(scope);
+/** The values of all names. Messages and audit annotations have no authoriser, not even through a variable. */
+function activation(compiler: Compiler, inputs: Inputs, hasAuthorizer: boolean) {
   const { user, resource: about, decide } = inputs;
   const values = new Map<string, Value>();
-  const input = (name: string): Value => {
+  const input = (name: string): Value | undefined => {
     if (name === "variables") return variables;
-    if (AUTHORIZER_TYPES.has(name)) return authorizerValue(name, { decide, user, about });
+    if (AUTHORIZER_TYPES.has(name)) return hasAuthorizer ? authorizerValue(name, { decide, user, about }) : undefined;
     if (!values.has(name)) values.set(name, fromJson(inputs[name as "request"]));
-    return values.get(name) ?? null;
+    return values.get(name);
   };
-  const variables = new Variables(compiler.variables, input);
+  const variables: Variables = new Variables(compiler.variables, input);
+  return { input, variables };
+}
+
+function evaluator(scope: Scope, inputs: Inputs): ReturnType<Expressions["evaluator"]> {
+  const compiler = compilerOf(scope);
+  const [whole, limited] = [activation(compiler, inputs, true), activation(compiler, inputs, false)];
   return (expression, role) => {
+    const { input, variables } = role === "message" || role === "annotation" ? limited : whole;
     const program = compiler.program(expression, role);
     if (typeof program === "string") return { error: `compilation error: ${program}`, cost: 0 };
     const before = variables.cost;
