@@ -1,4 +1,7 @@
 import { beforeEach, expect, test } from "vitest";
+import { createRequest } from "../../../models/machinery/client/requests.ts";
+import { failureOf } from "../../../models/machinery/status.ts";
+import { onBehalfOf, userNamed } from "../../../models/machinery/users.ts";
 import { TestApi } from "./testing.ts";
 
 const api = new TestApi({ disableAdmissionPlugins: ["ServiceAccount"] });
@@ -104,6 +107,61 @@ test("a policy can ask what a service account may do", () => {
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "r" };
   api.ask("POST", `${rbac}/rolebindings`, { metadata, roleRef, subjects: [{ kind: "ServiceAccount", name: "a" }] });
   expect(configMap().code).toBe(201);
+});
+
+test("a policy for one version of a custom resource also changes objects of another, with custom parameters", () => {
+  const schema = { openAPIV3Schema: { type: "object", properties: { size: { type: "integer" } } } };
+  const versions = ["v1", "v2"].map((name) => ({ name, served: true, storage: name === "v1", schema }));
+  api.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+    metadata: { name: "widgets.example.com" },
+    spec: { group: "example.com", scope: "Cluster", names: { plural: "widgets", kind: "Widget" }, versions },
+  });
+  api.world.advance(100_000);
+  const create = (name: string, size: number) =>
+    api.ask("POST", "/apis/example.com/v1/widgets", {
+      apiVersion: "example.com/v1",
+      kind: "Widget",
+      metadata: { name },
+      size,
+    }).body;
+  create("step", 10);
+  const resourceRules = [
+    { apiGroups: ["example.com"], apiVersions: ["v2"], operations: ["CREATE"], resources: ["widgets"] },
+  ];
+  const spec = {
+    matchConstraints: { resourceRules },
+    paramKind: { apiVersion: "example.com/v2", kind: "Widget" },
+    matchConditions: [{ name: "c", expression: "[object, params].all(one, one.apiVersion == 'example.com/v2')" }],
+    mutations: [applying("Object{size: object.size + params.size}")],
+  };
+  bind("mutating", "a", "", spec, { paramRef: { name: "step", parameterNotFoundAction: "Deny" } });
+  expect(create("w", 1)).toMatchObject({ apiVersion: "example.com/v1", size: 11 });
+});
+
+test("only a user who may read its parameters can write a policy", () => {
+  const rbac = "/apis/rbac.authorization.k8s.io/v1";
+  const metadata = { name: "reader" };
+  const object = {
+    metadata,
+    spec: { policyName: "p", paramRef: { name: "s", parameterNotFoundAction: "Deny" }, validationActions: ["Deny"] },
+  };
+  validate("true", { paramKind: { apiVersion: "v1", kind: "Secret" } });
+  const write = () => {
+    const request = createRequest("validatingadmissionpolicybindings.admissionregistration.k8s.io", {
+      apiVersion: "admissionregistration.k8s.io/v1",
+      kind: "ValidatingAdmissionPolicyBinding",
+      ...object,
+    });
+    return failureOf(api.world.call("a", onBehalfOf(userNamed("ann"), request)))?.message;
+  };
+  expect(write()).toContain('user ann does not have "get" permission on the object referenced by paramRef');
+  api.ask("POST", `${rbac}/clusterroles`, {
+    metadata,
+    rules: [{ apiGroups: [""], resources: ["secrets"], verbs: ["get"] }],
+  });
+  const roleRef = { kind: "ClusterRole", name: "reader" };
+  api.ask("POST", `${rbac}/clusterrolebindings`, { metadata, roleRef, subjects: [{ kind: "User", name: "ann" }] });
+  expect(write()).toBeUndefined();
 });
 
 test("the status of a policy warns of fields that its kinds do not have", () => {
