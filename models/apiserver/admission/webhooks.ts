@@ -61,7 +61,9 @@ function ask(host: Host, phase: Phase, webhook: Webhook, change: Change, key: st
   if (clientConfig.service !== undefined) {
     const message = serviceFailure(context, clientConfig.service, timeoutSeconds);
     if (message === null) {
-      context.warn?.(`admission webhook "${name}" was not called: the containers behind its Service run no code here`);
+      context.warn?.(
+        `seatrial: admission webhook "${name}" was not called: the containers behind its Service run no code here`,
+      );
       return passed(change.object);
     }
     outcome = { kind: "failed", message };

@@ -147,7 +147,7 @@ test("only a user who may read its parameters can write a policy", () => {
   };
   validate("true", { paramKind: { apiVersion: "v1", kind: "Secret" } });
   const write = () => {
-    const request = createRequest("validatingadmissionpolicybindings.admissionregistration.k8s.io", {
+    const request = createRequest({
       apiVersion: "admissionregistration.k8s.io/v1",
       kind: "ValidatingAdmissionPolicyBinding",
       ...object,

@@ -11,7 +11,7 @@ const POLICY_BUDGET = 10_000_000;
 const CONDITIONS_BUDGET = 2_500_000;
 const OUT_OF_BUDGET = "validation failed due to running out of cost budget, no further validation rules will be run";
 
-export const NO_SCOPE: Scope = { hasParams: false, variables: [] };
+const NO_SCOPE: Scope = { hasParams: false, variables: [] };
 
 export function scopeOf({ spec }: Policy): Scope {
   return { hasParams: spec.paramKind !== undefined, variables: spec.variables ?? NO_SCOPE.variables };

@@ -56,8 +56,10 @@ function configurationRules(
       validateWebhooks(top(configuration, errors).at("webhooks"), expressions, allowsHttp),
     warnings: ({ webhooks = [] }) =>
       webhooks.flatMap((webhook, i) => {
-        if (isPlainHttp(webhook)) return `webhooks[${i}].clientConfig.url: a real cluster allows only https`;
-        return webhook.clientConfig.service === undefined ? [] : `webhooks[${i}].clientConfig.service: ${NOT_CALLED}`;
+        if (isPlainHttp(webhook)) return `seatrial: webhooks[${i}].clientConfig.url: a real cluster allows only https`;
+        return webhook.clientConfig.service === undefined
+          ? []
+          : `seatrial: webhooks[${i}].clientConfig.service: ${NOT_CALLED}`;
       }),
   };
 }
@@ -78,7 +80,7 @@ function policyRules(phase: Phase, expressions: Expressions): KindRules<Policy> 
     }),
     validate: (policy, errors) => validatePolicy(phase, policy, top(policy, errors).at("spec"), expressions),
     validateStatus: (policy, _old, errors) => validatePolicyStatus(top(policy, errors).at("status")),
-    warnings: ({ spec }) => (spec.auditAnnotations?.length ? [`spec.auditAnnotations ${NO_AUDIT}`] : []),
+    warnings: ({ spec }) => (spec.auditAnnotations?.length ? [`seatrial: spec.auditAnnotations ${NO_AUDIT}`] : []),
   };
 }
 
@@ -88,7 +90,7 @@ function bindingRules(phase: Phase): KindRules<PolicyBinding> {
     defaults: (binding) => mapped(binding, "spec", (spec) => mapped(spec, "matchResources", completeMatch)),
     validate: (binding, errors) => validateBinding(phase, top(binding, errors).at("spec")),
     warnings: ({ spec }) =>
-      spec.validationActions?.includes("Audit") ? [`spec.validationActions: Audit ${NO_AUDIT}`] : [],
+      spec.validationActions?.includes("Audit") ? [`seatrial: spec.validationActions: Audit ${NO_AUDIT}`] : [],
   };
 }
 

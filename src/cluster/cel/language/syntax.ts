@@ -13,7 +13,7 @@ export interface Literal extends Located {
   readonly value: Value;
 }
 
-export interface Ident extends Located {
+interface Ident extends Located {
   readonly kind: "ident";
   readonly name: string;
 }
@@ -40,12 +40,12 @@ export interface Element {
   readonly isOptional: boolean;
 }
 
-export interface ListLiteral extends Located {
+interface ListLiteral extends Located {
   readonly kind: "list";
   readonly elements: readonly Element[];
 }
 
-export interface MapLiteral extends Located {
+interface MapLiteral extends Located {
   readonly kind: "map";
   readonly entries: readonly (Element & { readonly key: Expr })[];
 }

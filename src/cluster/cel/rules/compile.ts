@@ -22,7 +22,7 @@ export interface CompiledRule {
   readonly message: Program | string | null;
 }
 
-export interface CompiledRules {
+interface CompiledRules {
   /** The type of `self`. */
   readonly type: Declared;
   readonly rules: readonly CompiledRule[];

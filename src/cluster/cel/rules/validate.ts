@@ -17,7 +17,7 @@ const BUDGET = 10_000_000;
 const MESSAGE_BYTES_MAX = 5 * 1024;
 const NO_FURTHER = "no further validation rules will be run";
 
-export interface RuleOptions {
+interface RuleOptions {
   /** Whether the schema is that of a whole object. Default: true. */
   readonly isRoot?: boolean;
   /** The path of the value in errors. */
