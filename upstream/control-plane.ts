@@ -40,8 +40,8 @@ export class ControlPlane {
     for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => this.stop().then(() => process.exit(1)));
   }
 
-  /** Starts etcd and the API server. */
-  async start(): Promise<void> {
+  /** Starts etcd and the API server, which gets these further options. */
+  async start(more: Readonly<Record<string, string>> = {}): Promise<void> {
     const [client, peer] = [`http://${LOCAL}:${await freePort()}`, `http://${LOCAL}:${await freePort()}`];
     this.#port = await freePort();
     const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -76,11 +76,14 @@ export class ControlPlane {
       "token-auth-file": tokens,
       "authorization-mode": "RBAC",
       "service-cluster-ip-range": "10.96.0.0/16",
+      // Otherwise it dials the cluster IP of a Service that a webhook names, which may exist in the machine's network.
+      "enable-aggregator-routing": "true",
       "endpoint-reconciler-type": "none",
       "external-hostname": "localhost",
       "service-account-issuer": "https://kubernetes.default.svc",
       "service-account-key-file": this.#accountKey,
       "service-account-signing-key-file": this.#accountKey,
+      ...more,
     });
     await until("the API server to be ready", () => existsSync(this.#certificate) && this.#isReady());
   }

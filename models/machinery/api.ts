@@ -131,6 +131,8 @@ export interface DeleteRequest extends Versioned {
   readonly namespace: NamespaceName;
   readonly name: string;
   readonly options: DeleteOptions;
+  /** Only requests over http say this. */
+  readonly dryRun?: boolean;
 }
 
 export interface DeleteCollectionRequest extends Selection, Versioned {

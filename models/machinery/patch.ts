@@ -104,6 +104,9 @@ function elementOf({ type }: Place): Place {
 }
 
 function mergedValue(place: Place, target: Json | undefined, patch: Json): Json {
+  // Nothing is merged into a list that is missing, so elements with the same key stay apart.
+  if (isArray(patch) && target === undefined && place.field !== undefined)
+    return patch.filter((one) => !isObject(one) || one["$patch"] === undefined).map(withoutDirectives);
   if (isArray(patch)) return mergedList(place, isArray(target) ? target : [], patch);
   if (!isObject(patch)) return patch;
   return mergedObject(place, isObject(target) ? target : {}, patch);

@@ -53,7 +53,7 @@ function plain(key: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, plain(name, part)]));
 }
 
-function* between(at: string, real: unknown, model: unknown): Generator<Difference> {
+export function* between(at: string, real: unknown, model: unknown): Generator<Difference> {
   const [one, other] = [partsOf(real), partsOf(model)];
   if (one === null || other === null || Array.isArray(real) !== Array.isArray(model)) {
     if (JSON.stringify(real) !== JSON.stringify(model)) yield { at, real, model };

@@ -266,13 +266,7 @@ function withGeneration(object: KubeObject, generation: number | null): KubeObje
  * Metadata that an update may leave out (apimachinery api/validation ValidateObjectMetaAccessorUpdate;
  * rest.BeforeUpdate).
  */
-const CARRIED = [
-  "uid",
-  "creationTimestamp",
-  "deletionTimestamp",
-  "deletionGracePeriodSeconds",
-  "generateName",
-] as const;
+const CARRIED = ["uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"] as const;
 
 function keptMeta(object: KubeObject, old: KubeObject): KubeObject {
   const missing = CARRIED.filter((name) => object.metadata[name] === undefined && old.metadata[name] !== undefined);

@@ -62,6 +62,7 @@ export const SECRET: KindRules<Secret> = {
     if (!deepEqual(secret.data ?? {}, old.data ?? {}))
       errors.push(forbidden("data", "field is immutable when `immutable` is set"));
   },
+  warnings: ({ type, data = {} }) => (type === "kubernetes.io/tls" ? missingPem(data) : []),
   fields: ({ type }) => ({ type: type ?? "" }),
 };
 
@@ -74,6 +75,13 @@ function withStringData(secret: Secret): Secret {
   if (stringData === undefined) return secret;
   const encoded = Object.fromEntries(Object.entries(stringData).map(([key, text]) => [key, base64(text)]));
   return { ...rest, data: { ...secret.data, ...encoded } };
+}
+
+/** Only the first of the checks of Go's tls.X509KeyPair. */
+function missingPem(data: StringMap): readonly string[] {
+  const lacks = (key: string) => !atob(data[key] ?? "").includes("-----BEGIN ");
+  const input = lacks("tls.crt") ? "certificate" : lacks("tls.key") ? "key" : null;
+  return input === null ? [] : [`tls: failed to find any PEM data in ${input} input`];
 }
 
 function isJsonObject(encoded: string): boolean {

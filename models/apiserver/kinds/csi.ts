@@ -21,12 +21,26 @@ const DRIVER: Fields = {
   seLinuxMount: false,
 };
 
+const TOKENS_IN_ATTRIBUTES =
+  "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes";
+
 export const CSI_DRIVER: KindRules = {
   needsVersion: true,
   generation: specChanged,
   // Only a change gives a driver a generation.
   create: ({ metadata: { generation: _, ...metadata }, ...driver }) => ({ ...driver, metadata }),
   defaults: (driver) => mappedAt(driver, "spec", (spec) => filled(spec, DRIVER)),
+  warnings(driver, old) {
+    const spec = top(driver).at("spec");
+    const tokens = spec.at("tokenRequests");
+    const isChanged = !deepEqual(
+      tokens.value,
+      top(old ?? {})
+        .at("spec")
+        .at("tokenRequests").value,
+    );
+    return isChanged && !tokens.isEmpty && !spec.at("serviceAccountTokenInSecrets").isSet ? [TOKENS_IN_ATTRIBUTES] : [];
+  },
   validate(driver, errors) {
     const spec = top(driver, errors).at("spec");
     spec.at("fsGroupPolicy").oneOf(["File", "None", "ReadWriteOnceWithFSType"]);

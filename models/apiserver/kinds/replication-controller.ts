@@ -5,7 +5,8 @@ import { validateNotNegative } from "./common.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
 import { podTemplateDefaults } from "./pod-defaults.ts";
-import { validateSelectedTemplate } from "./pod-template.ts";
+import { validatePodTemplate } from "./pod-spec.ts";
+import { workloadWarnings } from "./warnings/pods.ts";
 
 type Spec = Partial<ReplicationController["spec"]>;
 
@@ -15,6 +16,7 @@ export const REPLICATION_CONTROLLER: KindRules<ReplicationController> = {
   create: (controller) => ({ ...controller, status: { replicas: 0 } }),
   validate,
   validateStatus,
+  warnings: workloadWarnings,
   // In the core group, for compatibility (registry/core/replicationcontroller, DefaultGarbageCollectionPolicy).
   defaultPropagation: "Orphan",
   fields: ({ status }) => ({ "status.replicas": String(status?.replicas ?? 0) }),
@@ -43,7 +45,10 @@ function validate(controller: ReplicationController, errors: Errors): void {
     errors.push(required("spec.template"));
     return;
   }
-  validateSelectedTemplate(template, { matchLabels: selector }, "spec.template", errors);
+  const labels = template.metadata?.labels ?? {};
+  if (Object.keys(selector).some((key) => labels[key] !== selector[key]))
+    errors.push(invalid("spec.template.metadata.labels", labels, "`selector` does not match template `labels`"));
+  validatePodTemplate(template, "spec.template", errors);
   const { restartPolicy = "Always", activeDeadlineSeconds } = template.spec ?? {};
   if (restartPolicy !== "Always")
     errors.push(notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]));

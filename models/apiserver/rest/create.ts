@@ -1,7 +1,7 @@
 import { mapGet } from "../../kernel/index.ts";
 import type { ApiResponse, CreateRequest, PatchRequest, Status, UpdateRequest } from "../../machinery/api.ts";
 import { nameSuffix } from "../../machinery/hash.ts";
-import type { KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
+import type { Binding, KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
 import { isDeleting, keyFor, keyOf, withMeta } from "../../machinery/meta.ts";
 import { resourceNamed } from "../../machinery/resources.ts";
 import { alreadyExists, badRequest, methodNotAllowed, objectResponse } from "../../machinery/status.ts";
@@ -19,6 +19,7 @@ import type { Allocation, Next, Stage } from "../types.ts";
 import { uidFor } from "./admission-host.ts";
 import { answer, plainFailure, refusal, storeFailure } from "./answers.ts";
 import { admissionRefusal, admit, contextOf, invalidity } from "./chain.ts";
+import { withDryAllocation } from "./dry-run.ts";
 import { startEviction } from "./eviction.ts";
 import { managed } from "./managing.ts";
 import { QUOTAS, quotasFor } from "./quota.ts";
@@ -39,11 +40,26 @@ type Creating = Extract<Stage, { readonly kind: "create" }>;
 /** A create of an object, or of a binding or an eviction of a pod (apiserver endpoints/handlers/create.go). */
 export function startCreate(turn: ServerTurn, flight: FlightDraft, request: CreateRequest): Next | null {
   const { resource, subresource, namespace, name, object } = request;
+  if (resource === "bindings") {
+    flight.request = { ...request, resource: "pods", subresource: "binding", name: object.metadata.name };
+    return object.metadata.name === ""
+      ? refusal(badRequest("Name parameter required."))
+      : startCreate(turn, flight, flight.request);
+  }
   if (subresource === "") return createObject(turn, flight, request);
   if (resource === "pods" && subresource === "eviction") return startEviction(turn, flight, request);
   if (resource !== "pods" || subresource !== "binding") return refusal(methodNotAllowed(resource, "create"));
   if (object.metadata.name !== name) return refusal(badRequest("name in URL does not match name in Binding object"));
+  const flaw = isSent(request) ? targetFlaw(object as Binding) : null;
+  if (flaw !== null) return refusal(plainFailure(500, flaw));
   return beginWrite(turn, flight, "pods", requestKey(resourceNamed("pods"), namespace, name));
+}
+
+/** core/validation, ValidatePodBinding. */
+function targetFlaw({ target }: Partial<Binding>): string | null {
+  if (target?.kind && target.kind !== "Node")
+    return `target.kind: Unsupported value: ${JSON.stringify(target.kind)}: supported values: "Node", "<empty>"`;
+  return target?.name ? null : "target.name: Required value";
 }
 
 /** An apply or an update has found no object of its name, and so creates one. */
@@ -77,10 +93,12 @@ function createFlaw(request: CreateRequest): Status | null {
   const given = object.metadata.namespace;
   if (isPlaced(request) && given !== undefined && given !== "" && given !== namespace)
     return badRequest("the namespace of the provided object does not match the namespace sent on the request");
-  // etcd3/store.go, ErrResourceVersionSetOnCreate.
-  if ((object.metadata.resourceVersion ?? "") !== "" && request.instead?.verb !== "update")
-    return plainFailure(500, "resourceVersion should not be set on objects to be created");
-  return null;
+  return isSent(request) || !object.metadata.resourceVersion ? null : versionSet();
+}
+
+/** etcd3/store.go, ErrResourceVersionSetOnCreate. */
+function versionSet(): Status {
+  return plainFailure(500, "resourceVersion should not be set on objects to be created");
 }
 
 /** The store has answered with the namespace of a create. If there is none, admission refuses the request. */
@@ -118,6 +136,9 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   const said = reviewed(turn, flight, "validating", "CREATE", object, null);
   if (said.kind === "ask") return askWebhook(turn, flight, said.ask, { kind: "create" });
   if (said.kind === "refused") return refusal(said.status);
+  // Only the store looks at a client's version, and only if it is a number.
+  if (request.instead === undefined && !request.dryRun && /^0*[1-9]\d*$/.test(given.metadata.resourceVersion ?? ""))
+    return refusal(versionSet());
   const large = sizeRefusal(turn, flight, object);
   if (large !== null) return refusal(large);
   const stored = toStorage(turn, flight, object);
@@ -194,7 +215,11 @@ export function tryCreate(
   allocation: Allocation | null,
 ): Next | null {
   const { resource, dryRun } = flight.request as CreateRequest;
-  if (dryRun) return answer(createdResponse(turn, flight, object));
+  if (dryRun && !isSent(flight.request)) return answer(createdResponse(turn, flight, object));
+  if (dryRun)
+    return mapGet(turn.cacheOf(resource)!.objects, keyOf(object)) === undefined
+      ? answer(createdResponse(turn, flight, withDryAllocation(turn, object)))
+      : refusal(alreadyExists(resource, object.metadata.name));
   const call = createIfAbsent(storeKey(resource, keyOf(object)), turn.encode(object));
   return askStore(turn, flight, { kind: "create", object, tries, allocation }, call);
 }

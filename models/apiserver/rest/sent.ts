@@ -3,11 +3,13 @@
  * of the cluster send objects that need none of this.
  */
 import type { ApiRequest, Status } from "../../machinery/api.ts";
-import type { KubeObject } from "../../machinery/kinds/index.ts";
+import type { KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { structOfKind } from "../../machinery/types/index.ts";
 import { typeErrorsOf } from "../kinds/decoding.ts";
+import { invalidAll } from "../kinds/fields.ts";
+import { pathSegment } from "../kinds/names.ts";
 import { canonical, encoded, keepingUnchanged, withoutDisabled } from "../kinds/stored/forms.ts";
 import type { FieldError, Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
@@ -78,6 +80,48 @@ export function undecodable(request: ApiRequest, object: KubeObject, flaw: strin
   return invalid("", "", "", [{ field: "patch", reason: "FieldValueInvalid", message }]);
 }
 
+/** The answer to an object whose name is not that of the URL (endpoints/handlers/rest.go, checkName). */
+export function wrongName(given: string | undefined, name: string): Status {
+  return badRequest(
+    given
+      ? `the name of the object (${given}) does not match the name on the URL (${name})`
+      : `the name of the object (${name} based on URL) was undeterminable: name must be provided`,
+  );
+}
+
+/**
+ * The metadata of a client's update. What it says about a deletion stays, so that validation refuses it, and it can take
+ * `generateName` away (rest/update.go, BeforeUpdate).
+ *
+ * @param kept the object with all metadata that a component could not change
+ */
+export function withSentMeta(kept: KubeObject, { metadata: sent }: KubeObject): KubeObject {
+  const { selfLink: _, generateName: __, ...metadata } = kept.metadata as ObjectMeta & { readonly selfLink?: string };
+  const { deletionTimestamp, deletionGracePeriodSeconds } = sent;
+  return {
+    ...kept,
+    metadata: {
+      ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }),
+      ...metadata,
+      ...(deletionGracePeriodSeconds === undefined ? {} : { deletionGracePeriodSeconds }),
+      ...(sent.generateName === undefined ? {} : { generateName: sent.generateName }),
+    },
+  };
+}
+
+/** The kinds whose deletion is answered with the object (ReturnDeletedObject of pkg/registry). */
+const RETURNED: readonly string[] = [
+  ...["Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodTemplate", "ResourceQuota", "Service"],
+  ...["ServiceAccount", "CSIDriver", "CSINode", "StorageClass", "VolumeAttachment", "VolumeAttributesClass"],
+  ...["DeviceClass", "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice"],
+];
+
+/** Whether the client gets the object that its request has removed, and not a status. */
+export function getsRemoved(request: ApiRequest, { apiVersion, kind }: KubeObject): boolean {
+  const isBuiltIn = structOfKind(apiVersion, kind) !== undefined;
+  return request.verb === "delete" && request.dryRun !== undefined && isBuiltIn && RETURNED.includes(kind);
+}
+
 /** Completes a prepared object, if a client has sent it. */
 export function stamped(
   turn: ServerTurn,
@@ -101,6 +145,9 @@ export function withSentErrors(
   if (!isSent(request) || errors.some(({ reason }) => reason === "FieldValueTypeInvalid")) return errors;
   const { subresource, apiVersion = object.apiVersion } = request as Extract<ApiRequest, { verb: "update" }>;
   const all = [...errors, ...(strategy.validateSent?.(object, old, { subresource, apiVersion }) ?? [])];
+  const { generateName } = object.metadata;
+  if (old !== null && generateName && generateName !== old.metadata.generateName)
+    invalidAll(all, "metadata.generateName", generateName, pathSegment(`${generateName}a`));
   if (all.length === 0 && subresource === "")
     for (const text of strategy.warnings?.(object, old) ?? []) warn(flight, text);
   return all;

@@ -27,20 +27,24 @@ import { appliedTo, managed } from "./managing.ts";
 import type { Outcome } from "./outcome.ts";
 import { reviewed } from "./reviews.ts";
 import { scaled, scaleOf } from "./scale.ts";
-import { decodedObject, isSent, sizeRefusal, stamped, undecodable, withSentErrors } from "./sent.ts";
+import {
+  decodedObject,
+  isSent,
+  sizeRefusal,
+  stamped,
+  undecodable,
+  withSentErrors,
+  withSentMeta,
+  wrongName,
+} from "./sent.ts";
 
 type Updating = UpdateRequest | PatchRequest;
 
 /** What an update or a patch does to an object (registry/store.go, Update). */
 export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, existing: KubeObject | null): Outcome {
   const { resource, name } = request;
-  const wanted = uidOf(request);
-  // An update checks the UID even if there is no such object (etcd3/store.go, GuaranteedUpdate); a patch does not.
-  if (
-    wanted !== null &&
-    wanted !== (existing?.metadata.uid ?? "") &&
-    (existing !== null || request.verb === "update")
-  ) {
+  const wanted = isUidChecked(turn, request, existing) ? uidOf(request) : null;
+  if (wanted !== null && wanted !== (existing?.metadata.uid ?? "")) {
     turn.note(note.uidConflict);
     return refusal(uidConflict(resource, name, wanted, existing?.metadata.uid ?? ""));
   }
@@ -48,7 +52,9 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   const strategy = turn.strategyFor(resource, existing);
   // A client's patch is about the object as the client reads it.
   const live = isSent(request) ? encoded(existing) : existing;
-  const asked = isApply(request) ? appliedTo(turn, flight, strategy, request, live) : askedFor(request, live, strategy);
+  const asked = isApply(request)
+    ? appliedTo(turn, flight, strategy, aboutWhole(request, live, strategy), live)
+    : askedFor(request, live, strategy);
   if (asked === undefined) return refusal(failure("Invalid", 422, UNPROCESSABLE));
   if (isStatus(asked)) return refusal(asked);
   // The strategy of a custom resource has its own error for that.
@@ -89,7 +95,9 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   if (large !== null) return refusal(large);
   if (request.subresource === "scale") turn.note(note.scaled);
   if (request.subresource === "finalize") turn.note(note.namespaceFinalized);
-  return { kind: "put", object, thenRemove: false };
+  // The store's object gets its defaults again when it is read.
+  const isPartial = isSent(request) && request.subresource !== "";
+  return { kind: "put", object: isPartial ? strategy.defaults(object) : object, thenRemove: false };
 }
 
 /** The object of a component, with its defaults and its managers. */
@@ -106,7 +114,7 @@ function completed(
 
 /** An apply creates an object that does not exist. For some kinds, a client's update does so too. */
 function withoutObject(turn: ServerTurn, flight: Flight, request: Updating): Outcome {
-  if (isApply(request)) return appliedAnew(turn, flight, request);
+  if (isApply(request) && request.subresource !== "scale") return appliedAnew(turn, flight, request);
   const { resource, name, namespace, subresource } = request;
   if (request.verb !== "update" || !isSent(request) || subresource !== "") return refusal(notFound(resource, name));
   const { object } = request;
@@ -119,9 +127,18 @@ function withoutObject(turn: ServerTurn, flight: Flight, request: Updating): Out
 
 type ApplyRequest = PatchRequest & { readonly type: "apply" };
 
-/** Whether the request is a server-side apply to an object. A scale is too small for that, and is merged. */
+/** Whether the request is a server-side apply to an object. A component's apply to a scale is merged. */
 function isApply(request: Updating): request is ApplyRequest {
-  return request.verb === "patch" && request.type === "apply" && request.subresource !== "scale";
+  return request.verb === "patch" && request.type === "apply" && (request.subresource !== "scale" || isSent(request));
+}
+
+/** An apply to a scale is one to the replicas of its object (managedfields, ScaleHandler). */
+function aboutWhole(request: ApplyRequest, { apiVersion, kind }: KubeObject, { scale }: Strategy): ApplyRequest {
+  if (request.subresource !== "scale") return request;
+  const given = request.patch as unknown as Scale;
+  const bare = { apiVersion, kind, metadata: { name: given.metadata.name ?? request.name } };
+  const whole = given.spec?.replicas === undefined ? bare : scaled(bare, given, scale);
+  return { ...request, patch: whole as unknown as Json };
 }
 
 export function isStatus(value: KubeObject | Status): value is Status {
@@ -133,10 +150,25 @@ function appliedAnew(turn: ServerTurn, flight: Flight, request: ApplyRequest): O
   const config = request.patch as unknown as KubeObject;
   const object = appliedTo(turn, flight, turn.strategyFor(request.resource, config), request, null);
   if (isStatus(object)) return refusal(object);
-  const { namespace = request.namespace } = object.metadata;
+  const { namespace = request.namespace, uid } = object.metadata;
+  if (uid && isSent(request) && request.subresource === "") {
+    const message = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
+    return refusal(conflict(request.resource, request.name, message));
+  }
   const misnamed = nameFlaw(request, namespace === "" ? object : withMeta(object, { namespace }));
   if (request.subresource !== "") return refusal(notFound(request.resource, request.name));
   return misnamed === null ? { kind: "create", object } : refusal(misnamed);
+}
+
+/**
+ * An update checks the UID even if it would create the object (etcd3/store.go, GuaranteedUpdate). In a client's patch,
+ * another UID is an invalid change.
+ */
+function isUidChecked(turn: ServerTurn, request: Updating, existing: KubeObject | null): boolean {
+  if (request.verb === "patch") return existing !== null && (!isSent(request) || request.subresource === "scale");
+  return (
+    existing !== null || !isSent(request) || turn.strategyFor(request.resource, request.object).createsOnUpdate === true
+  );
 }
 
 /** The UID that the object must have, or null if the request names none. */
@@ -150,11 +182,13 @@ function uidOf(request: Updating): string | null {
 const UNPROCESSABLE = "the server rejected our request due to an error in our request";
 
 /** The whole object that the client asks for. Undefined: its patch cannot be applied. */
-function askedFor(request: Updating, existing: KubeObject, { scale, type }: Strategy): KubeObject | undefined {
+function askedFor(request: Updating, existing: KubeObject, { scale, type }: Strategy): KubeObject | Status | undefined {
   const isScale = request.subresource === "scale";
   const asked =
     request.verb === "update" ? request.object : patched(request, isScale ? scaleOf(existing, scale) : existing, type);
   if (asked === undefined) return undefined;
+  if (isScale && isSent(request) && asked.metadata.name !== request.name)
+    return wrongName(asked.metadata.name, request.name);
   if (isScale)
     return scaled(existing, { ...asked, spec: { replicas: (asked as Scale).spec?.replicas ?? 0 } } as Scale, scale);
   const placed = inNamespace(asked, existing.metadata.namespace);
@@ -208,8 +242,7 @@ const APPLY: Readonly<Record<PatchRequest["type"], Apply>> = {
  */
 function nameFlaw({ name, namespace, resource, subresource }: Updating, { metadata }: KubeObject): Status | null {
   if (subresource === "scale") return null;
-  if (metadata.name !== name)
-    return badRequest(`the name of the object (${metadata.name}) does not match the name on the URL (${name})`);
+  if (metadata.name !== name) return wrongName(metadata.name, name);
   if (resourceNamed(resource).namespaced && namespace !== "" && metadata.namespace !== namespace)
     return badRequest(
       `the namespace of the object (${metadata.namespace ?? ""}) does not match the namespace on the request (${namespace})`,
@@ -223,11 +256,12 @@ function nameFlaw({ name, namespace, resource, subresource }: Updating, { metada
  */
 function versionConflictOf(
   turn: ServerTurn,
-  { resource, name, verb, subresource }: Updating,
+  request: Updating,
   strategy: Strategy,
   object: KubeObject,
   existing: KubeObject,
 ): Status | null {
+  const { resource, name, verb, subresource } = request;
   const version = object.metadata.resourceVersion ?? "";
   if (version === "" || version === "0") {
     if (verb === "patch" || subresource === "scale" || strategy.resource.unconditionalUpdate) return null;
@@ -236,13 +270,16 @@ function versionConflictOf(
     return invalid(resource, resource.split(".")[0]!, name, [{ ...flaw, message }]);
   }
   if (version === existing.metadata.resourceVersion) return null;
+  if (isSent(request) && !/^\d+$/.test(version))
+    return failure("", 500, `strconv.ParseUint: parsing ${JSON.stringify(version)}: invalid syntax`);
   turn.note(note.versionConflict);
   return conflict(resource, name);
 }
 
 /** An update changes no status, and an update of the status nothing else (rest/update.go, BeforeUpdate). */
-function prepared({ subresource }: Updating, strategy: Strategy, object: KubeObject, old: KubeObject): KubeObject {
-  const kept = withKeptMeta(object, old);
+function prepared(request: Updating, strategy: Strategy, object: KubeObject, old: KubeObject): KubeObject {
+  const { subresource } = request;
+  const kept = isSent(request) ? withSentMeta(withKeptMeta(object, old), object) : withKeptMeta(object, old);
   if (subresource === "status") return strategy.prepareForStatusUpdate(kept, old);
   const own = subresource === "" ? undefined : strategy.subresource?.(subresource);
   return own === undefined ? strategy.prepareForUpdate(kept, old) : own.prepare(kept, old);

@@ -17,13 +17,15 @@ import { storeKey } from "../storage/keys.ts";
 import { deleteIfAt, getKey, valueInstead, writeIfAt } from "../storage/requests.ts";
 import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Allocation, Change, Flight, Next, ObjectWrite, Stage } from "../types.ts";
-import { answer, refusal, storeFailure } from "./answers.ts";
+import { answer, deleted, refusal, storeFailure } from "./answers.ts";
 import { bindingOf } from "./binding.ts";
 import { deletionOf, removalOf } from "./deletion.ts";
 import { checkAndDecrement, markEvicted } from "./disruption.ts";
+import { withDryAllocation } from "./dry-run.ts";
 import type { Outcome } from "./outcome.ts";
 import { chargedQuota } from "./quota.ts";
 import { askWebhook, deletionHalt } from "./reviews.ts";
+import { getsRemoved, isSent } from "./sent.ts";
 import { failed, giveBack, planOf, releasedBy, revert, take } from "./services.ts";
 import { answerOfUpdate, updateOf } from "./update.ts";
 import { versionedOutcome } from "./versioned-outcome.ts";
@@ -93,10 +95,25 @@ export function attempt(
   // registry/store.go, Delete: only the object in the store shows whether it can be removed at once.
   if (outcome.kind === "remove" && fromCache && isDeletion(flight, change)) return readFirst(turn, flight, write);
   assert(existing !== null, "a write of an object that does not exist must be refused");
-  if (isDryRun(flight)) return answer(answerOfPut(turn, flight, change, outcome.object));
+  if (isDryRun(flight)) return answer(dryAnswer(turn, flight, change, outcome, existing));
   if (resource === "services" && change.kind === "request" && outcome.kind === "put" && !outcome.thenRemove)
     return updateService(turn, flight, write, outcome.object, existing, fromCache);
   return askToWrite(turn, flight, write, outcome, existing, null);
+}
+
+function dryAnswer(
+  turn: ServerTurn,
+  flight: Flight,
+  change: Change,
+  outcome: Extract<Outcome, { readonly kind: "put" | "remove" }>,
+  existing: KubeObject,
+): ApiResponse {
+  const { request } = flight;
+  const isGone = outcome.kind === "remove" || outcome.thenRemove;
+  if (request.verb === "delete" && isGone && !getsRemoved(request, existing))
+    return deleted(request.resource, existing);
+  if (!isSent(request)) return answerOfPut(turn, flight, change, outcome.object);
+  return answerOfPut(turn, flight, change, atRevision(withDryAllocation(turn, outcome.object), revisionOf(existing)));
 }
 
 function askToWrite(
@@ -175,7 +192,7 @@ function sameFields(one: object, two: object, except: string): boolean {
 }
 
 function isDryRun({ request }: Flight): boolean {
-  return (request.verb === "update" || request.verb === "patch" || request.verb === "create") && request.dryRun;
+  return "dryRun" in request && request.dryRun === true;
 }
 
 function outcomeOf(
@@ -282,6 +299,7 @@ function written(turn: ServerTurn, flight: FlightDraft, stage: Writing, object: 
 function afterWrite(turn: ServerTurn, flight: Flight, stage: Writing, object: KubeObject): Next {
   const { change } = stage.write;
   const isGone = stage.object === null;
+  if (isGone && getsRemoved(flight.request, object)) return answer(objectResponse(object));
   switch (change.kind) {
     case "request":
       if (flight.request.verb === "delete") return { kind: "deleted", object, isGone };

@@ -20,13 +20,25 @@ export function asSent(resource: ServedResource, object: KubeObject): KubeObject
   return sent;
 }
 
-/** The warnings about what a request has stored, although nothing in the simulation acts on it. */
+const DEPRECATED: Readonly<Record<string, string>> = {
+  endpoints: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
+  componentstatuses: "v1 ComponentStatus is deprecated in v1.19+",
+};
+
+/** registry/batch/job/storage, deleteOptionWarnings. */
+const PODS_STAY =
+  "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning";
+
+/** The warnings about a resource, and about what a request has stored although nothing in the simulation acts on it. */
 export function warningsAboutStored(
   resource: ServedResource,
   request: ApiRequest,
   response: ApiResponse,
 ): readonly string[] {
+  if (resource.defined !== undefined) return [];
+  if (request.verb === "delete" && resource.name === "jobs" && request.options.propagationPolicy === undefined)
+    return [PODS_STAY];
   const isWrite = request.verb === "create" || request.verb === "update" || request.verb === "patch";
-  if (!isWrite || request.subresource !== "" || response.kind !== "object" || resource.defined !== undefined) return [];
-  return noEffectWarnings(response.object);
+  const isStored = isWrite && request.subresource === "" && response.kind === "object";
+  return [DEPRECATED[resource.name] ?? [], isStored ? noEffectWarnings(response.object) : []].flat();
 }

@@ -1,4 +1,6 @@
 import { typeErrorsOf } from "../../../models/apiserver/kinds/decoding.ts";
+import { canonical } from "../../../models/apiserver/kinds/stored/forms.ts";
+import { wrongName } from "../../../models/apiserver/rest/sent.ts";
 import type { PatchRequest } from "../../../models/machinery/api.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../../models/machinery/status.ts";
@@ -6,7 +8,7 @@ import { structOfKind } from "../../../models/machinery/types/index.ts";
 import { renderPath } from "../../harness/schema.ts";
 import { parseYaml } from "../manifests/yaml.ts";
 import { BODY_TYPES, parseBody } from "./bodies.ts";
-import { toStoredVersion } from "./conversions.ts";
+import { storedVersion, toStoredVersion } from "./conversions.ts";
 import type { KindName } from "./discovery/resources.ts";
 import { duplicateFields, fieldsInOrder } from "./duplicates.ts";
 import { type HttpRequest, headerOf } from "./http.ts";
@@ -90,8 +92,8 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
   }
   const metadata = body["metadata"] ?? {};
   if (!isObject(metadata)) throw new StatusError(badRequest("metadata has to be an object"));
-  // The name is in the path of a subresource, and missing if the server has to make one.
-  const named = { ...metadata, name: metadata["name"] ?? (place.subresource === "" ? "" : place.name) };
+  // The name is missing if the server has to make one. A request for a token needs none.
+  const named = { ...metadata, name: metadata["name"] ?? (place.subresource === "token" ? place.name : "") };
   const { value, unknown } = pruneUnknownFields(wanted, schemaAt(place), {
     ...body,
     ...given,
@@ -103,9 +105,11 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
     directiveIn(query, http.method === "PUT" ? "UpdateOptions" : "CreateOptions"),
     (text) => unreadable(wanted, wanted, text),
   );
-  const mistyped = mistypedIn(apiVersion, value);
-  if (mistyped !== undefined) throw new StatusError(unreadable(wanted, wanted, mistyped));
   const object = value as unknown as KubeObject;
+  const flaw = mistypedIn(apiVersion, value) ?? canonical(object).unparsed[0];
+  if (flaw !== undefined) throw new StatusError(unreadable(wanted, wanted, flaw));
+  if (http.method === "PUT" && named.name !== place.name)
+    throw new StatusError(wrongName(object.metadata.name, place.name));
   return { value: wanted.kind === place.resource.kind ? toStoredVersion(place.resource, object) : object, warnings };
 }
 
@@ -133,7 +137,7 @@ export function patchInBody(
 ): WriteBody<Json> {
   const body = (bodyOf(http) ?? null) as Json;
   const directive = directiveIn(query, "PatchOptions");
-  if (type === "json") return { value: operationsIn(body), warnings: [] };
+  if (type === "json") return { value: operationsIn(body).map((one) => storedOperation(place, one)), warnings: [] };
   if (!isObject(body)) throw new StatusError(badRequest("the body of the request has to be an object"));
   const wanted = kindAt(place);
   const { value, unknown } = pruneUnknownFields(wanted, schemaAt(place), body as Json);
@@ -149,16 +153,34 @@ export function patchInBody(
 /** The most operations of a JSON patch (endpoints/handlers/patch.go, maxJSONPatchOperations). */
 const OPERATIONS_MAX = 10_000;
 
-function operationsIn(body: Json): Json {
+function operationsIn(body: Json): readonly Operation[] {
   if (!Array.isArray(body) || !body.every(isObject))
     throw new StatusError(badRequest("error decoding patch: a JSON patch has to be a list of objects"));
-  if (body.length <= OPERATIONS_MAX) return body as Json;
+  if (body.length <= OPERATIONS_MAX) return body as readonly Operation[];
   throw tooLarge(`The allowed maximum operations in a JSON patch is ${OPERATIONS_MAX}, got ${body.length}`);
+}
+
+type Operation = Readonly<Record<string, Json>>;
+
+const PERCENTAGE = "/spec/targetCPUUtilizationPercentage";
+
+/** An operation of a JSON patch, with its field as the stored version has it. */
+function storedOperation({ resource }: ResourcePath, operation: Operation): Operation {
+  const { path, value = null } = operation;
+  if (resource.defined !== undefined || storedVersion(resource) === resource.apiVersion || typeof path !== "string")
+    return operation;
+  if (path === PERCENTAGE) {
+    const { spec } = toStoredVersion(resource, { spec: { targetCPUUtilizationPercentage: value } as Operation });
+    return { ...operation, path: "/spec/metrics", value: spec["metrics"] ?? null };
+  }
+  const [, name = "", ...rest] = path.split("/");
+  const [[stored = name, converted = value] = []] = Object.entries(toStoredVersion(resource, { [name]: value }));
+  return { ...operation, path: ["", stored, ...rest].join("/"), ...("value" in operation ? { value: converted } : {}) };
 }
 
 /** An apply has to name its object, and cannot have unknown fields (managedfields internal/structuredmerge.go). */
 function applyIn(place: ResourcePath, value: Json, unknown: readonly string[]): Json {
-  const { resource, name } = place;
+  const { resource } = place;
   const config = value as unknown as KubeObject;
   const { group, version, kind } = kindAt(place);
   if (config.apiVersion !== (group === "" ? version : `${group}/${version}`) || config.kind !== kind)
@@ -172,8 +194,7 @@ function applyIn(place: ResourcePath, value: Json, unknown: readonly string[]): 
     const what = `${config.metadata?.namespace ?? ""}/${own}; ${typeName(config.apiVersion, config.kind)}`;
     throw new StatusError(failure("", 500, `failed to create typed patch object (${what}): ${text}`));
   }
-  const metadata = { ...config.metadata, name: config.metadata?.name ?? name };
-  const named = { ...config, metadata };
+  const named = { ...config, metadata: config.metadata ?? {} };
   return (kind === resource.kind ? toStoredVersion(resource, named) : named) as unknown as Json;
 }
 
