@@ -29,6 +29,8 @@ const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}ts
 });
 process.exitCode = status ?? 1;
 
+if (status === 0) await (await import("./build-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
+
 // `exports` leads the paths of earlier releases to these modules. No other file can be imported by its path.
 cpSync(`${top}compat.json`, `${top}dist/compat.json`);
 for (const path of RELEASED.keys()) {

@@ -23,7 +23,9 @@ const JOBS = [
 export async function besideApiServer(): Promise<readonly Omit<Figure, "ratio">[]> {
   const folder = process.env[ASSETS];
   if (folder === undefined)
-    return [{ name: "serve peer", value: 0, unit: "figures", note: `skipped: ${ASSETS} names no kube-apiserver and etcd` }];
+    return [
+      { name: "serve peer", value: 0, unit: "figures", note: `skipped: ${ASSETS} names no kube-apiserver and etcd` },
+    ];
   const ours: number[][] = [];
   const theirs: number[][] = [];
   for (let round = 0; round < ROUNDS; round++) {
@@ -32,7 +34,9 @@ export async function besideApiServer(): Promise<readonly Omit<Figure, "ratio">[
   }
   const from = PACKAGE_PROGRAM === undefined ? "a checkout" : "a package";
   return JOBS.map(([job, unit, what], i) => {
-    const [own, peer] = [ours, theirs].map((rounds) => rounds.map((one) => one[i]!).sort((a, b) => a - b)[ROUNDS >> 1]!);
+    const [own, peer] = [ours, theirs].map(
+      (rounds) => rounds.map((one) => one[i]!).sort((a, b) => a - b)[ROUNDS >> 1]!,
+    );
     const note = `${own!.toFixed(2)} ${unit} from ${from}, ${peer!.toFixed(2)} ${unit} for kube-apiserver with etcd; ${what}`;
     return { name: `serve ${job}`, value: own! / peer!, unit: "of the peer", note };
   });
@@ -43,7 +47,9 @@ async function measure(served: ServedProcess): Promise<number[]> {
   try {
     const { seconds, processorSeconds } = served.ready;
     // No controller creates it.
-    await served.ask("POST", "/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } }).catch(() => {});
+    await served
+      .ask("POST", "/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } })
+      .catch(() => {});
     const writes = [await createPods(served, PODS), await patchPods(served, PODS)];
     return [seconds, processorSeconds, ...writes.map((taken) => (1000 * taken.processorSeconds) / PODS)];
   } finally {

@@ -37,7 +37,9 @@ export class ServedProcess {
     this.#stop = stop;
     this.ready = { seconds, processorSeconds: this.#processorSeconds() };
     const { clusters, users } = parseValue(readFileSync(kubeconfig, "utf8")) as {
-      clusters: [{ cluster: { server: string; "certificate-authority"?: string; "certificate-authority-data": string } }];
+      clusters: [
+        { cluster: { server: string; "certificate-authority"?: string; "certificate-authority-data": string } },
+      ];
       users: [{ user: { token: string } }];
     };
     const { server, "certificate-authority": file, "certificate-authority-data": data } = clusters[0].cluster;
@@ -121,7 +123,10 @@ export function createPods(served: ServedProcess, pods: number): Promise<Taken> 
   return served.times(pods, (index) =>
     served.ask("POST", PODS, {
       metadata: { name: `pod-${index}`, labels: { app: `app-${index % 100}` } },
-      spec: { automountServiceAccountToken: false, containers: [{ name: "main", image: "registry.example.com/app:1" }] },
+      spec: {
+        automountServiceAccountToken: false,
+        containers: [{ name: "main", image: "registry.example.com/app:1" }],
+      },
     }),
   );
 }

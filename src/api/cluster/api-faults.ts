@@ -34,7 +34,8 @@ export function performApiFault(world: World<ClusterTypes>, operation: ApiFaultO
   const { atMs: _, durationMs, ...fault } = operation;
   const view = { objects: <O extends KubeObject>(resource: string) => currentObjects<O>(world.processes, resource) };
   try {
-    const named = fault.resource === undefined ? fault : { ...fault, resource: resolveResource(view, fault.resource).name };
+    const named =
+      fault.resource === undefined ? fault : { ...fault, resource: resolveResource(view, fault.resource).name };
     commandApiServers(world, { name: `${fault.kind}-${index}`, fault: named, lastsUs: Math.round(durationMs * 1000) });
     world.countFault(fault.kind);
   } catch (error) {
@@ -54,7 +55,7 @@ interface ApiFaultEpisode {
 /** In every second run, a gap in the programs' watches, or a stale server and a restart of a program. */
 export function apiFaultEpisode(ids: readonly ProcessId[], chaosMs: number): Arbitrary<ApiFaultEpisode> {
   const none = fc.constant({ workload: [], faults: [] });
-  if (chaosMs <= 2 * FIRST_MS) return none;
+  if (ids.length === 0 || chaosMs <= 2 * FIRST_MS) return none;
   const episode = fc
     .record({
       kind: fc.constantFrom("staleApiServer", "watchGap"),

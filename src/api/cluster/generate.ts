@@ -14,6 +14,7 @@ import { inTimeOrder, weighted } from "../../suites/shared/arbitrary.ts";
 import type { ClientRequest } from "../clients/requests.ts";
 import type { FaultFreeRun } from "../fault-points.ts";
 import { requestsAndFaults } from "../faults.ts";
+import { apiFaultEpisode } from "./api-faults.ts";
 import { withAccountSettings } from "./service-account.ts";
 import type { ClusterSetup, OperatorScenario } from "./suite.ts";
 
@@ -73,12 +74,14 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
     };
     if (ids.length === 0) return fc.constant(scenario);
     const targets = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: FAULT_POINTS };
-    return requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, targets).map((more) => {
+    // Stale servers and gaps in watches are messages that are held back, so they come with `clog`.
+    const episode = apiFaultEpisode(targets.kinds.includes("clog") ? ids : [], chaosMs);
+    return fc.tuple(requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, targets), episode).map(([more, api]) => {
       const { workload, faults } = more as Pick<OperatorScenario, "faults"> & { readonly workload: ClientRequest[] };
       return {
         ...scenario,
-        workload: inTimeOrder([...scenario.workload, ...workload], chaosMs),
-        faults: inTimeOrder([...scenario.faults, ...faults], chaosMs),
+        workload: inTimeOrder([...scenario.workload, ...workload, ...api.workload], chaosMs),
+        faults: inTimeOrder([...scenario.faults, ...faults, ...api.faults], chaosMs),
       };
     });
   });

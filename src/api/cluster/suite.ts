@@ -29,6 +29,7 @@ import { toKebabCase } from "../names.ts";
 import { applySettings, type ProgramSettings } from "../program-settings.ts";
 import { type ConditionContext, runningProcesses } from "../properties.ts";
 import { guardProperties } from "../sandbox-limits.ts";
+import { type ApiFaultOperation, ApiFaultOperationSchema, isApiFault, performApiFault } from "./api-faults.ts";
 import type { ContainerTypes } from "./container.ts";
 import { inClusterConfig } from "./container.ts";
 import { operatorScenario } from "./generate.ts";
@@ -70,7 +71,7 @@ export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes> exte
   readonly settleMs?: number;
 }
 
-export type OperatorOperation = ClusterOperation | ClientRequest;
+export type OperatorOperation = ClusterOperation | ClientRequest | ApiFaultOperation;
 export type OperatorScenario = Scenario<ClusterSpec, OperatorOperation>;
 export type OperatorSuite = Suite<OperatorTypes, ClusterSpec, OperatorOperation, OperatorScenario>;
 
@@ -114,7 +115,10 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
   const schema = Schema.Struct({
     ...clusterFields,
     suite: Schema.Literal(id),
-    workload: withDefault(Schema.Array(Schema.Union([OperationSchema, requestSchema(asked)])), []),
+    workload: withDefault(
+      Schema.Array(Schema.Union([OperationSchema, requestSchema(asked), ...ApiFaultOperationSchema.members])),
+      [],
+    ),
   });
   const base = CLUSTER_SUITE_BASE as unknown as OperatorSuite;
   return {
@@ -144,6 +148,7 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
     },
     perform(world, operation, index) {
       if (operation.kind === "request") world.request(operation.to, requestId(index, 0), request!(operation.n));
+      else if (isApiFault(operation)) performApiFault(world as unknown as World<ClusterTypes>, operation, index);
       else performOperation(world as unknown as World<ClusterTypes>, operation, index);
     },
     probe(world, poll) {
@@ -181,9 +186,10 @@ function objectsOf(
   return read;
 }
 
-/** The scenario without the requests to programs. */
+/** The scenario without the operations that concern programs. */
 function ofCluster(scenario: OperatorScenario): ClusterScenario {
-  const isOfCluster = (operation: OperatorOperation): operation is ClusterOperation => operation.kind !== "request";
+  const isOfCluster = (operation: OperatorOperation): operation is ClusterOperation =>
+    operation.kind !== "request" && !isApiFault(operation);
   return { ...scenario, workload: scenario.workload.filter(isOfCluster) };
 }
 

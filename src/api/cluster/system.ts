@@ -1,6 +1,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
-import { strategyWithRules } from "../../cluster/http/validation-rules.ts";
+import { withApiFaults } from "../../cluster/api-faults/machine.ts";
+import { rulesWithCel } from "../../cluster/http/admission-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { apiServerWith } from "../../cluster/system/api-server-machine.ts";
 import { clusterWithGuests } from "../../cluster/system/guests.ts";
@@ -43,7 +44,7 @@ export function isPacket(message: OperatorTypes["message"]): message is ProgramT
   return PACKETS.has(message.kind);
 }
 
-const SERVER = apiServerWith({ strategyFor: strategyWithRules });
+const SERVER = apiServerWith(rulesWithCel(true));
 
 /**
  * A cluster whose API servers also speak http, and programs on hosts of their own.
@@ -59,7 +60,8 @@ export function operatorSystem(
   const isOfProgram = new Set<ProcessId>(ids);
   const machine = containerMachine as unknown as Machine<OperatorTypes>;
   const guests = programs.map((config) => ({ id: config.id, host: config.id, machine, config }));
-  const api = { machine: withHttpApi(SERVER, ids, hasAccount), webhooks: WEBHOOK_PROCESS };
+  const server = withApiFaults(SERVER, (client) => isOfProgram.has(client));
+  const api = { machine: withHttpApi(server, ids, hasAccount), webhooks: WEBHOOK_PROCESS };
   const cluster = clusterWithGuests<OperatorTypes>(hasAccount ? withAccountSettings(spec) : spec, api, guests);
   const fields = [...cluster.fields!, PROGRAM_FIELD];
   const programBit = 1 << (fields.length - 1);

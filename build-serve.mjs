@@ -1,0 +1,58 @@
+// Joins the compiled modules of `seatrial serve` into one. Loading a thousand modules took most of its start.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
+import { build } from "esbuild";
+
+/** These stay modules of their own: the program compares errors with the class of one, and the other knows its place. */
+const SHARED = /[/\\]loader[/\\](usage-error|project)\.js$/;
+
+/**
+ * Replaces the module of the command, and writes the licences of the libraries in it beside it.
+ *
+ * @param {string} entry the compiled command
+ */
+export async function bundleServe(entry) {
+  const licences = entry.replace(/\.js$/, ".licences.txt");
+  const { metafile } = await build({
+    entryPoints: [entry],
+    outfile: entry,
+    absWorkingDir: dirname(entry),
+    allowOverwrite: true,
+    bundle: true,
+    metafile: true,
+    format: "esm",
+    platform: "node",
+    target: "node20",
+    legalComments: "none",
+    banner: {
+      js: `// The licences of the libraries in this file are in ${relative(dirname(entry), licences)}.
+import { createRequire as createBundleRequire } from "node:module";
+const require = createBundleRequire(import.meta.url);`,
+    },
+    plugins: [
+      {
+        name: "separate modules",
+        setup({ onResolve }) {
+          onResolve({ filter: /./ }, ({ kind, path, resolveDir }) => {
+            const file = path.startsWith(".") ? resolve(resolveDir, path) : null;
+            if (kind !== "dynamic-import" && !SHARED.test(file ?? "")) return undefined;
+            return { external: true, path: file ? `./${relative(dirname(entry), file).replaceAll(sep, "/")}` : path };
+          });
+        },
+      },
+    ],
+  });
+  const packages = Object.keys(metafile.inputs).flatMap(
+    (file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? [],
+  );
+  writeFileSync(licences, [...new Set(packages)].map((path) => licenceOf(join(dirname(entry), path))).join("\n\n"));
+}
+
+/** @param {string} directory that of a package */
+function licenceOf(directory) {
+  const { name, version, license, author } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
+  const files = readdirSync(directory).filter((file) => /^(licen[sc]e|notice)/i.test(file));
+  const texts = files.map((file) => readFileSync(join(directory, file), "utf8").trim());
+  const by = author === undefined ? "" : `, by ${author.name ?? author}`;
+  return [`---- ${name} ${version} (${license}${by})`, ...texts].join("\n\n");
+}
