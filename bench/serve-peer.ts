@@ -5,14 +5,16 @@ import { createPods, PACKAGE_PROGRAM, patchPods, ServedProcess, statOf } from ".
 
 /** The folder with `kube-apiserver` and `etcd`, by the name that envtest has for it. */
 const ASSETS = "KUBEBUILDER_ASSETS";
-/** Few enough that the time which V8 needs to compile the server counts. */
-const PODS = 3000;
-const ROUNDS = 3;
+const PODS = 10_000;
+/** While these are created, V8 still compiles the server. */
+const FIRST = 2000;
+const STARTS = 3;
 
 const JOBS = [
   ["start", "s", "on the clock"],
   ["start CPU", "s", "CPU time"],
-  ["create", "ms", `CPU time for each of the first ${PODS} pods`],
+  ["first creates", "ms", `CPU time for each of the first ${FIRST} pods`],
+  ["create", "ms", `CPU time for each of ${PODS} pods, the first ones included`],
   ["patch", "ms", "CPU time for a merge patch of each"],
 ] as const;
 
@@ -28,30 +30,35 @@ export async function besideApiServer(): Promise<readonly Omit<Figure, "ratio">[
     ];
   const ours: number[][] = [];
   const theirs: number[][] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    ours.push(await measure(await ServedProcess.start("--bare")));
-    theirs.push(await measure(await startApiServer(folder)));
+  for (let round = 0; round < STARTS; round++) {
+    ours.push(await measure(await ServedProcess.start("--bare"), round === 0));
+    theirs.push(await measure(await startApiServer(folder), round === 0));
   }
   const from = PACKAGE_PROGRAM === undefined ? "a checkout" : "a package";
   return JOBS.map(([job, unit, what], i) => {
-    const [own, peer] = [ours, theirs].map(
-      (rounds) => rounds.map((one) => one[i]!).sort((a, b) => a - b)[ROUNDS >> 1]!,
-    );
+    const [own, peer] = [ours, theirs].map((rounds) => median(rounds.flatMap((one) => one[i] ?? [])));
     const note = `${own!.toFixed(2)} ${unit} from ${from}, ${peer!.toFixed(2)} ${unit} for kube-apiserver with etcd; ${what}`;
     return { name: `serve ${job}`, value: own! / peer!, unit: "of the peer", note };
   });
 }
 
-/** The figures of {@link JOBS}. */
-async function measure(served: ServedProcess): Promise<number[]> {
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
+}
+
+/** The figures of {@link JOBS}, or only those of the start. */
+async function measure(served: ServedProcess, writes: boolean): Promise<number[]> {
   try {
     const { seconds, processorSeconds } = served.ready;
+    if (!writes) return [seconds, processorSeconds];
     // No controller creates it.
     await served
       .ask("POST", "/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } })
       .catch(() => {});
-    const writes = [await createPods(served, PODS), await patchPods(served, PODS)];
-    return [seconds, processorSeconds, ...writes.map((taken) => (1000 * taken.processorSeconds) / PODS)];
+    const first = (await createPods(served, FIRST)).processorSeconds;
+    const all = first + (await createPods(served, PODS - FIRST, FIRST)).processorSeconds;
+    const patches = (await patchPods(served, PODS)).processorSeconds;
+    return [seconds, processorSeconds, (1000 * first) / FIRST, (1000 * all) / PODS, (1000 * patches) / PODS];
   } finally {
     await served.stop();
   }

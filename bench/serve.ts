@@ -119,10 +119,10 @@ export function statOf(pid: number): readonly string[] {
 }
 
 /** No server adds a token's volume to such a pod, so all store the same. */
-export function createPods(served: ServedProcess, pods: number): Promise<Taken> {
+export function createPods(served: ServedProcess, pods: number, first = 0): Promise<Taken> {
   return served.times(pods, (index) =>
     served.ask("POST", PODS, {
-      metadata: { name: `pod-${index}`, labels: { app: `app-${index % 100}` } },
+      metadata: { name: `pod-${first + index}`, labels: { app: `app-${index % 100}` } },
       spec: {
         automountServiceAccountToken: false,
         containers: [{ name: "main", image: "registry.example.com/app:1" }],

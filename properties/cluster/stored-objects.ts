@@ -19,15 +19,21 @@ function remembered(text: string, bare: KubeObject): Read {
   return entry;
 }
 
+/** A server measures an object just before it writes it. */
+const written: { object: KubeObject | null; text: string } = { object: null, text: "" };
+
 /**
  * `encode` and `decode` of models/apiserver/storage/codec.ts, which remember what they have read. A text is parsed once
  * for all API servers and properties, or not at all if it was written here. Nobody may change the objects.
  */
 export const STORED_OBJECTS = {
   encode(object: KubeObject): string {
+    if (object === written.object) return written.text;
     const bare = withoutVersion(object);
     const text = encode(bare);
     remembered(text, bare);
+    written.object = object;
+    written.text = text;
     return text;
   },
   decode(kv: KeyValue): KubeObject {

@@ -1,12 +1,14 @@
 import process from "node:process";
 import { displayPath } from "../../cluster/manifests/files.ts";
 import { pageListener } from "../../runner/pages/served.ts";
+import { setOptimizationLimited } from "../../runner/workers/jit.ts";
 import { type ServeCommandOptions, startServing } from "../../tools/serve/server/serving.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts } from "../interrupt.ts";
 
 /** Serves the API of a simulated cluster until it is interrupted. */
 export async function serveCommand(options: ServeCommandOptions): Promise<ExitStatus> {
+  setOptimizationLimited(true);
   const warn = (line: string) => process.stderr.write(`warning: ${line}\n`);
   const { cluster, ticker, close, pageUrl } = await startServing(options, pageListener, warn);
   const interrupts = catchInterrupts(() => ticker.stop());
