@@ -90,6 +90,6 @@ function compared(
   return [{ name: job, value: ours, unit, note: `${times.toFixed(1)} times as fast as ${peer}: ${shown} ${unit}` }];
 }
 
-function median(values: readonly number[]): number {
+export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1]!;
 }

@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs";
 import { ControlPlane } from "../upstream/control-plane.ts";
 import type { Figure } from "./benchmarks.ts";
+import { median } from "./peers.ts";
 import { createPods, PACKAGE_PROGRAM, patchPods, ServedProcess, statOf } from "./serve.ts";
 
 /** The folder with `kube-apiserver` and `etcd`, by the name that envtest has for it. */
@@ -40,10 +41,6 @@ export async function besideApiServer(): Promise<readonly Omit<Figure, "ratio">[
     const note = `${own!.toFixed(2)} ${unit} from ${from}, ${peer!.toFixed(2)} ${unit} for kube-apiserver with etcd; ${what}`;
     return { name: `serve ${job}`, value: own! / peer!, unit: "of the peer", note };
   });
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
 }
 
 /** The figures of {@link JOBS}, or only those of the start. */
