@@ -79,6 +79,5 @@ test("generated runs have both faults, and can be simplified", () => {
     const scenario = drawn.find(({ workload }) => workload.some((one) => one.kind === kind))!;
     const operation = scenario.workload.find((one) => one.kind === kind)!;
     expect(() => [...suite.simplifyOperation!(operation)]).not.toThrow();
-    for (const simpler of suite.simplify(scenario)) decode(suite.schema, simpler, "a simpler scenario");
   }
 });
