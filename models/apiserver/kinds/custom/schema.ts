@@ -91,7 +91,7 @@ export interface ServiceReference {
 }
 
 /** How a webhook is reached. */
-interface ClientConfig {
+export interface ClientConfig {
   readonly url?: string;
   readonly service?: ServiceReference;
   /** Certificates in PEM and base64. */
