@@ -11,9 +11,11 @@ import { sharedByRun } from "../cluster/shared.ts";
 import { cachedRevisionOf, objectsAt, remember } from "./history.ts";
 
 const POLICIES = ["limitranges", "resourcequotas", "priorityclasses", "storageclasses"] as const;
-const WEBHOOKS = ["validating", "mutating"].map((kind) => `${kind}webhookconfigurations.admissionregistration.k8s.io`);
+const WEBHOOKS = ["validating", "mutating"].flatMap((phase) =>
+  ["webhookconfigurations", "admissionpolicybindings"].map((kind) => `${phase}${kind}.admissionregistration.k8s.io`),
+);
 
-/** Whether the cluster has ever had an admission webhook. */
+/** Whether the cluster has ever had an admission webhook or a bound policy, which may change or refuse any write. */
 export function hasWebhooks(ledger: ClusterLedger): boolean {
   return WEBHOOKS.some((resource) => ledger.lastRevision(resource) > 0);
 }
