@@ -106,7 +106,7 @@ function* defaultSettings(scenario: ClusterScenario): Iterable<ClusterScenario> 
   for (const field of ["zones", "runtime", "liveRestore", "node", "nodeOverrides"] as const)
     if (JSON.stringify(system[field]) !== JSON.stringify(defaults[field]))
       yield { ...scenario, system: { ...system, [field]: defaults[field] } };
-  const sessions = Math.max(4, ...scenario.workload.map(({ session }) => session + 1));
+  const sessions = Math.max(4, ...scenario.workload.map(({ session = 0 }) => session + 1));
   for (const simpler of simplerConfigsOf(system.config)) {
     const config = {
       ...simpler,
