@@ -40,5 +40,7 @@ export function selectionOf({ spec }: Informer): ((object: KubeObject) => boolea
 
 /** The earlier state of the informer at a position. Informers that come and go move those after them. */
 export function earlierInformer(before: readonly Informer[], { spec }: Informer, at: number): Informer | undefined {
-  return before[at]?.spec === spec ? before[at] : before.find((one) => one.spec === spec);
+  return before[at]?.spec === spec
+    ? before[at]
+    : before.find((one) => one.spec.resource === spec.resource && one.spec.fieldSelector === spec.fieldSelector);
 }
