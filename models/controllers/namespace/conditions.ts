@@ -4,6 +4,7 @@
  */
 import { withCondition } from "../../machinery/conditions.ts";
 import type { Condition, KubeObject, Namespace, Time } from "../../machinery/kinds/index.ts";
+import { resourceNamed } from "../../machinery/resources.ts";
 import type { Content } from "./types.ts";
 
 /** Adds the remaining objects of a resource. */
@@ -14,9 +15,14 @@ export function withRemaining(content: Content, resource: string, items: readonl
     for (const finalizer of metadata.finalizers ?? []) finalizers[finalizer] = (finalizers[finalizer] ?? 0) + 1;
   return {
     ...content,
-    remaining: [...content.remaining, `${resource} has ${items.length} resource instances`],
+    remaining: [...content.remaining, `${qualified(resource)} has ${items.length} resource instances`],
     finalizers,
   };
+}
+
+/** The plural, a dot, and the group, which may be empty: `pods.`, `jobs.batch`. */
+function qualified(resource: string): string {
+  return resource.includes(".") ? resource : `${resource}.${resourceNamed(resource).group}`;
 }
 
 /** All conditions are reported; those without a reason are False (namespaceConditionUpdater.Update). */
@@ -31,12 +37,18 @@ export function namespaceConditions(namespace: Namespace, content: Content, now:
       "All resources successfully discovered",
     ),
     condition(
+      "NamespaceDeletionGroupVersionParsingFailure",
+      false,
+      "ParsedGroupVersions",
+      "All legacy kube types successfully parsed",
+    ),
+    condition(
       "NamespaceDeletionContentFailure",
       errors.length > 0,
       errors.length > 0 ? "ContentDeletionFailed" : "ContentDeleted",
       errors.length > 0
         ? `Failed to delete all resource types, ${errors.length} remaining: ${errors.toSorted().join(", ")}`
-        : `All content successfully deleted${remaining.length > 0 ? ", may be waiting on finalization" : ""}`,
+        : "All content successfully deleted, may be waiting on finalization",
     ),
     condition(
       "NamespaceContentRemaining",

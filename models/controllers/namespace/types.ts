@@ -26,7 +26,7 @@ export const NAMESPACE_DEFAULTS: NamespaceConfig = Object.freeze({
 });
 
 export interface Content {
-  /** For example `pods has 2 resource instances`. */
+  /** For example `pods. has 2 resource instances`. */
   readonly remaining: readonly string[];
   /** The number of objects with each finalizer. */
   readonly finalizers: Readonly<Record<string, number>>;
