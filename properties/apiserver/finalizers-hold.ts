@@ -3,11 +3,13 @@ import type { KubeObject, Namespace } from "../../models/machinery/kinds/index.t
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { Fields } from "../cluster/objects.ts";
+import { CLEANUP } from "./definitions-outlive-their-objects.ts";
 import { isAbout } from "./effects.ts";
 
 /**
  * The last finalizer and the object may go in one write, so that the store never has the object without it. Then
- * a request must be on its way that removes the finalizer from the last version, however long ago it was sent.
+ * a request must be on its way that removes the finalizer from the last version, however long ago it was sent. The
+ * cleanup finalizer of a definition is the server's own, and has a property of its own.
  */
 export const finalizersHold: ClusterProperty = {
   id: "apiserver/finalizers-hold",
@@ -22,7 +24,7 @@ export const finalizersHold: ClusterProperty = {
       if (before === null || after !== null) return;
       const isRemoved = (finalizer: string) =>
         [...calls.unsettled()].some(({ request }) => isAbout(request, change) && removes(request, finalizer));
-      const left = finalizersOf(before).find((one) => !isRemoved(one));
+      const left = finalizersOf(before).find((one) => one !== CLEANUP && !isRemoved(one));
       if (left !== undefined)
         context.violate(`${resource} ${key} is gone, but nobody removed its finalizer ${left}`, { revision });
     });

@@ -36,6 +36,7 @@ export const generationCountsChanges: ClusterProperty = {
 };
 
 const ANNOTATIONS = "its annotations changed";
+const DELETION = "its deletion began";
 
 function reasonsOf(before: KubeObject, after: KubeObject): readonly string[] {
   const reasons: string[] = [];
@@ -44,7 +45,7 @@ function reasonsOf(before: KubeObject, after: KubeObject): readonly string[] {
     if (changed || !same(before.metadata.labels, after.metadata.labels)) reasons.push("its endpoints changed");
   } else if (!same((before as UnstructuredObject).spec, (after as UnstructuredObject).spec))
     reasons.push("its spec changed");
-  if (!isDeleting(before) && isDeleting(after)) reasons.push("its deletion began");
+  if (!isDeleting(before) && isDeleting(after)) reasons.push(DELETION);
   if (after.kind === "Deployment" && !same(before.metadata.annotations, after.metadata.annotations))
     reasons.push(ANNOTATIONS);
   return reasons;
@@ -53,10 +54,12 @@ function reasonsOf(before: KubeObject, after: KubeObject): readonly string[] {
 /**
  * Whether the generation may stay the same. A write of a Deployment's status may change its annotations
  * (apps/deployment/strategy.go, deploymentStatusStrategy), and a binding sets `spec.nodeName`
- * (core/pod/storage/storage.go, setPodNodeAndMetadata).
+ * (core/pod/storage/storage.go, setPodNodeAndMetadata). A definition is marked as deleted in a way of its own
+ * (apiextensions-apiserver registry/customresourcedefinition/etcd.go, Delete).
  */
 function mayStay({ resource, before, after }: Change, reasons: readonly string[]): boolean {
   if (resource === "deployments") return reasons.length === 1 && reasons[0] === ANNOTATIONS;
+  if (after!.kind === "CustomResourceDefinition") return reasons.length === 1 && reasons[0] === DELETION;
   if (resource !== "pods" || reasons.length > 1 || isDeleting(before!) !== isDeleting(after!)) return false;
   const { nodeName: _old, ...one } = (before as unknown as { spec: Record<string, unknown> }).spec;
   const { nodeName: _new, ...two } = (after as unknown as { spec: Record<string, unknown> }).spec;
