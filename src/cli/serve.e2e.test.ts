@@ -10,6 +10,7 @@ import { LocalServer } from "../tools/serve/server/server.ts";
 
 const reports = new Reports();
 const kubeconfig = reports.at("kubeconfig");
+const limited = reports.at("limited");
 const record = reports.at("served.json");
 afterAll(() => reports.remove());
 
@@ -39,7 +40,11 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
     const page = await fetch(address, { method: "POST", body: '{"kind":"advance","ms":0,"eventsMax":0}' });
     const [secure, wrong] = [await statusOf(`${server}/api`, ca, token), await statusOf(`${server}/api`, ca, "wrong")];
     const plain = await fetch(new URL("/api", address));
+    const account = new k8s.KubeConfig();
+    account.loadFromFile(limited);
+    const asAccount = (path: string) => statusOf(server + path, ca, account.getCurrentUser()!.token!);
     const answers = {
+      ofAccount: [await asAccount("/api"), await asAccount("/api/v1/nodes"), await asAccount("/page")],
       statuses: [secure, wrong, plain.status],
       tooLarge: await tooLarge,
       nodes: items.length,
@@ -48,13 +53,20 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
     interrupt();
     return answers;
   };
-  const { status, stdout } = await seatrial(
-    ["serve", "--kubeconfig", kubeconfig, "--record", record],
+  const { status, stdout, stderr } = await seatrial(
+    ["serve", "--kubeconfig", kubeconfig, "--record", record, "--service-account", `default/default=${limited}`],
     (child, output) => {
       if (/^Ready/m.test(output)) seen ??= use(output, () => child.kill("SIGINT"));
     },
   );
-  expect(await seen).toEqual({ statuses: [200, 401, 401], tooLarge: 413, nodes: 6, page: 6 });
+  expect(await seen).toEqual({
+    ofAccount: [200, 403, 403],
+    statuses: [200, 401, 401],
+    tooLarge: 413,
+    nodes: 6,
+    page: 6,
+  });
+  expect(stderr).toContain('warning: nodes is forbidden: User "system:serviceaccount:default:default" cannot list');
   expect([status, stdout]).toEqual([0, expect.stringContaining("Recorded: seatrial replay")]);
   expect(reports.json<{ readonly suite: string }>("served.json").suite).toBe("served");
 }, 60_000);
