@@ -1,5 +1,6 @@
 import type { Machine } from "../kernel/index.ts";
 import { ATTACH_DETACH_NOTES } from "./attach-detach/index.ts";
+import { CLUSTER_ROLE_AGGREGATION_NOTES } from "./clusterrole-aggregation/index.ts";
 import { CONTROLLERS } from "./controllers.ts";
 import { CRON_JOB_NOTES } from "./cronjob/index.ts";
 import { DAEMONSET_NOTES } from "./daemonset/index.ts";
@@ -22,6 +23,7 @@ import { POD_GC_NOTES } from "./pod-gc/index.ts";
 import { REPLICASET_NOTES } from "./replicaset/index.ts";
 import { RESOURCE_QUOTA_NOTES } from "./resource-quota/index.ts";
 import { SERVICE_LB_NOTES } from "./service-lb/index.ts";
+import { SERVICE_ACCOUNT_TOKEN_NOTES } from "./serviceaccount-token/index.ts";
 import { STATEFULSET_NOTES } from "./statefulset/index.ts";
 import { TAINT_EVICTION_NOTES } from "./taint-eviction/index.ts";
 import type { ControllerManagerTypes } from "./types.ts";
@@ -57,6 +59,8 @@ export const CONTROLLER_MANAGER_NOTES: readonly string[] = [
   HORIZONTAL_POD_AUTOSCALER_NOTES,
   ATTACH_DETACH_NOTES,
   NAMESPACE_CONTENTS_NOTES,
+  CLUSTER_ROLE_AGGREGATION_NOTES,
+  SERVICE_ACCOUNT_TOKEN_NOTES,
   DISCOVERY_NOTES,
   ENDPOINTS_NOTES,
 ].flat();

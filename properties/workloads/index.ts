@@ -39,6 +39,8 @@ import { replicaSetNoOvershoot } from "./replicaset-no-overshoot.ts";
 import { replicaSetsConverge } from "./replicasets-converge.ts";
 import { replicationControllersConverge } from "./replication-controllers-converge.ts";
 import { rollingUpdateWithinBounds } from "./rolling-update-within-bounds.ts";
+import { rolesAreAggregated } from "./security/roles-are-aggregated.ts";
+import { tokensFollowAccounts } from "./security/tokens-follow-accounts.ts";
 import { slicesAreMadeOnce } from "./slices-are-made-once.ts";
 import { rareSituations, workloadSituations } from "./sometimes/index.ts";
 import { statefulSetIdentityRunsOnce } from "./statefulset-identity-runs-once.ts";
@@ -99,6 +101,8 @@ export const workloadProperties: readonly ClusterProperty[] = [
   operatorSparesWantedClaims,
   operatorDatabasesConverge,
   writesCease,
+  rolesAreAggregated,
+  tokensFollowAccounts,
   ...workloadSituations,
 ];
 

@@ -22,6 +22,7 @@ import { tenant } from "./admission/tenant.ts";
 import { WATCH_FEATURES } from "./admission/watches.ts";
 import { rivalWriters } from "./admission/writers.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "./feature.ts";
+import { SECURITY_FEATURES } from "./security.ts";
 
 /** Numbers near that of the pods with which the workloads begin, and one with much room. */
 function nearAllPods({ plans, cast }: FeatureContext): readonly number[] {
@@ -181,6 +182,7 @@ export const ADMISSION_FEATURES: FeatureTable = {
   },
   tenant: { weight: 1.5, forCluster: tenant },
   ...WATCH_FEATURES,
+  ...SECURITY_FEATURES,
   rivalWriters: { weight: 1.5, forCluster: rivalWriters },
   // These three cost few events and disturb no workload, so many runs have them.
   boundaryValues: { weight: 6, forCluster: boundaryValues },
