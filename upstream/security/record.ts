@@ -21,7 +21,11 @@ class PrivilegedControlPlane extends ControlPlane {
   }
 }
 
-/** Records the answers of a real API server: npx tsx upstream/security/record.ts BINARIES */
+/**
+ * Records the answers of a real API server: npx tsx upstream/security/record.ts BINARIES
+ *
+ * Run it in a network namespace that has only loopback, so that the server can dial no address that an object names.
+ */
 const controlPlane = new PrivilegedControlPlane(process.argv[2]!);
 const lines: string[] = [];
 try {

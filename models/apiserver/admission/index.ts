@@ -13,7 +13,7 @@ import { permissions } from "./permissions.ts";
 import { podResizeValidator, podTopologyLabels } from "./placed-pods.ts";
 import { podSecurity } from "./pod-security/index.ts";
 import { defaultTolerationSeconds, serviceAccount } from "./pods.ts";
-import { priority } from "./priority.ts";
+import { priority, strictPriority } from "./priority.ts";
 import { resourceQuota } from "./resource-quota.ts";
 import { runtimeClass } from "./runtime-class.ts";
 import { serviceAccountToken } from "./service-accounts.ts";
@@ -47,7 +47,7 @@ export const DEFAULT_ADMISSION: readonly AdmissionPlugin[] = [
   nodeRestriction,
   taintNodesByCondition,
   podSecurity,
-  priority,
+  strictPriority,
   defaultTolerationSeconds,
   defaultStorageClass,
   storageObjectInUseProtection,

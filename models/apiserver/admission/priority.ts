@@ -2,6 +2,7 @@ import type { KubeObject, Pod, PriorityClass } from "../../machinery/kinds/index
 import { forbidden } from "../../machinery/status.ts";
 import { SYSTEM_PRIORITY_CLASSES } from "../kinds/index.ts";
 import type { AdmissionContext, AdmissionPlugin } from "../strategy.ts";
+import { isCreateOf, refusedCreate } from "./creates.ts";
 
 interface Priority {
   readonly className: string;
@@ -26,6 +27,19 @@ export const priority: AdmissionPlugin = {
     if (request.resource === "priorityclasses" && object !== null)
       return classRefusal(context, object as PriorityClass);
     return null;
+  },
+};
+
+/** The same, but it refuses a preemption policy other than that of the class, which `priority` replaces. */
+export const strictPriority: AdmissionPlugin = {
+  ...priority,
+  validate(context, request, object, old) {
+    const refusal = priority.validate!(context, request, object, old);
+    if (refusal !== null || !isCreateOf("pods", request)) return refusal;
+    const [given, due] = [request.object, object].map((pod) => (pod as Pod).spec?.preemptionPolicy);
+    if (!given || given === due) return null;
+    const why = `the string value of PreemptionPolicy (${given}) must not be provided in pod spec; priority admission controller computed ${due} from the given PriorityClass name`;
+    return refusedCreate(request, why);
   },
 };
 

@@ -1,4 +1,5 @@
 /** Questions about users and their rights. They are sent like objects, and answered at once; nothing is stored. */
+import { canonical } from "../../../models/apiserver/kinds/stored/forms.ts";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { UserName } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
@@ -14,7 +15,11 @@ import { StatusError } from "./status-errors.ts";
 
 interface Review extends KubeObject {
   readonly spec?: { readonly namespace?: string; readonly token?: string; readonly audiences?: readonly string[] };
+  readonly status?: object;
 }
+
+/** The server clears these before it looks at a new object (apiserver registry/rest/meta.go). */
+const SYSTEM_FIELDS = ["uid", "creationTimestamp", "selfLink", "deletionTimestamp", "deletionGracePeriodSeconds"];
 
 /**
  * The answer to a review, or null if the kind is not one.
@@ -30,8 +35,9 @@ export function answerAuthReview(
   namespace = "",
 ): HttpResponse | null {
   const caller = typeof from === "string" ? uncheckedCaller(from) : from;
-  const review: Review = JSON.parse(JSON.stringify(object), (_, value) => value ?? undefined);
-  const { name, namespace: given, ...others } = review.metadata;
+  const review: Review = canonical(object).object;
+  const { name = "", namespace: given, ...stated } = review.metadata;
+  const others = Object.fromEntries(Object.entries(stated).filter(([key]) => !SYSTEM_FIELDS.includes(key)));
   if (namespace !== "" && given && given !== namespace)
     throw new StatusError(
       badRequest("the namespace of the provided object does not match the namespace sent on the request"),
@@ -58,7 +64,7 @@ export function answerAuthReview(
       });
     }
     case "TokenReview":
-      return jsonResponse(201, { ...asked, status: tokenReviewStatus(caller.auth, review) });
+      return jsonResponse(201, { ...asked, status: { ...review.status, ...tokenReviewStatus(caller.auth, review) } });
     default:
       return null;
   }
@@ -69,7 +75,12 @@ function tokenReviewStatus(auth: AuthContext, { spec: { token = "", audiences = 
   if (token === "") throw new StatusError(badRequest("token is required for TokenReview in authentication"));
   const found = authenticateToken(auth, token, audiences.length > 0 ? audiences : [API_AUDIENCE]);
   if (found.kind === "accepted") return { authenticated: true, user: found.user, audiences: found.audiences };
-  return { user: {}, error: found.error === "" ? "invalid bearer token" : `[invalid bearer token, ${found.error}]` };
+  // A status that the client has sent must not authenticate it.
+  return {
+    authenticated: undefined,
+    user: {},
+    error: found.error === "" ? "invalid bearer token" : `[invalid bearer token, ${found.error}]`,
+  };
 }
 
 /** A TokenRequest that waits for its service account to be read, and the server that signs the token. */
