@@ -1,4 +1,5 @@
 /** Completes pods with tolerations and a service account. */
+import { copyWith } from "../../kernel/index.ts";
 import type { Pod, Toleration } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
 import {
@@ -24,7 +25,7 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
     const missing = [NOT_READY, UNREACHABLE].filter((key) => !tolerations.some((one) => toleratesNoExecute(one, key)));
     if (missing.length === 0) return object;
     const added = missing.map((key) => tolerationOf(key));
-    return { ...pod, spec: { ...pod.spec, tolerations: [...tolerations, ...added] } } as Pod;
+    return { ...pod, spec: copyWith(pod.spec, { tolerations: [...tolerations, ...added] }) } as Pod;
   },
 };
 
@@ -47,6 +48,6 @@ export const serviceAccount: AdmissionPlugin = {
       return object;
     const pod = object as Pod;
     if (pod.spec?.serviceAccountName || annotationOf(pod, MIRROR_POD_ANNOTATION) !== null) return object;
-    return { ...pod, spec: { ...pod.spec, serviceAccountName: "default" } } as Pod;
+    return { ...pod, spec: copyWith(pod.spec, { serviceAccountName: "default" }) } as Pod;
   },
 };

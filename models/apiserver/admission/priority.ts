@@ -1,3 +1,4 @@
+import { copyWith } from "../../kernel/index.ts";
 import type { KubeObject, Pod, PriorityClass } from "../../machinery/kinds/index.ts";
 import { forbidden } from "../../machinery/status.ts";
 import { SYSTEM_PRIORITY_CLASSES } from "../kinds/index.ts";
@@ -79,7 +80,7 @@ function isPrioritised(pod: Pod, { className, value, preemptionPolicy }: Priorit
 
 function prioritised(pod: Pod, { className, value, preemptionPolicy }: Priority): KubeObject {
   // Keeps a priority that the client has set, so that `validate` sees and refuses it.
-  const spec = { ...pod.spec, priority: pod.spec.priority ?? value, preemptionPolicy };
+  const spec = copyWith(pod.spec, { priority: pod.spec.priority ?? value, preemptionPolicy });
   return { ...pod, spec: className === "" ? spec : { ...spec, priorityClassName: className } } as Pod;
 }
 

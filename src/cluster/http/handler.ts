@@ -90,7 +90,7 @@ function onClientsClock(http: HttpRequest, response: HttpResponse, backend: ApiB
 function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth?: () => AuthContext): void {
   const send = ({ status, headers, body }: HttpResponse) => {
     const encoding = bodyEncoding(headers);
-    response.writeHead(status, { ...headers, "content-length": String(Buffer.byteLength(body, encoding)) });
+    response.writeHead(status, { "content-length": String(Buffer.byteLength(body, encoding)), ...headers });
     response.end(http.method === "HEAD" ? undefined : body, encoding);
   };
   const fail = (error: unknown) => toStatusResponse(internalErrorOf(error));

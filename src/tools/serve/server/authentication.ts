@@ -75,7 +75,7 @@ export class Credentials {
     for (const { namespace, name } of this.#accounts)
       if (name !== "default" && objects.get("serviceaccounts", namespace, name) === null)
         warn(`${FLAG} ${namespace}/${name}: its requests get 401 until this service account is created`);
-    return () => ({ ...fixed, objects, wallUs: cluster.clientsWallUs() });
+    return () => ({ objects, wallUs: cluster.clientsWallUs(), ...fixed });
   }
 }
 
