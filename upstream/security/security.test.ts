@@ -13,7 +13,9 @@ test("tokens, roles, reviews and admission plugins give the answers of a real AP
     const { method, path, body: sent, headers } = next.value;
     const answer = api.ask(method, path, sent, headers);
     body = answer.body;
-    lines.push(lineOf(next.value, answer.code, answer.headers["warning"] ?? "", body));
+    // Only our server warns of objects without effect.
+    const warning = (answer.headers["warning"] ?? "").replace(/(, )?299 - "seatrial: [^"]*"/, "");
+    lines.push(lineOf(next.value, answer.code, warning, body));
   }
   const recorded = readFileSync(new URL("answers.jsonl", import.meta.url), "utf8")
     .trim()

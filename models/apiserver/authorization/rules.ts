@@ -2,7 +2,7 @@
 import type { PolicyRule } from "../../machinery/rbac.ts";
 
 /** A request for a resource. Names that are left out are empty. */
-export interface ResourceAccess {
+interface ResourceAccess {
   readonly verb: string;
   readonly group: string;
   /** The plural, without its group. */
@@ -13,7 +13,7 @@ export interface ResourceAccess {
 }
 
 /** A request for anything else, such as `/healthz`. The verb is the method in lower case. */
-export interface PathAccess {
+interface PathAccess {
   readonly verb: string;
   readonly path: string;
 }

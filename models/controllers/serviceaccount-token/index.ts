@@ -14,7 +14,7 @@ import { note } from "./notes.ts";
 
 export { NOTE_NAMES as SERVICE_ACCOUNT_TOKEN_NOTES } from "./notes.ts";
 
-export interface TokenConfig {
+interface TokenConfig {
   /** The authority of the API's certificate, in PEM [--root-ca-file]. */
   readonly authority: string;
   /** Whoever does not know it cannot guess a token. */

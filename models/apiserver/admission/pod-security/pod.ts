@@ -16,7 +16,7 @@ interface Action {
   readonly tcpSocket?: { readonly host?: string };
 }
 
-export interface CheckedContainer {
+interface CheckedContainer {
   readonly name: string;
   readonly image?: string;
   readonly ports?: readonly { readonly hostPort?: number }[];
