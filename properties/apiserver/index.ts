@@ -3,6 +3,8 @@ import { admissionRefusesWhenDue } from "./admission-refuses-when-due.ts";
 import { admissionSetsDefaults } from "./admission-sets-defaults.ts";
 import { bindingsAreChecked } from "./bindings-are-checked.ts";
 import { conflictsAreDue } from "./conflicts-are-due.ts";
+import { definitionsOutliveTheirObjects } from "./definitions-outlive-their-objects.ts";
+import { definitionsSettle } from "./definitions-settle.ts";
 import { deleteDecidedOnThatUid } from "./delete-decided-on-that-uid.ts";
 import { deletionIsFinal } from "./deletion-is-final.ts";
 import { deletionsFollowOptions } from "./deletions-follow-options.ts";
@@ -69,5 +71,7 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   quotasLimitUpdates,
   dryRunsFollowTheRules,
   fullRangesAreFull,
+  definitionsOutliveTheirObjects,
+  definitionsSettle,
   ...apiServerSituations,
 ];
