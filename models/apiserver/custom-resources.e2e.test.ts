@@ -213,3 +213,15 @@ test("a watch sees the objects of a deleted definition go, and then ends", () =>
   world.advance(1000);
   expect([told(watch), watch.end]).toEqual([["ADDED a", "DELETED a"], null]);
 });
+
+test("an apply warns if another version's managers cannot be converted", () => {
+  const world = new World();
+  const warningsOf = (version: Version) => {
+    const { object } = create(version, "a", 1) as Loose;
+    const apply = { ...patchRequest(BOXES, "", "a", object), type: "apply", fieldManager: version } as const;
+    const id = world.send("a", inVersion(version, apply));
+    world.convertAll();
+    return (world.answer(id) as Loose).warnings;
+  };
+  expect((["v1", "v1", "v2"] as const).map(warningsOf)).toEqual([[], [], [expect.stringContaining("not converted")]]);
+});

@@ -1,6 +1,8 @@
 import type { KubeObject } from "../../machinery/kinds/index.ts";
+import { hasWebhook } from "../kinds/custom/conversion.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
+import { warn } from "../warnings.ts";
 import { refusal } from "./answers.ts";
 import type { Outcome } from "./outcome.ts";
 import { toRequested, toStorage } from "./versions.ts";
@@ -12,9 +14,22 @@ export function versionedOutcome(turn: ServerTurn, flight: Flight, existing: Kub
   if (flight.request.apiVersion === undefined || existing === null) return rule(turn, flight, existing);
   const seen = toRequested(turn, flight, existing);
   if (seen.kind !== "converted") return seen.kind === "ask" ? seen : refusal(seen.status);
+  if (appliesAcrossVersions(turn, flight, existing))
+    warn(
+      flight,
+      "seatrial: the fields that others manage in another version are not converted, so conflicts with them may be missed",
+    );
   const outcome = rule(turn, flight, seen.object);
   if (outcome.kind !== "put") return outcome;
   const stored = toStorage(turn, flight, outcome.object);
   if (stored.kind !== "converted") return stored.kind === "ask" ? stored : refusal(stored.status);
   return { ...outcome, object: stored.object };
+}
+
+function appliesAcrossVersions(turn: ServerTurn, { request }: Flight, { metadata }: KubeObject): boolean {
+  const definition =
+    request.verb === "patch" && request.type === "apply" ? turn.definitionOf(request.resource) : undefined;
+  if (definition === undefined || !hasWebhook(definition)) return false;
+  const managers = (metadata.managedFields ?? []) as readonly { readonly apiVersion?: string }[];
+  return managers.some(({ apiVersion }) => apiVersion !== request.apiVersion);
 }

@@ -19,7 +19,7 @@ import {
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 
-export type Converted =
+type Converted =
   | { readonly kind: "converted"; readonly object: KubeObject }
   | { readonly kind: "refused"; readonly status: Status }
   /** The webhook has to be asked first. */

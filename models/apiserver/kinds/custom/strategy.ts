@@ -74,7 +74,9 @@ function strategyOf(
   const validator = new Validator(schema, scale, libraries);
   const mistaken = ({ kind }: KubeObject) => {
     const wanted = definition.spec.names.kind;
-    return kind === wanted ? null : [invalid("kind", kind, `must be ${wanted}`)];
+    // One of another type cannot be decoded.
+    const isOther = kind !== wanted && typeof (kind ?? "") === "string";
+    return isOther ? [invalid("kind", kind, `must be ${wanted}`)] : null;
   };
   return {
     ...plain,
