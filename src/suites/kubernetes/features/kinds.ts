@@ -3,6 +3,7 @@ import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import { episodeStart, kubectl, objectRef } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
+import { competingDefinitions } from "./definitions.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "./feature.ts";
 import { type Action, barePod, joined, perturbed, propagation, sequence, timeline } from "./lifecycle/actions.ts";
 import { definitionOf } from "./lifecycle/definitions.ts";
@@ -162,6 +163,12 @@ export const KIND_FEATURES: FeatureTable = perturbed(WORK, {
         objects: [definitionOf("Part"), ...part.objects!],
         system: controllerSettings(DISCOVERY),
       })),
+  },
+
+  /** Definitions compete for a name, and one is deleted before its objects. */
+  competingDefinitions: {
+    forCluster: (context) =>
+      competingDefinitions(context).map((part) => ({ ...part, system: controllerSettings(DISCOVERY) })),
   },
 
   /** A quota counts custom objects, accounts and ReplicationControllers. */
