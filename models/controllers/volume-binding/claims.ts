@@ -182,10 +182,19 @@ function provision(turn: VolumeTurn, claim: Claim, storageClass: StorageClass): 
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy ?? "Delete",
       storageClassName: storageClass.metadata.name,
       ...(volumeMode === undefined ? {} : { volumeMode }),
-      csi: { driver: storageClass.provisioner, volumeHandle: uid },
+      csi: { driver: driverOf(storageClass), volumeHandle: uid },
     },
   };
   return { kind: "call", request: createRequest(volume), task: { step: "provision", claim } };
+}
+
+/** Every volume here is a CSI disk. The names of other provisioners, such as `kubernetes.io/aws-ebs`, fit no driver. */
+function driverOf({ provisioner }: StorageClass): string {
+  if (!/[/_]/.test(provisioner)) return provisioner;
+  return provisioner
+    .replace(/[^a-z0-9]+/gi, "-")
+    .slice(0, 63)
+    .replace(/-$/, "");
 }
 
 export function provisionAnswered(turn: VolumeTurn, claim: Claim, response: ApiResponse | null): VolumeOutcome {

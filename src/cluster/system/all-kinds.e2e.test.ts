@@ -211,6 +211,19 @@ test("a budget takes the size of a custom controller from its scale", () => {
   expect(now(budget).status).toMatchObject({ expectedPods: 3, desiredHealthy: 2 });
 });
 
+test.each(["disks.example.com", "kubernetes.io/aws-ebs"])("the API accepts the volumes of %s", (provisioner) => {
+  const namespace = newNamespace();
+  create(object("storage.k8s.io/v1 StorageClass", "", namespace, undefined, { provisioner }));
+  const spec = {
+    storageClassName: namespace,
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+  };
+  const claim = create(object("v1 PersistentVolumeClaim", namespace, "data", undefined, { spec }));
+  pass(3);
+  expect(now(claim).status.phase).toBe("Bound");
+});
+
 describe("a pod", () => {
   const volume = (source: object) => ({
     volumes: [{ name: "files", ...source }],
