@@ -71,6 +71,8 @@ export class ControlPlane {
     this.run("kube-apiserver", {
       "etcd-servers": client,
       "bind-address": LOCAL,
+      // Without a network it finds no address of its own.
+      "advertise-address": LOCAL,
       "secure-port": String(this.#port),
       "cert-dir": this.folder,
       "token-auth-file": tokens,

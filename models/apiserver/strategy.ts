@@ -46,8 +46,9 @@ export interface Strategy {
    * Adds what the server adds to a prepared object that a client has sent over http, such as times.
    *
    * @param old null: the object is created
+   * @param sent the object of a create as it has come; null for an update
    */
-  stamp?(object: KubeObject, old: KubeObject | null, now: Time): KubeObject;
+  stamp?(object: KubeObject, old: KubeObject | null, now: Time, sent: KubeObject | null): KubeObject;
   /** Checks an object that a client has sent over http for errors that no component of the cluster makes. */
   validateSent?(object: KubeObject, old: KubeObject | null, sent: SentAs): readonly FieldError[];
   /** What the client is told about a valid object (WarningsOnCreate, WarningsOnUpdate). */

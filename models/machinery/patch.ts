@@ -109,6 +109,7 @@ function mergedValue(place: Place, target: Json | undefined, patch: Json): Json 
     return patch.filter((one) => !isObject(one) || one["$patch"] === undefined).map(withoutDirectives);
   if (isArray(patch)) return mergedList(place, isArray(target) ? target : [], patch);
   if (!isObject(patch)) return patch;
+  if (place.field?.patch.strategy === "replace") return withoutDirectives(patch);
   return mergedObject(place, isObject(target) ? target : {}, patch);
 }
 
@@ -146,6 +147,7 @@ function mergedList(place: Place, target: readonly Json[], patch: readonly Json[
     return patch.filter((one) => !isObject(one) || one["$patch"] !== "replace").map(withoutDirectives);
   const key = keyAt(place, patch);
   if (key === null) return patch;
+  if (!patch.every(isObject)) return patch;
   let result: Json[] = [...target];
   for (const element of patch as readonly JsonObject[]) {
     const isNamed = (one: Json) => isObject(one) && one[key] === element[key];

@@ -134,3 +134,7 @@ export const LEGACY_SIGNER = "kubernetes.io/legacy-unknown";
 export const IP_MANAGED_BY_LABEL = "ipaddress.kubernetes.io/managed-by";
 export const IP_FAMILY_LABEL = "ipaddress.kubernetes.io/ip-family";
 export const INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
+
+export const CRITICAL_POD_ANNOTATION = "scheduler.alpha.kubernetes.io/critical-pod";
+/** Kubernetes itself defines the resources whose names have this in them. */
+export const NATIVE_RESOURCE_DOMAIN = "kubernetes.io/";

@@ -51,7 +51,7 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   /** Whether an update must have a resourceVersion, for a kind that is not in `resources.ts` [false]. */
   readonly needsVersion?: boolean;
   /** Completes an object that a client has sent over http, for instance with times. `old` is null for a new object. */
-  readonly stamp?: (object: O, old: O | null, now: Time) => O;
+  readonly stamp?: (object: O, old: O | null, now: Time, sent: KubeObject | null) => O;
   /** What the client is told about a valid object. `old` is null for a new one. */
   readonly warnings?: (object: O, old: O | null) => readonly string[];
   readonly gracePeriodSeconds?: (object: O, requested: number | null) => number | null;
@@ -142,7 +142,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       };
     },
     createsOnUpdate: rules.createsOnUpdate === true,
-    stamp: (object, old, now) => rules.stamp?.(object as O, old as O | null, now) ?? object,
+    stamp: (object, old, now, sent) => rules.stamp?.(object as O, old as O | null, now, sent) ?? object,
     validateSent(object, old, { subresource, apiVersion }) {
       const errors: FieldError[] = [];
       if (subresource === "status") rules.validateSentStatus?.(object as O, old as O, errors);

@@ -8,6 +8,7 @@ import type {
 } from "../../machinery/kinds/index.ts";
 import { milliValue, quantityError, value } from "../../machinery/quantity.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
+import { NATIVE_RESOURCE_DOMAIN } from "../../machinery/well-known.ts";
 import { type Errors, forbidden, invalid, invalidAll, notSupported, required } from "./fields.ts";
 import { validateAnnotations, validateLabels } from "./meta.ts";
 import { dnsSubdomain, labelValue, matching, percent, portName, portNumber, qualifiedName } from "./names.ts";
@@ -116,7 +117,7 @@ export function isOfQuota(name: string): boolean {
 
 /** Whether Kubernetes itself defines a resource (IsNativeResource). */
 export function isNativeResource(name: string): boolean {
-  return !name.includes("/") || name.includes("kubernetes.io/");
+  return !name.includes("/") || name.includes(NATIVE_RESOURCE_DOMAIN);
 }
 
 /** Whether a device plugin may have a resource of this name (IsExtendedResourceName). */

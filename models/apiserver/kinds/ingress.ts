@@ -2,6 +2,7 @@
 
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { legacyIpFlaws } from "../../machinery/net/index.ts";
+import { INGRESS_CLASS_ANNOTATION } from "../../machinery/well-known.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { type Errors, invalid, invalidAll, notSupported, required } from "./fields.ts";
 import { dnsLabel, dnsSubdomain, ipAddress, pathSegment, portName, portNumber, wildcardSubdomain } from "./names.ts";
@@ -27,7 +28,6 @@ interface Ingress extends KubeObject {
   };
 }
 
-const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const NOT_IN_PATH = ["//", "/./", "/../", "%2f", "%2F"];
 const NOT_AT_END = ["/..", "/."];
@@ -55,17 +55,23 @@ export const INGRESS: KindRules<Ingress> = {
       invalidAll(errors, "spec.ingressClassName", ingressClassName, dnsSubdomain(ingressClassName));
   },
   validateCreate({ metadata, spec }, errors) {
-    const annotated = metadata.annotations?.[CLASS_ANNOTATION];
+    const annotated = metadata.annotations?.[INGRESS_CLASS_ANNOTATION];
     if (annotated !== undefined && annotated !== (spec?.ingressClassName ?? annotated))
       errors.push(
-        invalid(`annotations.${CLASS_ANNOTATION}`, annotated, "must match `ingressClassName` when both are specified"),
+        invalid(
+          `annotations.${INGRESS_CLASS_ANNOTATION}`,
+          annotated,
+          "must match `ingressClassName` when both are specified",
+        ),
       );
   },
   validateSentStatus: (ingress, _old, errors) =>
     top(ingress, errors).at("status").at("loadBalancer").at("ingress").items.forEach(validateBalancer),
   warnings: ({ metadata, spec }, old) =>
-    old === null && metadata.annotations?.[CLASS_ANNOTATION] !== undefined && spec?.ingressClassName === undefined
-      ? [`annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`]
+    old === null &&
+    metadata.annotations?.[INGRESS_CLASS_ANNOTATION] !== undefined &&
+    spec?.ingressClassName === undefined
+      ? [`annotation "${INGRESS_CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`]
       : [],
 };
 

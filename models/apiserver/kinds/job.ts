@@ -23,6 +23,11 @@ export const JOB: KindRules<Job> = {
   defaults: jobDefaults,
   // The Job takes its labels from the template again, which now has the generated ones.
   create: (job) => labelled(generateSelector({ ...job, status: {} })),
+  // In Go, a Job that had no labels shares the map of its template, into which the generated ones go.
+  stamp: (job, _old, _now, sent) =>
+    sent === null || Object.keys(sent.metadata.labels ?? {}).length > 0 || job.metadata.labels === undefined
+      ? job
+      : labelled({ ...job, metadata: { ...job.metadata, labels: {} } }),
   validate: validateJob,
   validateCreate(job, errors) {
     validateGeneratedSelector(job, errors);

@@ -2,7 +2,7 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { NodeSelector, PersistentVolume, PersistentVolumeSpec, Time } from "../../machinery/kinds/index.ts";
 import { compareQuantities } from "../../machinery/quantity.ts";
 import type { KindRules } from "./base.ts";
-import { validateQuantity } from "./common.ts";
+import { validateDriverName, validateQuantity } from "./common.ts";
 import { type Errors, forbidden, invalid } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
 import { dnsSubdomain } from "./names.ts";
@@ -23,6 +23,11 @@ export const PERSISTENT_VOLUME: KindRules<PersistentVolume> = {
     ),
   create: (volume) => ({ ...volume, status: { phase: "Pending" } }),
   validate: (volume, errors) => validateVolume(top(volume, errors).at("spec")),
+  // The simulated provisioner names the driver after the class's provisioner, which may have a slash.
+  validateVersion(_version, volume, old, errors) {
+    const driver = top(volume, errors).at("spec").at("csi").at("driver");
+    if (old === null && !driver.isEmpty) validateDriverName(driver);
+  },
   validateUpdate: validateVolumeUpdate,
   stamp: withTransitionTime,
   warnings: (volume) => [

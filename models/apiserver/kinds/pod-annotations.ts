@@ -1,15 +1,17 @@
 /** The annotations of pods that the API server reads (core/validation, ValidatePodSpecificAnnotations). */
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Container, Pod } from "../../machinery/kinds/index.ts";
-import { DELETION_COST_ANNOTATION, MIRROR_POD_ANNOTATION } from "../../machinery/well-known.ts";
+import {
+  APPARMOR_ANNOTATION_PREFIX,
+  CONTAINER_SECCOMP_ANNOTATION_PREFIX,
+  DELETION_COST_ANNOTATION,
+  MIRROR_POD_ANNOTATION,
+  POD_SECCOMP_ANNOTATION,
+} from "../../machinery/well-known.ts";
 import { mapped, mappedList } from "./fill.ts";
 import { descendingPath } from "./names.ts";
 import { type Place, top } from "./place.ts";
 import { containersAt, isOfWindows } from "./security.ts";
-
-export const APPARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
-export const SECCOMP_OF_POD = "seccomp.security.alpha.kubernetes.io/pod";
-export const SECCOMP_PREFIX = "container.seccomp.security.alpha.kubernetes.io/";
 
 interface Profile {
   readonly type: string;
@@ -30,7 +32,7 @@ export function validatePodAnnotations(annotations: Place, spec: Place): void {
       annotation.invalid("must set spec.nodeName if mirror pod annotation is set");
     if (key === DELETION_COST_ANNOTATION && !(/^(0|-\d+|[1-9]\d*)$/.test(text) && (Number(text) | 0) === Number(text)))
       annotation.invalid("must be a 32bit integer");
-    if (key === SECCOMP_OF_POD || key.startsWith(SECCOMP_PREFIX)) {
+    if (key === POD_SECCOMP_ANNOTATION || key.startsWith(CONTAINER_SECCOMP_ANNOTATION_PREFIX)) {
       const profile = profileOf(text);
       annotations
         .at(key)
@@ -38,8 +40,8 @@ export function validatePodAnnotations(annotations: Place, spec: Place): void {
           profile === undefined ? ["must be a valid seccomp profile"] : descendingPath(profile.localhostProfile ?? ""),
         );
     }
-    if (!key.startsWith(APPARMOR_PREFIX)) continue;
-    const name = key.slice(APPARMOR_PREFIX.length);
+    if (!key.startsWith(APPARMOR_ANNOTATION_PREFIX)) continue;
+    const name = key.slice(APPARMOR_ANNOTATION_PREFIX.length);
     if (!containersAt(spec).some((container) => container.at("name").text === name))
       annotation.invalid("container not found", name);
     if (text !== "" && (profileOf(text) === undefined || text === "docker/default"))
@@ -57,12 +59,12 @@ export function validateProfilesAgree(annotations: Place, spec: Place): void {
     else field.at("type").forbid(`${what} type in annotation and field must match`);
   };
   const ofPod = spec.at("securityContext");
-  agree(SECCOMP_OF_POD, ofPod.at("seccompProfile"), ofPod.at("seccompProfile").value, "seccomp");
+  agree(POD_SECCOMP_ANNOTATION, ofPod.at("seccompProfile"), ofPod.at("seccompProfile").value, "seccomp");
   for (const container of containersAt(spec)) {
     const [name, context] = [container.at("name").text, container.at("securityContext")];
     const [seccomp, appArmor] = [context.at("seccompProfile"), context.at("appArmorProfile")];
-    agree(SECCOMP_PREFIX + name, seccomp, seccomp.value, "seccomp");
-    agree(APPARMOR_PREFIX + name, appArmor, appArmor.value ?? ofPod.at("appArmorProfile").value, "apparmor");
+    agree(CONTAINER_SECCOMP_ANNOTATION_PREFIX + name, seccomp, seccomp.value, "seccomp");
+    agree(APPARMOR_ANNOTATION_PREFIX + name, appArmor, appArmor.value ?? ofPod.at("appArmorProfile").value, "apparmor");
   }
 }
 
@@ -74,7 +76,7 @@ export function validateAnnotationUpdate(pod: Place, old: Pod): void {
     const what =
       key === MIRROR_POD_ANNOTATION
         ? "mirror pod annotation"
-        : key.startsWith(APPARMOR_PREFIX)
+        : key.startsWith(APPARMOR_ANNOTATION_PREFIX)
           ? "AppArmor annotations"
           : null;
     if (what !== null && annotations.at(key).value !== before[key])
@@ -92,7 +94,7 @@ export function withAppArmorFields(pod: Pod): Pod {
   const ofPod = top(pod.spec).at("securityContext").at("appArmorProfile").value;
   const complete = (container: Container): Container => {
     const context = top(container).at("securityContext");
-    const appArmorProfile = profileOf(annotations[APPARMOR_PREFIX + container.name] ?? "");
+    const appArmorProfile = profileOf(annotations[APPARMOR_ANNOTATION_PREFIX + container.name] ?? "");
     if (appArmorProfile === undefined || context.at("appArmorProfile").isSet || deepEqual(appArmorProfile, ofPod))
       return container;
     return { ...container, securityContext: { ...(context.value as object), appArmorProfile } } as unknown as Container;

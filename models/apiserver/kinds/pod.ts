@@ -1,10 +1,11 @@
+import { copyWith } from "../../kernel/index.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { ContainerStatus, NodeSelectorTerm, Pod, PodSpec, Toleration } from "../../machinery/kinds/index.ts";
 import { isPodTerminal, qosClass } from "../../machinery/pods.ts";
 import { mayRestartAll, restartsAfter } from "../../machinery/restarts.ts";
 import { type KindRules, specChanged, withMetaOf } from "./base.ts";
 import { type Errors, forbidden, invalid } from "./fields.ts";
-import { mapped } from "./fill.ts";
+import { mapped, mappedAt } from "./fill.ts";
 import { withMergedLabelKeys } from "./label-keys.ts";
 import { Place, top } from "./place.ts";
 import {
@@ -31,7 +32,8 @@ export const POD: KindRules<Pod> = {
   validateStatus: validatePodStatusUpdate,
   validateSentStatus: validateSentPodStatus,
   subresources: podSubresources(validatePod),
-  stamp: (pod, old) => (old === null ? withAppArmorFields(pod) : withKeptStatus(pod, old)),
+  validateVersion: (_version, pod, _old, errors) => validateTokens(top(pod, errors).at("spec")),
+  stamp: (pod, old, now) => (old === null ? withTimes(withAppArmorFields(pod), now) : withKeptStatus(pod, old)),
   warnings: (pod, old) => (old === null ? podWarnings(pod) : []),
   gracePeriodSeconds: podGracePeriodSeconds,
   allFields: ({ metadata, spec, status }) => ({
@@ -68,6 +70,19 @@ function validatePod({ metadata, spec = { containers: [] } }: Pod, errors: Error
   }
 }
 
+/** A token is that of the pod's account. In simulations without accounts, only clients are told so. */
+function validateTokens(spec: Place): void {
+  if (!spec.at("serviceAccountName").isEmpty) return;
+  for (const volume of spec.at("volumes").items)
+    for (const source of volume.at("projected").at("sources").items)
+      if (source.at("serviceAccountToken").isSet)
+        source.at("serviceAccountToken").forbid("must not be specified when serviceAccountName is not set");
+}
+
+function withTimes(pod: Pod, now: string): Pod {
+  return mappedAt(pod, "status.conditions.*", (condition) => ({ ...condition, lastTransitionTime: now }));
+}
+
 /** core/validation ValidatePodCreate. */
 function validateNewPod(pod: Pod, errors: Errors): void {
   const spec = new Place(pod.spec, "spec", errors);
@@ -91,7 +106,7 @@ function withPositiveGrace(spec: PodSpec): PodSpec {
  */
 function newPod(pod: Pod): Pod {
   const status = { phase: "Pending" as const, qosClass: qosClass(pod) };
-  if ((pod.spec.schedulingGates ?? []).length === 0) return { ...pod, status };
+  if ((pod.spec.schedulingGates ?? []).length === 0) return copyWith(pod, { status });
   const condition = {
     type: "PodScheduled",
     status: "False" as const,

@@ -233,8 +233,8 @@ const CSI_SECRETS = [
 ];
 
 function validateCsi(source: Place, isPersistent: boolean): void {
-  validateDriverName(source.at("driver"));
-  if (isPersistent) source.at("volumeHandle").require();
+  if (isPersistent) needs("driver", "volumeHandle")(source, true);
+  else validateDriverName(source.at("driver"));
   for (const secret of source.present(...CSI_SECRETS).map((name) => source.at(name))) {
     const name = secret.at("name");
     if (name.require()) (isPersistent ? name : name.shownAt(`${source.path}.name`)).check(dnsSubdomain);

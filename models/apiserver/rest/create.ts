@@ -127,7 +127,10 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   const admitted = changed.object!;
   const fresh = withSystemFields(turn, flight, admitted);
   const ready = strategy.prepareForCreate(fresh.metadata.name === "" ? withGeneratedName(fresh, 0) : fresh);
-  const named = stamped(turn, flight, strategy, ready, null);
+  // A kind that counts no generations keeps the one that its client has sent.
+  const { generation } = given.metadata;
+  const isKept = isSent(request) && Boolean(generation) && ready.metadata.generation === undefined;
+  const named = stamped(turn, flight, strategy, isKept ? withMeta(ready, { generation: generation! }) : ready, null);
   const object =
     resource === DEFINITIONS ? withAcceptedNames(named, contextOf(turn, flight).list(DEFINITIONS, "")) : named;
   const errors = withSentErrors(flight, strategy, object, null, strategy.validate(object));
@@ -180,11 +183,13 @@ export function createCharged(turn: ServerTurn, flight: FlightDraft, object: Kub
 
 /** Sets the fields that only the server sets (rest/create.go, BeforeCreate; meta.go, FillObjectMetaSystemFields). */
 function withSystemFields(turn: ServerTurn, flight: FlightDraft, object: KubeObject): KubeObject {
-  const { metadata } = withoutSystemFields(object);
-  return { ...object, metadata: { ...metadata, uid: uidFor(turn, flight), creationTimestamp: timeOf(turn.wall) } };
+  return withMeta(withoutSystemFields(object), { uid: uidFor(turn, flight), creationTimestamp: timeOf(turn.wall) });
 }
 
+const SYSTEM_FIELDS = ["deletionTimestamp", "deletionGracePeriodSeconds", "resourceVersion", "generation", "selfLink"];
+
 function withoutSystemFields(object: KubeObject): KubeObject {
+  if (!SYSTEM_FIELDS.some((name) => name in object.metadata)) return object;
   const {
     deletionTimestamp: _,
     deletionGracePeriodSeconds: __,

@@ -2,6 +2,7 @@
  * Objects that clients send over http. The server decodes them as Go does, and tells its client about them. Components
  * of the cluster send objects that need none of this.
  */
+import { copyWith } from "../../kernel/index.ts";
 import type { ApiRequest, Status } from "../../machinery/api.ts";
 import type { KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../machinery/status.ts";
@@ -51,9 +52,9 @@ export function decodedObject(
   const seen = encoded(complete);
   const isApply = request.verb === "patch" && request.type === "apply";
   const kept = hasDisabled ? withoutDisabled(complete) : complete;
-  const { metadata, ...content } =
+  const result =
     old === null ? kept : keepingUnchanged(kept, old.stored, [hasDisabled ? encoded(kept) : seen, old.encoded]);
-  if (isApply) return { ...content, metadata };
+  if (isApply) return result;
   // An empty list, which takes all managers away, is not a part of the canonical form.
   const listed = asked.metadata.managedFields?.length === 0 ? { ...seen.metadata, managedFields: [] } : seen.metadata;
   const { managedFields } = managed(
@@ -63,8 +64,10 @@ export function decodedObject(
     { ...seen, metadata: listed },
     old?.encoded ?? null,
   ).metadata;
-  const { managedFields: _, ...others } = metadata;
-  return { ...content, metadata: managedFields === undefined ? others : { ...others, managedFields } };
+  const { managedFields: _, ...others } = result.metadata;
+  return copyWith(result, {
+    metadata: managedFields === undefined ? others : Object.assign(others, { managedFields }),
+  });
 }
 
 /** The answer to an object that Go cannot read (endpoints/handlers: rest.go, transformDecodeError; patch.go). */
@@ -130,7 +133,8 @@ export function stamped(
   object: KubeObject,
   old: KubeObject | null,
 ): KubeObject {
-  return isSent(request) ? (strategy.stamp?.(object, old, timeOf(turn.wall)) ?? object) : object;
+  if (!isSent(request)) return object;
+  return strategy.stamp?.(object, old, timeOf(turn.wall), request.verb === "create" ? request.object : null) ?? object;
 }
 
 /** The errors of an object, with those that only a client can make. A client whose object has none gets its warnings. */

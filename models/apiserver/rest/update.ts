@@ -62,7 +62,7 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
     isSent(request) &&
     request.verb === "patch" &&
     asked.kind !== existing.kind &&
-    definitionFor(turn, request) === undefined
+    (typeof asked.kind !== "string" || definitionFor(turn, request) === undefined)
   )
     return refusal(undecodable(request, asked, `the kind must stay ${existing.kind}`));
   const given = isSent(request)
@@ -240,8 +240,7 @@ const APPLY: Readonly<Record<PatchRequest["type"], Apply>> = {
  * Why the object does not fit the URL, or null: a request cannot rename or move it (endpoints/handlers/rest.go,
  * checkName).
  */
-function nameFlaw({ name, namespace, resource, subresource }: Updating, { metadata }: KubeObject): Status | null {
-  if (subresource === "scale") return null;
+function nameFlaw({ name, namespace, resource }: Updating, { metadata }: KubeObject): Status | null {
   if (metadata.name !== name) return wrongName(metadata.name, name);
   if (resourceNamed(resource).namespaced && namespace !== "" && metadata.namespace !== namespace)
     return badRequest(

@@ -17,7 +17,7 @@ import { storeKey } from "../storage/keys.ts";
 import { deleteIfAt, getKey, valueInstead, writeIfAt } from "../storage/requests.ts";
 import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Allocation, Change, Flight, Next, ObjectWrite, Stage } from "../types.ts";
-import { answer, deleted, refusal, storeFailure } from "./answers.ts";
+import { answer, createdStatus, deleted, refusal, storeFailure } from "./answers.ts";
 import { bindingOf } from "./binding.ts";
 import { deletionOf, removalOf } from "./deletion.ts";
 import { checkAndDecrement, markEvicted } from "./disruption.ts";
@@ -113,6 +113,8 @@ function dryAnswer(
   if (request.verb === "delete" && isGone && !getsRemoved(request, existing))
     return deleted(request.resource, existing);
   if (!isSent(request)) return answerOfPut(turn, flight, change, outcome.object);
+  // A binding or an eviction.
+  if (request.verb === "create") return createdStatus();
   return answerOfPut(turn, flight, change, atRevision(withDryAllocation(turn, outcome.object), revisionOf(existing)));
 }
 

@@ -1,3 +1,4 @@
+import { interned } from "../../kernel/index.ts";
 import { deepEqual } from "../equality.ts";
 import type { Json } from "../kinds/index.ts";
 import type { FieldType } from "../types/index.ts";
@@ -38,23 +39,41 @@ function asWhole(from: Json | undefined, to: Json | undefined): Comparison {
 
 function isEmpty(value: Json | undefined): boolean {
   if (value === undefined || value === null) return true;
-  return typeof value === "object" && Object.keys(value).length === 0;
+  if (typeof value !== "object") return false;
+  if (Array.isArray(value)) return value.length === 0;
+  for (const _ in value) return false;
+  return true;
 }
 
-type Parts = Readonly<Record<string, Comparison>>;
+type Parts = (readonly [element: string, compared: Comparison])[];
 
 function compareFields(type: FieldType, from: JsonObject | undefined, to: JsonObject | undefined): Parts {
-  const parts: Record<string, Comparison> = {};
-  // Go has these fields even if they are empty.
-  const solid = type.kind === "struct" ? type.of.solid : [];
-  for (const name of new Set([...Object.keys(from ?? {}), ...Object.keys(to ?? {}), ...solid])) {
+  const parts: Parts = [];
+  const add = (name: string) => {
     const one = fieldOf(type, from, name);
     const two = fieldOf(type, to, name);
-    if (one === two) continue;
-    const compared = compare(typeOfField(type, name), one, two);
-    if (compared !== SAME) parts[`f:${name}`] = compared;
-  }
+    const compared = one === two ? SAME : compare(typeOfField(type, name), one, two);
+    if (compared !== SAME) parts.push([fieldElement(type, name), compared]);
+  };
+  for (const name in from) add(name);
+  for (const name in to) if (!has(from, name)) add(name);
+  // Go has these fields even if they are empty.
+  if (type.kind === "struct") for (const name of type.of.solid) if (!has(from, name) && !has(to, name)) add(name);
   return parts;
+}
+
+function has(object: JsonObject | undefined, name: string): boolean {
+  return object !== undefined && Object.hasOwn(object, name);
+}
+
+/** V8 has to look up a new text before it can be a key. Each entry depends on nothing but the tables of types. */
+const ELEMENTS = new Map<string, string>();
+
+function fieldElement(type: FieldType, name: string): string {
+  const known = ELEMENTS.get(name);
+  if (known !== undefined) return known;
+  if (type.kind === "struct" && type.of.fields.has(name)) ELEMENTS.set(name, interned(`f:${name}`));
+  return `f:${name}`;
 }
 
 const EMPTY: Json = Object.freeze({});
@@ -71,7 +90,7 @@ type List = readonly Json[] | null | undefined;
 function compareLists(type: FieldType, from: List, to: List): Comparison {
   const before = grouped(type, from ?? []);
   const after = grouped(type, to ?? []);
-  const parts: Record<string, Comparison> = {};
+  const parts: Parts = [];
   for (const element of new Set([...before.keys(), ...after.keys()])) {
     const one = before.get(element) ?? [];
     const two = after.get(element) ?? [];
@@ -80,7 +99,7 @@ function compareLists(type: FieldType, from: List, to: List): Comparison {
     const compared = isSingle
       ? compare(typeOfElement(type), one[0], two[0])
       : asWhole(one.length === 0 ? undefined : one, two.length === 0 ? undefined : two);
-    if (compared !== SAME) parts[element] = compared;
+    if (compared !== SAME) parts.push([element, compared]);
   }
   return joined(from, to, parts);
 }
@@ -98,21 +117,23 @@ function grouped(type: FieldType, list: readonly Json[]): ReadonlyMap<string, re
 
 /** The comparison of a value, made of those of its parts. A value that is new or gone is so itself, too. */
 function joined(from: Json | undefined, to: Json | undefined, parts: Parts): Comparison {
-  const elements = Object.keys(parts);
-  if (elements.length === 0 && from !== undefined && to !== undefined) return SAME;
-  const select = (kind: keyof Comparison, isMember: boolean) => {
-    const own: Record<string, FieldSet> = {};
-    for (const element of elements) {
-      const part = parts[element]![kind];
-      if (part !== undefined) own[element] = part;
-    }
-    return fieldWith(isMember, own);
-  };
+  if (parts.length === 0 && from !== undefined && to !== undefined) return SAME;
   return {
-    added: select("added", from === undefined),
-    modified: select("modified", false),
-    removed: select("removed", to === undefined),
+    added: selected(parts, "added", from === undefined),
+    modified: selected(parts, "modified", false),
+    removed: selected(parts, "removed", to === undefined),
   };
+}
+
+function selected(parts: Parts, kind: keyof Comparison, isMember: boolean): FieldSet | undefined {
+  let own: Record<string, FieldSet> | undefined;
+  for (let i = 0; i < parts.length; i++) {
+    const part = parts[i]![1][kind];
+    if (part === undefined) continue;
+    own ??= isMember ? { ".": MEMBER } : {};
+    own[parts[i]![0]] = part;
+  }
+  return own ?? (isMember ? MEMBER : undefined);
 }
 
 /** All fields that a value has (structured-merge-diff typed/tofieldset.go). */

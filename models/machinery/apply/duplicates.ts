@@ -13,7 +13,8 @@ export function duplicateIn(type: FieldType, value: Json, path = ""): string | n
     }
   } else if (relation === "list") {
     const seen = new Set<string>();
-    for (const item of value as readonly Json[]) {
+    for (const [index, item] of (value as readonly Json[]).entries()) {
+      if (item === null) return `${path}: element ${index}: associative list with keys may not have a null element`;
       const element = elementOf(type, item);
       if (seen.has(element)) return `${path}: duplicate entries for key ${stepOf(element)}`;
       seen.add(element);

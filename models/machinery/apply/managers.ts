@@ -54,7 +54,7 @@ export function managersOf({ metadata }: KubeObject): readonly Manager[] {
 export function withManagers<O extends KubeObject>(object: O, managers: readonly Manager[]): O {
   const { managedFields: _, ...metadata } = object.metadata;
   if (managers.length === 0) return { ...object, metadata };
-  return { ...object, metadata: { ...metadata, managedFields: managers.toSorted(inOrder).map(entryOf) } };
+  return { ...object, metadata: Object.assign(metadata, { managedFields: managers.toSorted(inOrder).map(entryOf) }) };
 }
 
 function entryOf({ manager, operation, apiVersion, subresource, time, fields }: Manager): Json {

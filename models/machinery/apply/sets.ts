@@ -24,19 +24,19 @@ export function isMember(set: FieldSet | undefined): boolean {
   return true;
 }
 
-/** The elements of both sets at this place, in no particular order. */
-function elementsOf(one: FieldSet | undefined, two: FieldSet | undefined): readonly string[] {
-  return [...new Set([...Object.keys(one ?? {}), ...Object.keys(two ?? {})])].filter((element) => element !== SELF);
-}
-
 type Choice = (inOne: boolean, inTwo: boolean) => boolean;
 
 function combined(one: FieldSet | undefined, two: FieldSet | undefined, keeps: Choice): FieldSet | undefined {
+  // What only one set has is kept or dropped as a whole.
+  if (two === undefined) return keeps(true, false) ? one : undefined;
+  if (one === undefined) return keeps(false, true) ? two : undefined;
   const parts: Record<string, FieldSet> = {};
-  for (const element of elementsOf(one, two)) {
-    const part = combined(one?.[element], two?.[element], keeps);
+  const add = (element: string) => {
+    const part = element === SELF ? undefined : combined(one[element], two[element], keeps);
     if (part !== undefined) parts[element] = part;
-  }
+  };
+  for (const element in one) add(element);
+  if (keeps(false, true)) for (const element in two) if (one[element] === undefined) add(element);
   return fieldWith(keeps(isMember(one), isMember(two)), parts);
 }
 

@@ -30,6 +30,32 @@ export function fieldsInOrder(text: string): readonly WrittenField[] {
   return found;
 }
 
+/** False if no object of a valid JSON text has a field twice. Much faster than {@link fieldsInOrder}. */
+export function mayRepeatFields(text: string): boolean {
+  const around: Set<string>[] = [];
+  for (let at = 0; at < text.length; at++) {
+    const mark = text[at];
+    if (mark === "{") around.push(new Set());
+    else if (mark === "}") around.pop();
+    else if (mark === '"') {
+      const start = at + 1;
+      let isEscaped = false;
+      for (at = start; at < text.length && text[at] !== '"'; at++)
+        if (text[at] === "\\") {
+          isEscaped = true;
+          at++;
+        }
+      let next = at + 1;
+      while (text.charCodeAt(next) <= 32) next++;
+      if (text[next] !== ":") continue;
+      const names = around.at(-1)!;
+      // Two notations may stand for one name.
+      if (isEscaped || names.size === names.add(text.slice(start, at)).size) return true;
+    }
+  }
+  return false;
+}
+
 /** The paths of fields that an object in a JSON text has twice. */
 export function duplicateFields(text: string): readonly string[] {
   return fieldsInOrder(text).flatMap(({ path, isRepeated }) => (isRepeated ? [renderPath(path)] : []));

@@ -224,15 +224,14 @@ function toApiRequest(
     }
     case "DELETE": {
       if (subresource !== "") break;
-      const { options, isDry } = parseDeleteOptions(bodyOf(http) ?? {}, query);
+      const { options: given, isDry } = parseDeleteOptions(bodyOf(http) ?? {}, query);
+      // The garbage collector ignores events, so they get none of its finalizers (core/event/strategy.go).
+      const options = resource.name === "events" ? { ...given, propagationPolicy: "Background" as const } : given;
+      if (name !== "") return call({ verb: "delete", ...at, options, dryRun: dryRun || isDry });
       // Nothing is deleted, and the answer is what would be.
       if (dryRun || isDry)
-        return name === ""
-          ? call({ verb: "list", ...at, ...selection, resourceVersion: "", resourceVersionMatch: "", ...ALL })
-          : call({ verb: "get", ...at, subresource: "", resourceVersion: "" });
-      if (name === "")
-        return call({ verb: "deletecollection", resource: resource.name, namespace, ...selection, options });
-      return call({ verb: "delete", ...at, options });
+        return call({ verb: "list", ...at, ...selection, resourceVersion: "", resourceVersionMatch: "", ...ALL });
+      return call({ verb: "deletecollection", resource: resource.name, namespace, ...selection, options });
     }
   }
   throw NOT_ALLOWED;

@@ -10,7 +10,7 @@ import { parseYaml } from "../manifests/yaml.ts";
 import { BODY_TYPES, parseBody } from "./bodies.ts";
 import { storedVersion, toStoredVersion } from "./conversions.ts";
 import type { KindName } from "./discovery/resources.ts";
-import { duplicateFields, fieldsInOrder } from "./duplicates.ts";
+import { duplicateFields, fieldsInOrder, mayRepeatFields } from "./duplicates.ts";
 import { type HttpRequest, headerOf } from "./http.ts";
 import type { ResourcePath } from "./resource-paths.ts";
 import { isObject, notSupported, StatusError } from "./status-errors.ts";
@@ -200,7 +200,7 @@ function applyIn(place: ResourcePath, value: Json, unknown: readonly string[]): 
 
 /** A kind with its version as Go prints it: `apps/v1, Kind=Deployment`, `/v1, Kind=Pod`. */
 function typeName(apiVersion = "", kind = ""): string {
-  return `${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`;
+  return `${String(apiVersion).includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`;
 }
 
 // ---- Field validation
@@ -249,6 +249,7 @@ function asWarnings(text: string): readonly string[] {
 function strictErrors(http: HttpRequest, unknown: readonly string[]): readonly string[] {
   const texts = unknown.map((field) => `unknown field "${field}"`);
   if (!isJson(http)) return [repeatedKeys(http) ?? [], texts].flat();
+  if (unknown.length === 0 && !mayRepeatFields(http.body)) return [];
   const found = fieldsInOrder(http.body).flatMap(({ path, isRepeated }) => {
     if (!isRepeated && unknown.length === 0) return [];
     const field = renderPath(path);

@@ -136,13 +136,14 @@ function ignoredFields(object: KubeObject, struct: string, path: Path): readonly
 }
 
 /** The first field with a value that matches a path; null if there is none. */
-function firstPlace(value: unknown, [name, ...rest]: Path, at: string): string | null {
+function firstPlace(value: unknown, path: Path, at: string, depth = 0): string | null {
   if (value === undefined || value === null) return null;
+  const name = path[depth];
   if (name === undefined) return at;
-  if (name !== "*") return firstPlace((value as Fields)[name], rest, at === "" ? name : `${at}.${name}`);
+  if (name !== "*") return firstPlace((value as Fields)[name], path, at === "" ? name : `${at}.${name}`, depth + 1);
   if (!Array.isArray(value)) return null;
   for (const [index, item] of value.entries()) {
-    const place = firstPlace(item, rest, `${at}[${index}]`);
+    const place = firstPlace(item, path, `${at}[${index}]`, depth + 1);
     if (place !== null) return place;
   }
   return null;

@@ -2,22 +2,25 @@
 import type { KubeObject, Pod } from "../../../machinery/kinds/index.ts";
 import { milliValue } from "../../../machinery/quantity.ts";
 import {
+  APPARMOR_ANNOTATION_PREFIX,
   ARCH_LABEL,
   BETA_ARCH_LABEL,
   BETA_INSTANCE_TYPE_LABEL,
   BETA_OS_LABEL,
   BETA_REGION_LABEL,
   BETA_ZONE_LABEL,
+  CONTAINER_SECCOMP_ANNOTATION_PREFIX,
   CONTROL_PLANE_LABEL,
+  CRITICAL_POD_ANNOTATION,
   INSTANCE_TYPE_LABEL,
   MASTER_LABEL,
   OS_LABEL,
+  POD_SECCOMP_ANNOTATION,
   REGION_LABEL,
   ZONE_LABEL,
 } from "../../../machinery/well-known.ts";
 import { dnsLabel } from "../names.ts";
 import { type Place, top } from "../place.ts";
-import { APPARMOR_PREFIX, SECCOMP_OF_POD, SECCOMP_PREFIX } from "../pod-annotations.ts";
 import { containersAt } from "../security.ts";
 
 type Warnings = Iterable<string>;
@@ -79,14 +82,14 @@ function* ofTemplate(template: Place): Warnings {
   const spec = template.at("spec");
   yield* ofScheduling(spec);
   for (const [key, { path }] of template.at("metadata").at("annotations").entries) {
-    if (key === "scheduler.alpha.kubernetes.io/critical-pod")
+    if (key === CRITICAL_POD_ANNOTATION)
       yield `${path}: non-functional in v1.16+; use the "priorityClassName" field instead`;
     if (
-      isOnlyAnnotated(spec, key, SECCOMP_PREFIX, "seccompProfile") ||
-      (key === SECCOMP_OF_POD && !spec.at("securityContext").at("seccompProfile").isSet)
+      isOnlyAnnotated(spec, key, CONTAINER_SECCOMP_ANNOTATION_PREFIX, "seccompProfile") ||
+      (key === POD_SECCOMP_ANNOTATION && !spec.at("securityContext").at("seccompProfile").isSet)
     )
       yield `${path}: non-functional in v1.27+; use the "seccompProfile" field instead`;
-    if (isOnlyAnnotated(spec, key, APPARMOR_PREFIX, "appArmorProfile"))
+    if (isOnlyAnnotated(spec, key, APPARMOR_ANNOTATION_PREFIX, "appArmorProfile"))
       yield `${path}: deprecated since v1.30; use the "appArmorProfile" field instead`;
   }
   for (const volume of spec.at("volumes").items) {

@@ -1,7 +1,7 @@
 /** The tables of `kubectl get`, with the columns and cells that the API server of Kubernetes gives. */
 
 import type { Micros } from "../../../../models/kernel/index.ts";
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Scale } from "../../../../models/machinery/kinds/index.ts";
 import { parseApiVersion, resourceOfKind } from "../../../../models/machinery/resources.ts";
 import { toStoredVersion } from "../conversions.ts";
 import { agesAt } from "./age.ts";
@@ -69,6 +69,17 @@ const CELLS: Readonly<Record<string, Cells>> = {
   VolumeAttributesClass: small.volumeAttributesClassCells,
 };
 
+/** The subresource `scale` has one table for all kinds. */
+const SCALE = {
+  columns: ["Name", "Desired", "Available", "Age"].map((name, i) => {
+    return { name, type: i === 1 || i === 2 ? "integer" : "string", format: "", description: "", priority: 0 };
+  }) as readonly TableColumn[],
+  cells: ((scale: Scale, age) => {
+    const [name, since] = small.nameAndAge(scale, age);
+    return [name, scale.spec?.replicas ?? 0, scale.status?.replicas ?? 0, since];
+  }) as Cells,
+};
+
 export interface TableRequest {
   readonly apiVersion: string;
   readonly kind: string;
@@ -87,7 +98,8 @@ export interface TableRequest {
 /** The table for objects of one kind. It always has the columns for `-o wide`, at priority 1. */
 export function tableOf(objects: readonly KubeObject[], request: TableRequest): Table {
   const { wallUs, includeObject = "Metadata", noHeaders = false, list = {} } = request;
-  const { columns, cells } = printerOf(request);
+  const isScale = objects[0]?.kind === "Scale" && objects[0].apiVersion === "autoscaling/v1";
+  const { columns, cells } = isScale ? SCALE : printerOf(request);
   const age = agesAt(wallUs);
   return {
     kind: "Table",

@@ -1,0 +1,102 @@
+import { describe, expect, test } from "vitest";
+import { TestApi } from "./testing.ts";
+
+const api = new TestApi();
+const CORE = "/api/v1/namespaces/default";
+const inGroup = (group: string, plural: string) => `/apis/${group}/v1/namespaces/default/${plural}`;
+const DEPLOYMENTS = inGroup("apps", "deployments");
+const POLICIES = inGroup("networking.k8s.io", "networkpolicies");
+
+const deployment = (name: string, container: object = {}, spec: object = {}) => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name },
+  spec: {
+    selector: { matchLabels: { app: name } },
+    template: {
+      metadata: { labels: { app: name } },
+      spec: { containers: [{ name: "main", image: "app:v1", ...container }], ...spec },
+    },
+  },
+});
+
+describe("the stored form", () => {
+  test("quantities are canonical, and another notation starts no rollout", () => {
+    const limited = (cpu: unknown, memory: string) => deployment("sized", { resources: { limits: { cpu, memory } } });
+    const made = api.ask("POST", DEPLOYMENTS, limited(0.5, "1024Mi")).body;
+    expect(made.spec.template.spec.containers[0].resources.limits).toEqual({ cpu: "500m", memory: "1Gi" });
+    expect(api.ask("PUT", `${DEPLOYMENTS}/sized`, limited("0.500", "1048576Ki")).body.metadata).toEqual(made.metadata);
+  });
+
+  test("empty values go, unless they are pointers in Go", () => {
+    const sent = deployment("empty", { args: [], stdin: false }, { nodeSelector: {}, enableServiceLinks: false });
+    const { spec } = api.ask("POST", DEPLOYMENTS, sent).body.spec.template;
+    const [{ args, stdin, resources }] = spec.containers;
+    expect([args, stdin, spec.nodeSelector]).toEqual([undefined, undefined, undefined]);
+    expect([resources, spec.enableServiceLinks]).toEqual([{}, false]);
+  });
+
+  test("times are in UTC, and an account also has its older field", () => {
+    const event = { metadata: { name: "e" }, firstTimestamp: "2020-01-02T05:04:05.6+02:00" };
+    expect(api.ask("POST", `${CORE}/events`, event).body.firstTimestamp).toBe("2020-01-02T03:04:05Z");
+    const { spec } = api.ask("POST", DEPLOYMENTS, deployment("older", {}, { serviceAccount: "a" })).body.spec.template;
+    expect([spec.serviceAccount, spec.serviceAccountName]).toEqual(["a", "a"]);
+  });
+
+  test("a kind that nothing acts on has its defaults and its validation", () => {
+    const policy = (cidr: string) => ({ metadata: { name: "p" }, spec: { egress: [{ to: [{ ipBlock: { cidr } }] }] } });
+    expect(api.ask("POST", POLICIES, policy("10.0.0.0")).body.details.causes).toMatchObject([
+      { field: "spec.egress[0].to[0].ipBlock.cidr" },
+    ]);
+    expect(api.ask("POST", POLICIES, policy("10.0.0.0/8")).body.spec.policyTypes).toEqual(["Ingress", "Egress"]);
+  });
+});
+
+test("an update creates a Lease, but no Deployment", () => {
+  expect(api.ask("PUT", `${inGroup("coordination.k8s.io", "leases")}/new`, { metadata: { name: "new" } }).code).toBe(
+    201,
+  );
+  expect(api.ask("PUT", `${DEPLOYMENTS}/new`, deployment("new")).code).toBe(404);
+});
+
+test("the store and the server have limits of size", () => {
+  const sized = (bytes: number) =>
+    api.ask("POST", DEPLOYMENTS, deployment("large", { args: ["a".repeat(bytes)] })).body;
+  expect(sized(1_700_000)).toMatchObject({ code: 500, message: "etcdserver: request is too large" });
+  expect(sized(3_200_000)).toMatchObject({ code: 413, reason: "RequestEntityTooLarge" });
+});
+
+test("a dry run is refused what the request would be refused", () => {
+  const map = { metadata: { name: "dry" } };
+  api.ask("POST", `${CORE}/configmaps`, map);
+  expect(api.ask("POST", `${CORE}/configmaps?dryRun=All`, map).body.reason).toBe("AlreadyExists");
+  const url = `${CORE}/configmaps/dry`;
+  expect(api.ask("DELETE", `${url}?dryRun=All`, { preconditions: { uid: "1" } }).code).toBe(409);
+  expect(api.ask("DELETE", `${url}?dryRun=All`).body.status).toBe("Success");
+  expect(api.ask("GET", url).code).toBe(200);
+});
+
+test("only a client has to give the driver of a volume a valid name, since provisioners may have any", () => {
+  const csi = { driver: "example.com/disk", volumeHandle: "a" };
+  const spec = { csi, capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"] };
+  const object = { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "disk" }, spec };
+  expect(api.ask("POST", "/api/v1/persistentvolumes", object).code).toBe(422);
+  const at = { resource: "persistentvolumes", namespace: "", name: "", subresource: "", dryRun: false } as const;
+  expect(api.world.call("a", { verb: "create", ...at, object }).kind).toBe("object");
+  const kept = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
+  expect(api.ask("merge", "/api/v1/persistentvolumes/disk", kept).code).toBe(200);
+});
+
+describe("warnings", () => {
+  test("a client is told of what has no effect here", () => {
+    const { headers } = api.ask("POST", POLICIES, { metadata: { name: "idle" } });
+    expect(headers["warning"]).toMatch(/^299 - "seatrial: .*NetworkPolic/);
+    expect(api.ask("POST", DEPLOYMENTS, deployment("plain")).headers["warning"]).toBeUndefined();
+  });
+
+  test("and of what Kubernetes warns about", () => {
+    const twice = deployment("twice", { env: [{ name: "A" }, { name: "A" }] });
+    expect(api.ask("POST", DEPLOYMENTS, twice).headers["warning"]).toContain("hides previous definition");
+    expect(api.ask("GET", `${CORE}/endpoints`).headers["warning"]).toContain("v1 Endpoints is deprecated");
+  });
+});
