@@ -48,6 +48,7 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
       statuses: [secure, wrong, plain.status],
       tooLarge: await tooLarge,
       nodes: items.length,
+      version: await config.makeApiClient(k8s.VersionApi).getCode(),
       page: ((await page.json()) as { readonly sight: { readonly nodes: readonly unknown[] } }).sight.nodes.length,
     };
     interrupt();
@@ -59,11 +60,15 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
       if (/^Ready/m.test(output)) seen ??= use(output, () => child.kill("SIGINT"));
     },
   );
+  // Python's client refuses a version without these.
+  const text = expect.stringMatching(/./);
+  const version = expect.objectContaining({ gitVersion: text, buildDate: text, gitCommit: text, goVersion: text });
   expect(await seen).toEqual({
     ofAccount: [200, 403, 403],
     statuses: [200, 401, 401],
     tooLarge: 413,
     nodes: 6,
+    version,
     page: 6,
   });
   expect(stderr).toContain('warning: nodes is forbidden: User "system:serviceaccount:default:default" cannot list');

@@ -32,7 +32,7 @@ writeFileSync(
    }`,
 );
 
-const has = (cluster: Cluster, prefix: string) =>
+const has = (cluster: Cluster["view"], prefix: string) =>
   cluster.list("configmaps").some(({ metadata }) => metadata.name.startsWith(prefix));
 
 const suite = simulate<Cluster>("cleaner", {

@@ -2,6 +2,7 @@ import type { ApiServerState } from "../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Micros, RequestId } from "../../../models/kernel/index.ts";
 import type {
+  ApiMessage,
   ApiRequest,
   ApiResponse,
   ApiWatchRequest,
@@ -28,7 +29,7 @@ import type { Observer, ProcessView, System } from "../../simulator/system.ts";
 import type { World } from "../../simulator/world.ts";
 import { type ApiActivity, activityIn, CONTROL_API_GROUP, isClientVisible, isWriteRequest } from "./changes.ts";
 import type { ClientRequest, ClientResponse } from "./clients.ts";
-import { EventWriter } from "./events.ts";
+import { EventWriter, MANAGER } from "./events.ts";
 import { applyServedEvent, type ServedEvent, type ServedScenario } from "./suite.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 import { ClientWatches } from "./watches.ts";
@@ -41,9 +42,6 @@ export const CONNECTION_HEADER = "x-seatrial-connection";
 
 /** The user of all clients. It may do everything. */
 const USER = "kubernetes-admin";
-
-/** The user that writes Events. */
-const WRITER = "system:kube-controller-manager";
 
 /** After how many events a recording has another hash, so that a replay that differs says where. */
 const CHECKPOINT_EVENTS = 1000;
@@ -178,6 +176,13 @@ export class ServedCluster implements ApiBackend {
           if (activityIn(before, after) !== "nothing") this.changedAt = this.world.now;
           if (this.hasEvents) this.#written.push(...this.#writer.about(before, after, timeOf(this.wallUs())));
           this.pacing?.changed(before, after);
+        },
+      },
+      {
+        concerns: { messages: ["apiCall", "apiAnswer"] },
+        onSend: (_process, _to, message) => {
+          const event = this.#writer.aboutMessage(message as ApiMessage, () => timeOf(this.wallUs()));
+          if (event !== null && this.hasEvents) this.#written.push(event);
         },
       },
     ]);
@@ -413,7 +418,7 @@ export class ServedCluster implements ApiBackend {
       this.#ask({
         kind: "call",
         connection: "events",
-        user: WRITER,
+        user: MANAGER,
         request: { verb: "create", ...at, namespace, object },
       });
     }

@@ -1,9 +1,15 @@
 import type { ApiServerState } from "../../../models/apiserver/types.ts";
+import type { ApiMessage } from "../../../models/machinery/api.ts";
 import { findCondition, isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Event, Job, KubeObject, Node, Pod, ReplicaSet, Time } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
+import { isAlreadyExists, isNamespaceTerminating } from "../../../models/machinery/status.ts";
 import { isNodeReady } from "../../cluster/driver/nodes.ts";
+import { LruCache } from "../../simulator/lru-cache.ts";
 import { changesAfter } from "./changes.ts";
+
+/** The user of the controllers. */
+export const MANAGER = "system:kube-controller-manager";
 
 /** A report of a component about an object. */
 interface Report {
@@ -30,6 +36,9 @@ export class EventWriter {
   /** Several API servers tell of the same changes. */
   #revision = 0;
   #events = 0;
+  /** The pods that controllers are creating, by the id of the request. */
+  readonly #creations = new Map<string, { readonly namespace: string; readonly pod: KubeObject }>();
+  readonly #refusals = new LruCache<true>(1000);
 
   /** The Events about what a step of an API server shows. */
   about(before: ApiServerState, after: ApiServerState, time: Time): readonly Event[] {
@@ -45,6 +54,34 @@ export class EventWriter {
         if (type !== "deleted") for (const report of tell(object, old)) events.push(this.#eventOf(report, time));
     }
     return events;
+  }
+
+  /** The Event about a message, if it tells a controller that its pod is refused. Each reason is reported once. */
+  aboutMessage(message: ApiMessage, time: () => Time): Event | null {
+    if (message.kind === "apiCall") {
+      const { id, user, request } = message;
+      const isPod = request.verb === "create" && request.resource === "pods" && request.subresource === "";
+      if (isPod && user === MANAGER) this.#creations.set(id, { namespace: request.namespace, pod: request.object });
+      return null;
+    }
+    const creation = message.kind === "apiAnswer" ? this.#creations.get(message.id) : undefined;
+    if (message.kind !== "apiAnswer" || creation === undefined) return null;
+    this.#creations.delete(message.id);
+    const { response } = message;
+    const owner = controllerOf(creation.pod);
+    const by = MAKERS[owner?.kind ?? ""];
+    if (response.kind !== "status" || owner === null || by === undefined) return null;
+    // A pod that exists already, or a namespace that is being deleted, is no news (controller_utils.go, createPods).
+    if (isAlreadyExists(response) || isNamespaceTerminating(response)) return null;
+    const text = response.status.message;
+    // Each try has another generated name.
+    const key = `${owner.uid} ${text.replace(/"[^"]*"/, "")}`;
+    if (this.#refusals.get(key) === true) return null;
+    this.#refusals.set(key, true);
+    const { apiVersion, kind, name, uid } = owner;
+    const about = { apiVersion, kind, namespace: creation.namespace, name, uid };
+    const report = { about, by, reason: "FailedCreate", message: `Error creating: ${text}`, isWarning: true };
+    return this.#eventOf(report, time());
   }
 
   #eventOf({ about, by, reason, message, isWarning = false }: Report, time: Time): Event {

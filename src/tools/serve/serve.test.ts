@@ -120,6 +120,16 @@ test("watches begin, and hear of Events, while the cluster is idle", () => {
   }
 });
 
+test("a controller whose pods are refused says so in one Event", () => {
+  const served = new TestCluster({ nodes: 1 });
+  const template = { ...web.spec.template, spec: { ...web.spec.template.spec, priorityClassName: "absent" } };
+  served.create("daemonsets", { ...web, kind: "DaemonSet", spec: { selector: web.spec.selector, template } });
+  served.until(() => served.nowUs > 500_000);
+  const message = expect.stringMatching(/^Error creating: .*no PriorityClass with name absent/);
+  const failures = served.cluster.objects<Event>("events").filter(({ reason }) => reason === "FailedCreate");
+  expect(failures).toMatchObject([{ type: "Warning", involvedObject: { kind: "DaemonSet", name: "web" }, message }]);
+});
+
 test("a bare cluster has nobody who acts on objects, until a Fault is deleted", () => {
   const served = new TestCluster({ nodes: 0 }, "ahead", bareFaults());
   const sets = () => served.cluster.objects("replicasets").length;
