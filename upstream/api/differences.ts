@@ -69,5 +69,10 @@ export function* between(at: string, real: unknown, model: unknown): Generator<D
 function partsOf(value: unknown): ReadonlyMap<string, unknown> | null {
   if (typeof value !== "object" || value === null) return null;
   if (!Array.isArray(value)) return new Map(Object.entries(value));
-  return new Map(value.map((element, i) => [element?.name ?? element?.metadata?.name ?? String(i), element]));
+  return new Map(
+    value.map((element, i) => {
+      const name = element?.name ?? element?.metadata?.name;
+      return [typeof name === "string" ? name : String(i), element];
+    }),
+  );
 }

@@ -67,7 +67,11 @@ function keepAllocated(service: Service, old: Service): Service {
   const { clusterIP, clusterIPs } = service.spec;
   const isMoved = Boolean(clusterIP) && clusterIP !== old.spec.clusterIP && deepEqual(clusterIPs, old.spec.clusterIPs);
   const listed = isMoved ? { ...service, spec: { ...service.spec, clusterIPs: [clusterIP!] } } : service;
-  return withoutTypeDependent(withAllocated(listed, old), old);
+  // An alias loses the list and the families even if its client has cleared only the first address.
+  const isCleared = service.spec.type === "ExternalName" && !clusterIP && deepEqual(clusterIPs, old.spec.clusterIPs);
+  const whole =
+    isCleared && old.spec.clusterIP ? { ...service, spec: { ...service.spec, clusterIP: old.spec.clusterIP } } : listed;
+  return withoutTypeDependent(withAllocated(whole, old), old);
 }
 
 const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];

@@ -16,6 +16,8 @@ export function duplicateIn(type: FieldType, value: Json, path = ""): string | n
     for (const [index, item] of (value as readonly Json[]).entries()) {
       if (item === null) return `${path}: element ${index}: associative list with keys may not have a null element`;
       const element = elementOf(type, item);
+      if (element === "k:{}")
+        return `${path}: element ${index}: associative list with keys has an element that omits all key fields`;
       if (seen.has(element)) return `${path}: duplicate entries for key ${stepOf(element)}`;
       seen.add(element);
       const found = duplicateIn(typeOfElement(type), item, path + stepOf(element));

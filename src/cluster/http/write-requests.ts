@@ -4,7 +4,7 @@ import { wrongName } from "../../../models/apiserver/rest/sent.ts";
 import type { PatchRequest } from "../../../models/machinery/api.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../../models/machinery/status.ts";
-import { structOfKind } from "../../../models/machinery/types/index.ts";
+import { structNamed, structOfKind } from "../../../models/machinery/types/index.ts";
 import { renderPath } from "../../harness/schema.ts";
 import { parseYaml } from "../manifests/yaml.ts";
 import { BODY_TYPES, parseBody } from "./bodies.ts";
@@ -120,8 +120,14 @@ function unreadable(given: Pick<KindName, "version" | "kind">, { kind }: KindNam
 
 /** Go's message about the first field with a value of the wrong type. */
 function mistypedIn(apiVersion: string, value: Json): string | undefined {
-  const struct = structOfKind(apiVersion, (value as unknown as KubeObject).kind);
-  return struct === undefined ? undefined : typeErrorsOf(struct, value)[0]?.message;
+  const { kind, metadata } = value as unknown as KubeObject;
+  const struct = structOfKind(apiVersion, kind);
+  // Of a custom resource, Go decodes only the metadata.
+  const errors =
+    struct === undefined
+      ? typeErrorsOf(structNamed("meta.v1.PartialObjectMetadata"), { metadata })
+      : typeErrorsOf(struct, value);
+  return errors[0]?.message;
 }
 
 function schemaAt({ resource, subresource }: ResourcePath) {
