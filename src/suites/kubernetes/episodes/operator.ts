@@ -13,6 +13,7 @@ const STORAGE_CLASS: ManifestSpec = {
   kind: "StorageClass",
   metadata: { name: "disk" },
   provisioner: "example.com/disk",
+  allowVolumeExpansion: true,
 };
 
 const DATABASE = objectRef("databases.example.com", "default", "orders");
