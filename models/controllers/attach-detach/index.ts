@@ -1,7 +1,13 @@
 /** Attaches volumes to the nodes of their pods (kubernetes pkg/controller/volume/attachdetach/reconciler/reconciler.go). */
 import { emptyOrderedMap, type Micros, mapDelete, mapGet, mapSet, type OrderedMap } from "../../kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../machinery/api.ts";
-import { ATTACHMENTS, attachmentOf, NO_ATTACHER, type VolumeAttachment } from "../../machinery/attachments.ts";
+import {
+  ATTACHMENTS,
+  attachmentName,
+  attachmentOf,
+  NO_ATTACHER,
+  type VolumeAttachment,
+} from "../../machinery/attachments.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { createRequest, deleteRequest, getRequest, patchRequest } from "../../machinery/client/requests.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
@@ -111,7 +117,11 @@ function sync(turn: Turn, name: string, unmountedAt: string | null): Outcome<Tas
   const attachments = turn
     .view<VolumeAttachment>(ATTACHMENTS)
     .list()
-    .filter(({ spec }) => spec.source.persistentVolumeName === name);
+    // Attachments that somebody else has made are not the controller's business.
+    .filter(
+      ({ metadata, spec }) =>
+        spec.source.persistentVolumeName === name && metadata.name === attachmentName(name, spec.nodeName),
+    );
   const wanted = volume === null ? [] : nodesOf(turn, volume);
   for (const attachment of attachments) {
     const others = attachments.filter((one) => one !== attachment && one.status?.attached === true);
