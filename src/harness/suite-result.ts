@@ -25,6 +25,8 @@ export function suiteResultOf(
   addTotals(sums, corpus);
   addTotals(sums, tally.sums);
   const { events, virtualUs, reached, struck, coverage, excused, excuses, firstReached, firstRuns } = sums;
+  // A suite may have kinds of fault beside those of the simulator.
+  const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(struck).toSorted()])];
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
@@ -52,7 +54,7 @@ export function suiteResultOf(
     exemptObjects: sortedByKey(sums.exemptObjects),
     ...(suite.engines !== undefined && { engines: suite.engines }),
     ...notesOf(sums),
-    faults: Object.fromEntries(FAULT_KINDS.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
+    faults: Object.fromEntries(kinds.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
     coverage: {
       columns: ["none", ...FAULT_KINDS],
       rows: sortedByKey(coverage),

@@ -79,5 +79,6 @@ test("generated runs have both faults, and can be simplified", () => {
     const scenario = drawn.find(({ workload }) => workload.some((one) => one.kind === kind))!;
     const operation = scenario.workload.find((one) => one.kind === kind)!;
     expect(() => [...suite.simplifyOperation!(operation)]).not.toThrow();
+    for (const { system } of suite.simplify(scenario)) expect(system.config.kubectl.sessions).toBeGreaterThan(0);
   }
 });

@@ -33,8 +33,8 @@ export async function load(url, context, nextLoad) {
 
 /** @param {string} url */
 export function isOwnSource(url) {
-  // The benchmarks find their data as the tests do.
-  const own = /^(?:(?:bench|models|properties|src)\/[^?#]*|test\/data-folder)\.ts(?:[?#]|$)/;
+  // The benchmarks find their data as the tests do, and start a real API server as the comparisons do.
+  const own = /^(?:(?:bench|models|properties|src)\/[^?#]*|test\/data-folder|upstream\/control-plane)\.ts(?:[?#]|$)/;
   return url.startsWith(TOP) && own.test(url.slice(TOP.length));
 }
 
