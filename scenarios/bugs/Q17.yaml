@@ -6,5 +6,5 @@ violates: [apiserver/writes-do-what-was-asked]
 faults: none
 edits:
   - file: models/apiserver/rest/write.ts
-    find: "request.verb === \"update\" || request.verb === \"patch\" || request.verb === \"create\""
-    replace: "request.verb === \"update\" || request.verb === \"create\""
+    find: 'return "dryRun" in request && request.dryRun === true;'
+    replace: 'return "dryRun" in request && request.dryRun === true && request.verb !== "patch";'
