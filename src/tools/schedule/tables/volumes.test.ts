@@ -281,7 +281,10 @@ const csiNode = (drivers: readonly string[], count: number | null) => ({
   kind: "CSINode",
   metadata: { name: "n", annotations: { "storage.alpha.kubernetes.io/migrated-plugins": IN_TREE } },
   spec: {
-    drivers: drivers.map((name) => ({ name, nodeID: "n", ...(count !== null && { allocatable: { count } }) })),
+    // Upstream's table also lists in-tree plugins here, whose names the API refuses.
+    drivers: drivers
+      .filter((name) => !name.includes("/"))
+      .map((name) => ({ name, nodeID: "n", ...(count !== null && { allocatable: { count } }) })),
   },
 });
 const withVolume = (name: string, spec: Fields) => [claim(name, boundTo(name), BOUND), volume(name, spec)];
