@@ -27,12 +27,12 @@ export default {
     "bench/{bench.mjs,main.ts,throughput-worker.mjs}",
     "test/fixtures/{*,mutation/simulation}.ts",
     "upstream/**/record.ts",
-    "upstream/conformance/run.ts",
+    "upstream/{conformance/run,api/generated/compare}.ts",
   ],
   project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
   compilers: { json: compileCompatMap },
   // The first is loaded with `require`, the second by programs that tests write.
   ignoreDependencies: ["test-exclude", "postgres"],
-  ignoreBinaries: ["go", "taskset", "redis-server"],
+  ignoreBinaries: ["go", "taskset", "unshare", "redis-server"],
   ignoreExportsUsedInFile: { interface: true, type: true },
 } satisfies KnipConfig;

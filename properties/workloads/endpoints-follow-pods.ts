@@ -71,7 +71,7 @@ export function wantedIn(
   return wanted;
 }
 
-export function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
+function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
   const told = new Map<string, Endpoints>();
   for (const { key, object } of ledger.all<EndpointSlice>("endpointslices").values()) {
     const name = object.metadata.labels?.[SERVICE_NAME_LABEL];

@@ -42,7 +42,8 @@ export function converted(turn: ServerTurn, flight: Flight, object: KubeObject, 
     if ("code" in call) return { kind: "refused", status: call };
     return { kind: "ask", ask: { key, call, review: () => conversionReview(task, key) } };
   }
-  const fixed = object.metadata.generateName === undefined ? (["name", "namespace"] as const) : (["namespace"] as const);
+  const fixed =
+    object.metadata.generateName === undefined ? (["name", "namespace"] as const) : (["namespace"] as const);
   const result = convertedBy(task, key, review.outcome, isNew ? fixed : undefined);
   return typeof result === "string"
     ? { kind: "refused", status: conversionFailure(result) }

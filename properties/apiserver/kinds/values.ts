@@ -181,7 +181,7 @@ export const finalizer: Shape = text(
   ),
 );
 
-export const finalizers: Shape = list(
+const finalizers: Shape = list(
   finalizer,
   rule("must not ask for two propagations", (all) => !(all.includes("orphan") && all.includes("foregroundDeletion")), [
     "orphan",

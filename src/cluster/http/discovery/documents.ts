@@ -37,7 +37,9 @@ export function discoveryDocumentAt(
   if (HEALTH.includes(first)) return health(http, parts);
   if (first === "openapi") return openapiDocument(parts.slice(1), custom, headerOf(http, "accept"));
   if (parts.length > 1 && first !== "api" && first !== "apis") return null;
-  const byGroup = custom.filter(({ defined }) => defined?.isUnlisted !== true).sort((one, two) => Number(one.group > two.group) - Number(one.group < two.group));
+  const byGroup = custom
+    .filter(({ defined }) => defined?.isUnlisted !== true)
+    .sort((one, two) => Number(one.group > two.group) - Number(one.group < two.group));
   const all = [...BUILT_IN_RESOURCES, ...byGroup];
   switch (first) {
     case "":

@@ -170,7 +170,7 @@ function definedBy(definition: Definition): readonly ServedResource[] {
           revision: `${metadata.uid}/${metadata.resourceVersion}`,
           schema: schema?.openAPIV3Schema as JsonSchema | undefined,
           ...(isRefused("Established") ? { isUnlisted: true } : {}),
-...(deprecated === true ? { deprecation } : {}),
+          ...(deprecated === true ? { deprecation } : {}),
         },
       };
     });
