@@ -20,6 +20,7 @@ Examples:
   seatrial check-history ops.log --model cas-register
   seatrial check k8s/                 the downtime of your services under faults
   seatrial serve                      a whole cluster for tests, behind the real API
+  seatrial envtest                    the same API for unchanged envtest suites
   seatrial play k8s/                  a page with a running cluster, in which you inject faults
   seatrial schedule --nodes nodes.yaml --pods pods.yaml --explain
 ${EXIT_STATUS}`,
@@ -71,9 +72,15 @@ Exit status: 0 when the page is written, 2 when a file is invalid.`,
 Examples:
   seatrial serve --kubeconfig ./kubeconfig --manifests k8s/ &
   KUBECONFIG=./kubeconfig kubectl get pods -A -w
-  KUBECONFIG=./kubeconfig USE_EXISTING_CLUSTER=true go test ./...     an operator's own tests
 
-A line that begins with "Ready" says that clients can begin. The kubeconfig is there then, too.`,
+A line that begins with "Ready" says that clients can begin. The kubeconfig is there then, too.
+For an operator's envtest suite, use seatrial envtest.`,
+
+  envtest: `
+Examples:
+  KUBEBUILDER_ASSETS=$(npx seatrial envtest) go test ./...
+
+Exit status: 0 when the programs are written, 2 when the folder cannot be written or has other programs of these names.`,
 
   replay: `
 Examples:

@@ -1,4 +1,4 @@
-import { Command, Option } from "commander";
+import { Argument, Command, Option } from "commander";
 import { VERSION } from "../loader/project.ts";
 import { REPORTERS } from "../reporters/index.ts";
 import type { ExitStatus } from "./exit.ts";
@@ -25,6 +25,7 @@ const COMMANDS: readonly (readonly [add: (root: Command) => Command, load: () =>
   [addWorker, async () => (await import("./commands/worker.ts")).workerCommand],
   [addCheck, async () => (await import("./commands/check.ts")).checkCommand],
   [addServe, async () => (await import("./commands/serve.ts")).serveCommand],
+  [addEnvtest, async () => (await import("./commands/envtest.ts")).envtestCommand],
   [addPlay, async () => (await import("./commands/play.ts")).playCommand],
   [addReplay, async () => (await import("./commands/replay.ts")).replayCommand],
   [addBugs, async () => (await import("./commands/bugs.ts")).bugsCommand],
@@ -242,6 +243,24 @@ function addServe(root: Command): Command {
     .option("--record <file>", "where to write what happens, for seatrial replay", "reports/served.json")
     .option("--open", "open the page that shows the cluster in a browser")
     .addHelpText("after", HELP.serve);
+}
+
+function addEnvtest(root: Command): Command {
+  return root
+    .command("envtest")
+    .summary("let unchanged envtest suites use the API of serve --bare")
+    .description(
+      "Writes programs named kube-apiserver, etcd and kubectl into a folder, and prints that folder for KUBEBUILDER_ASSETS. Each environment that a suite starts is then a cluster of its own, as with serve --bare.",
+    )
+    .addArgument(
+      new Argument("[program]", "run this program instead, as those in the folder do").choices([
+        "kube-apiserver",
+        "etcd",
+      ]),
+    )
+    .argument("[flags...]", "the flags of that program, after --")
+    .option("--dir <folder>", "where to write the programs (default: a folder in ~/.cache/seatrial)")
+    .addHelpText("after", HELP.envtest);
 }
 
 function addPlay(root: Command): Command {

@@ -6,6 +6,10 @@ import { type ServeCommandOptions, startServing } from "../../tools/serve/server
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts } from "../interrupt.ts";
 
+// A package has this module as one bundle, which starts much faster than the modules in it.
+export { startApiServer } from "../../tools/serve/server/envtest/api-server.ts";
+export { setOptimizationLimited };
+
 /** Serves the API of a simulated cluster until it is interrupted. */
 export async function serveCommand(options: ServeCommandOptions): Promise<ExitStatus> {
   setOptimizationLimited(true);

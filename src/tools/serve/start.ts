@@ -18,6 +18,7 @@ const STEP_US = 100_000;
  * Starts a cluster whose nodes are ready, and creates the objects in it. What the API refuses is in `refusals`.
  *
  * @param time the calendar time at which it starts
+ * @param addsStorageClass whether it gets a default storage class if the objects have none
  */
 export function startServedCluster(
   scenario: ServedScenario,
@@ -25,6 +26,7 @@ export function startServedCluster(
   clockUs: () => Micros,
   time: string,
   objects: readonly KubeObject[],
+  addsStorageClass = true,
 ): ServedCluster & { readonly refusals: readonly string[] } {
   const cluster = new ServedCluster(scenario, record, clockUs);
   const offsetUs = wallOf(time) - clockUs();
@@ -33,8 +35,8 @@ export function startServedCluster(
   // The start takes some seconds of virtual time.
   cluster.holdCalendar(true);
   while (!isReady(cluster, scenario.system)) cluster.pass(cluster.world.now + STEP_US);
-  const isDefaultGiven = objects.some(({ kind }) => kind === "StorageClass");
-  const surroundings = [...prerequisitesOf(objects), ...(isDefaultGiven ? [] : [storageClass("standard", true)])];
+  const needsClass = addsStorageClass && !objects.some(({ kind }) => kind === "StorageClass");
+  const surroundings = [...prerequisitesOf(objects), ...(needsClass ? [storageClass("standard", true)] : [])];
   const unique = new Map([...surroundings, ...objects].map((object) => [identityOf(object), object]));
   cluster.hasEvents = true;
   for (const definition of controlCrds()) createObject(cluster, definition);

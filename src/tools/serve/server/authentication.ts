@@ -79,7 +79,7 @@ export class Credentials {
   }
 }
 
-function hmacKey(secret: Buffer): TokenKey {
+export function hmacKey(secret: Buffer): TokenKey {
   return { algorithm: "HS256", sign: (text) => createHmac("sha256", secret).update(text).digest("base64url") };
 }
 

@@ -17,6 +17,8 @@ export interface TlsIdentity {
   readonly cert: string;
   /** The authority that clients have to trust. */
   readonly ca: string;
+  /** The authority of client certificates. Left out: clients are not asked for one. */
+  readonly clientCa?: string;
 }
 
 /** RFC 5280, 4.2.1. */

@@ -21,8 +21,15 @@ const KEEP_ALIVE_MS = 120_000;
  *
  * @param page answers what is asked of `/page`
  * @param auth checks the tokens of service accounts and the roles of users. Left out: there are no such clients
+ * @param isOpen whether `auth` also decides on requests with other tokens, or none
  */
-export function apiListener(executor: ApiBackend, token: string, page: Listener, auth?: () => AuthContext): Listener {
+export function apiListener(
+  executor: ApiBackend,
+  token: string,
+  page: Listener,
+  auth?: () => AuthContext,
+  isOpen = false,
+): Listener {
   const api = createApiListener(executor, auth);
   const ids = new WeakMap<Socket, string>();
   let connections = 0;
@@ -35,7 +42,8 @@ export function apiListener(executor: ApiBackend, token: string, page: Listener,
       headers.authorization = `Bearer ${token}`;
     }
     const bearer = bearerTokenOf(request);
-    if (bearer !== token && (auth === undefined || !isWebToken(bearer))) return refuse(response, unauthorized());
+    if (bearer !== token && (auth === undefined || !(isOpen || isWebToken(bearer))))
+      return refuse(response, unauthorized());
     if (bearer === token && /^\/page(\?|$)/.test(request.url ?? "")) return page(request, response);
     // Node joins repeated headers with commas, which the name of a group may have, too.
     for (const name in headers) if (name.startsWith("impersonate-")) headers[name] = request.headersDistinct[name];
@@ -78,7 +86,9 @@ export class LocalServer {
   constructor(identity: Partial<TlsIdentity>, listener: Listener) {
     const options = { keepAliveTimeout: KEEP_ALIVE_MS, noDelay: true };
     const plain = createServer(options, listener);
-    const secure = createSecureServer({ ...options, key: identity.key, cert: identity.cert }, listener);
+    // The listener decides on a client without a valid certificate.
+    const clients = identity.clientCa ? { ca: identity.clientCa, requestCert: true, rejectUnauthorized: false } : {};
+    const secure = createSecureServer({ ...options, ...clients, key: identity.key, cert: identity.cert }, listener);
     this.#gate = createNetServer({ noDelay: true }, (socket) => {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));

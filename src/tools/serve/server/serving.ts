@@ -18,7 +18,7 @@ import { ClockPacer, type Speed } from "../pace.ts";
 import { startServedCluster } from "../start.ts";
 import { servedScenario, withNamespaceDefaults } from "../suite.ts";
 import { Credentials } from "./authentication.ts";
-import { createTlsIdentity } from "./certificates.ts";
+import { createTlsIdentity, type TlsIdentity } from "./certificates.ts";
 import { assertOwnKubeconfig } from "./kubeconfig.ts";
 import { RecordingWriter } from "./recording.ts";
 import { apiListener, type Listener, LocalServer } from "./server.ts";
@@ -58,51 +58,84 @@ export async function startServing(
   const credentials = new Credentials(options.kubeconfig, options.serviceAccount ?? []);
   const objects = loadObjects(options.manifests ?? [], warn);
   const identity = await createTlsIdentity();
+  const { token, secretKey } = credentials;
+  const { port, ...serving } = await serveCluster(options, {
+    objects,
+    identity,
+    secretKey,
+    listenerFor: (cluster, control) => {
+      for (const line of cluster.refusals) warn(line);
+      return apiListener(cluster, token, pageListener(cluster, control), credentials.authFor(cluster, warn));
+    },
+  });
+  credentials.writeKubeconfigs(port, identity.ca);
+  return { ...serving, pageUrl: `http://127.0.0.1:${port}/${token}/page` };
+}
+
+/** The options that concern the cluster itself. Without `record`, nothing is recorded. */
+type ServedOptions = Omit<ServeCommandOptions, "kubeconfig" | "record"> & { readonly record?: string };
+
+/** What a command gives its cluster, and how its clients get in. */
+interface ServedSetup {
+  readonly objects: readonly KubeObject[];
+  readonly identity: TlsIdentity;
+  /** For the tokens in Secrets. */
+  readonly secretKey: string;
+  /** Settings that replace those of `serve`. */
+  readonly apiServer?: NonNullable<ClusterOptions["config"]>["apiServer"];
+  /** Left out: the cluster gets a default storage class. */
+  readonly addsStorageClass?: boolean;
+  listenerFor(cluster: ReturnType<typeof startServedCluster>, control: FaultController): Listener;
+}
+
+/** Starts a cluster and its server. Time passes while `ticker` runs; then call `close`. */
+export async function serveCluster(options: ServedOptions, setup: ServedSetup) {
+  const { objects, identity } = setup;
   const isBare = options.bare === true;
-  const spec = withApiDefaults(systemFor(options, objects), identity.ca, isBare, credentials.secretKey);
+  const usual = withApiDefaults(systemFor(options, objects), identity.ca, isBare, setup.secretKey);
+  const apiServer = { ...usual.config?.apiServer, ...setup.apiServer };
+  const spec = { ...usual, config: { ...usual.config, apiServer } };
   const scenario = servedScenario(withNamespaceDefaults(spec, identity.ca));
   const first = isBare ? [...objects, ...bareFaults()] : objects;
   let answer: Listener = () => {};
   const server = new LocalServer(identity, (request, response) => answer(request, response));
   // A taken port shows before the cluster starts.
   const port = await server.listen(options.port);
-  const recording = new RecordingWriter(options.record, scenario);
+  const recording = options.record === undefined ? null : new RecordingWriter(options.record, scenario);
   const cluster = startServedCluster(
     scenario,
-    (event) => recording.add(event),
+    (event) => recording?.add(event),
     clockUs,
     new Date().toISOString(),
     first,
+    setup.addsStorageClass,
   );
-  cluster.whenWritten = () => recording.flush();
+  cluster.whenWritten = () => recording?.flush();
   cluster.reviewer = callWebhook;
   cluster.clientsWallUs = wallUs;
-  for (const line of cluster.refusals) warn(line);
-  const { token } = credentials;
   const pace = new ClockPacer(cluster, options.speed, clockUs());
   const ticker = new Ticker(() => {
     cluster.answerQueued();
     const waitMs = pace.step(clockUs());
     cluster.checkpointIfDue();
-    recording.flush();
+    recording?.flush();
     return waitMs;
   });
   cluster.whenQueued = () => ticker.wake();
-  const api = apiListener(cluster, token, pageListener(cluster, pace.control), credentials.authFor(cluster, warn));
+  const api = setup.listenerFor(cluster, pace.control);
   answer = (request, response) => {
     api(request, response);
     ticker.wake();
   };
-  credentials.writeKubeconfigs(port, identity.ca);
-  const close = () => {
+  const close = async () => {
     server.close();
     cluster.checkpoint();
-    return recording.end();
+    await recording?.end();
   };
-  return { cluster, ticker, close, pageUrl: `http://127.0.0.1:${port}/${token}/page` };
+  return { cluster, ticker, close, port };
 }
 
-function systemFor(options: ServeCommandOptions, objects: readonly KubeObject[]): ClusterOptions {
+function systemFor(options: ServedOptions, objects: readonly KubeObject[]): ClusterOptions {
   const { config, images = [], ...spec } = interactiveClusterSpec(objects, loadNodes(options.nodes ?? []));
   const missing = (options.missingImages ?? []).map((image) => {
     if (image === "" || image.slice(1, -1).includes("*"))

@@ -1,0 +1,42 @@
+import { randomBytes } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
+import { TLSSocket } from "node:tls";
+import { AUTHENTICATED_GROUP, type UserInfo } from "../../../../../models/machinery/users.ts";
+
+/**
+ * Authenticates clients by their certificates: the common name is the user, and the organisations are its groups
+ * (apiserver pkg/authentication/request/x509). The API knows only tokens, so each connection gets a random one, which
+ * never leaves this process.
+ */
+export class CertificateUsers {
+  readonly #users = new Map<string, UserInfo>();
+  readonly #tokens = new WeakMap<Socket, string | null>();
+
+  userOf(token: string): UserInfo | null {
+    return this.#users.get(token) ?? null;
+  }
+
+  /** A valid certificate wins over a token. An invalid one is refused, unless the request has a token. */
+  authenticate({ socket, headers }: IncomingMessage): void {
+    if (!this.#tokens.has(socket)) this.#tokens.set(socket, this.#newToken(socket));
+    const token = this.#tokens.get(socket);
+    if (token && (this.#users.has(token) || headers.authorization === undefined))
+      headers.authorization = `Bearer ${token}`;
+  }
+
+  /** Null: the client has no certificate. The token for an invalid one has no user. */
+  #newToken(socket: Socket): string | null {
+    if (!(socket instanceof TLSSocket)) return null;
+    const { raw, subject } = socket.getPeerCertificate() ?? {};
+    if (raw === undefined) return null;
+    const token = randomBytes(16).toString("hex");
+    const username = [subject?.CN ?? []].flat().at(-1);
+    if (socket.authorized && username) {
+      const groups = new Set([subject.O ?? [], AUTHENTICATED_GROUP].flat());
+      this.#users.set(token, { username, groups: [...groups] });
+      socket.once("close", () => this.#users.delete(token));
+    }
+    return token;
+  }
+}
