@@ -1,4 +1,5 @@
 import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { UsageError } from "../../loader/usage-error.ts";
 import { printableLines } from "../../narration/text.ts";
 import { startEtcd } from "../../tools/serve/server/envtest/etcd.ts";
@@ -9,6 +10,7 @@ import { EXIT, type ExitStatus } from "../exit.ts";
 type Program = "kube-apiserver" | "etcd";
 
 const PARENT_POLL_MS = 500;
+const SIGNAL_WAIT_MS = 50;
 const TOO_SLOW = "it was stopped before it was ready; on a slow machine, raise KUBEBUILDER_CONTROLPLANE_START_TIMEOUT";
 
 /** Writes the programs for envtest and prints their folder, or runs one of them. */
@@ -53,6 +55,8 @@ async function runProgram(program: Program, flags: readonly string[]): Promise<E
     return EXIT.holds;
   } catch (error) {
     const isUsage = error instanceof UsageError;
+    // A signal that came while the modules were loading may not have been handled yet.
+    await sleep(SIGNAL_WAIT_MS);
     // When its time is over, envtest stops etcd as well, so the error would mislead.
     const reasons = isStopped ? [TOO_SLOW] : isUsage ? error.lines : [];
     const text = textOf(
