@@ -1,10 +1,18 @@
 import type { EndpointSlice, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
-import { SERVICE_NAME_LABEL } from "../../models/machinery/well-known.ts";
+import {
+  LEADER_ANNOTATION,
+  SERVICE_NAME_LABEL,
+  SKIP_MIRROR_LABEL,
+  SLICE_MANAGED_BY_LABEL,
+} from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, joinKey, same } from "../cluster/objects.ts";
 import { runsController } from "./leaders.ts";
 
+const MANAGER = "endpointslicemirroring-controller.k8s.io";
+
+/** Slices that others manage do not count. Endpoints that opt out, or that serve as a lock, have no slices. */
 export const endpointsAreMirrored: ClusterProperty = {
   id: "workloads/endpoints-are-mirrored",
   kind: "eventually",
@@ -32,7 +40,9 @@ function textOf(address: string, port: number | undefined, isReady: boolean): st
 }
 
 function writtenFor(ledger: ClusterLedger, service: string): readonly string[] {
-  const { subsets = [] } = ledger.get<Endpoints>("endpoints", service)?.object ?? {};
+  const { metadata, subsets = [] } = ledger.get<Endpoints>("endpoints", service)?.object ?? {};
+  const isLock = metadata?.annotations?.[LEADER_ANNOTATION] !== undefined;
+  if (isLock || metadata?.labels?.[SKIP_MIRROR_LABEL] === "true") return [];
   return subsets
     .flatMap(({ addresses = [], notReadyAddresses = [], ports = [] }) =>
       [...addresses, ...notReadyAddresses].flatMap((one) =>
@@ -45,6 +55,7 @@ function writtenFor(ledger: ClusterLedger, service: string): readonly string[] {
 function mirroredFor(ledger: ClusterLedger, service: string): readonly string[] {
   const isOfService = (slice: EndpointSlice) =>
     !isDeleting(slice) &&
+    slice.metadata.labels?.[SLICE_MANAGED_BY_LABEL] === MANAGER &&
     joinKey(slice.metadata.namespace, slice.metadata.labels?.[SERVICE_NAME_LABEL] ?? "") === service;
   return [...ledger.all<EndpointSlice>("endpointslices").values()]
     .map(({ object }) => object)
