@@ -64,7 +64,7 @@ export class KubeletDrill {
       node: { isRegistered: true, isBusy: false, leaseIsBusy: false, lease: null, memoryPressure: false },
       runtime: { isSynced: true, incarnation: 0, pods: empty(), images: [], podCIDR: "10.0.0.0/24" },
     };
-    this.#drill = new ClusterDrill(property, ["kubelet-1", "runtime-1"], { "kubelet-1": state });
+    this.#drill = new ClusterDrill(property, ["kubelet-1", "runtime-1", "m1", "m2"], { "kubelet-1": state });
     this.step({});
     if (podSpec !== null) this.pod({ spec: podSpec }).runs();
   }
@@ -101,6 +101,12 @@ export class KubeletDrill {
     const known = mapGet<Loose>(this.state.workers, first.uid) ?? { ...first, calls: [], waitsFor: [], addedNow: 0 };
     const workers = mapSet(this.state.workers, first.uid, { ...known, pod, ...fields });
     return this.step({ workers, api: this.#informed("pods", `default/${name}`, pod) });
+  }
+
+  /** Objects are written to the store. No informer shows them. */
+  put(...objects: readonly Loose[]): this {
+    for (const object of objects) this.#drill.put(object);
+    return this;
   }
 
   node(node: Loose): this {

@@ -1,5 +1,6 @@
 import { emptyOrderedMap, mapDelete, mapGet, mapSet, type OrderedMap } from "../../../models/kernel/index.ts";
 import { EMPTY_QUEUE, queueAddRateLimited } from "../../../models/machinery/client/workqueue.ts";
+import { CLUSTER_ROLES } from "../../../models/machinery/rbac.ts";
 import { RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
@@ -7,7 +8,13 @@ import { keyOf } from "../../cluster/objects.ts";
 import { ClusterDrill, type Loose, objectOf, withMeta } from "../../cluster/testing.ts";
 
 const MANAGER = "controller-manager-1";
-const WATCHED = [...RESOURCES.map(({ name }) => name), "volumeattachments.storage.k8s.io", "databases.example.com"];
+const WATCHED = [
+  ...RESOURCES.map(({ name }) => name),
+  "serviceaccounts",
+  CLUSTER_ROLES,
+  "volumeattachments.storage.k8s.io",
+  "databases.example.com",
+];
 const NOT_FOUND = { kind: "status", status: { status: "Failure", reason: "NotFound" } };
 
 /** A leading manager with one controller, whose informers see each write at once. */
