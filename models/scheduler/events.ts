@@ -96,14 +96,14 @@ function podDeleted(turn: SchedulerTurn, pod: Pod): void {
   const uid = pod.metadata.uid ?? "";
   const { cache, queue } = turn.state;
   const known = mapGet(cache.pods, uid);
-  const nomination = mapGet(queue.nominator.byPod, uid);
+  // The nomination has ended already if an update came together with the deletion.
+  const nominatedNodeName = mapGet(queue.nominator.byPod, uid)?.node ?? pod.status?.nominatedNodeName ?? "";
   turn.state.cache = removePod(cache, uid);
   if (mapGet(queue.pods, keyOf(pod))?.uid === uid) turn.state.queue = withoutQueued(queue, keyOf(pod));
   endNomination(turn, uid);
   // The cache knows its node even if the last version that the informer has seen had none.
   if (known !== undefined) retryPods(turn, POD_DELETED, known.info.pod, null);
-  else if (nomination !== undefined)
-    nominatedRoomFreed(turn, { ...pod, status: { ...pod.status, nominatedNodeName: nomination.node } });
+  else if (nominatedNodeName !== "") nominatedRoomFreed(turn, { ...pod, status: { ...pod.status, nominatedNodeName } });
 }
 
 function observeNode(turn: SchedulerTurn, event: InformerEvent): void {

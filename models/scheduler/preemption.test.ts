@@ -177,6 +177,23 @@ describe("a preemptor", () => {
     expect(drill.state.queue.nominator.byPod.size).toBe(0);
   });
 
+  test("frees its room if its deletion comes together with an update", () => {
+    const drill = new Drill();
+    drill.put(nodeOf("node-1"));
+    drill.put(podOf("low", { priority: 1 }, "500m"));
+    drill.deliver();
+    drill.put(podOf("high", { priority: 100 }, "800m"));
+    drill.pass(S);
+    drill.put(podOf("small", { priority: 0 }, "400m"));
+    drill.pass(S);
+    expect([nominatedTo(drill, "high"), drill.placement()["small"]]).toEqual(["node-1", ""]);
+    drill.put(withMeta(drill.pod("high"), { annotations: { changed: "yes" } }));
+    drill.remove("pods", "a/high");
+    drill.joinEvents();
+    drill.pass(15 * S);
+    expect(drill.placement()["small"]).toBe("node-1");
+  });
+
   test("clears nominations of lower priority to its node", () => {
     const drill = fullOf();
     drill.put(podOf("mid", { priority: 50 }, "800m"));

@@ -90,6 +90,14 @@ export class Drill {
     this.#tell(resource, { type: "DELETED", object: withMeta(old, { resourceVersion: String(++this.revision) }) });
   }
 
+  /** The last two watch events, which have not been delivered, come in one message. */
+  joinEvents(): void {
+    const [first, second] = this.#mail.splice(-2);
+    if (first?.kind !== "apiWatchEvents" || second?.kind !== "apiWatchEvents") throw new Error("no two events wait");
+    this.#watches.find(({ id }) => id === first.watchId)!.sequence--;
+    this.#mail.push({ ...first, events: [...first.events, ...second.events] });
+  }
+
   pod(name: string): Pod {
     return this.objects.get(`pods:a/${name}`) as Pod;
   }
