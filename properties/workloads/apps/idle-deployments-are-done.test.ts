@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Loose } from "../../cluster/testing.ts";
+import { type Loose, podOf, withMeta } from "../../cluster/testing.ts";
 import { idleDeploymentsAreDone } from "./idle-deployments-are-done.ts";
 import { SyncStory, web, webSet } from "./testing.ts";
 
@@ -31,4 +31,16 @@ test("a rollout that waits has a timer for its deadline", () => {
 
 test("the new set inherits the annotations of the Deployment", () => {
   expect(story(1, {}, { note: "a" }).ends(11).violated).toBe("web-2 has not got its annotation note");
+});
+
+test("Recreate may wait for the status of an old set whose last pod has ended", () => {
+  const ended = (generation: number) => {
+    const set = withMeta(webSet(1, 0), { generation });
+    const status = { observedGeneration: 1, conditions: [{ type: "Available", status: "False" }] };
+    const owner = web("Deployment", { strategy: { type: "Recreate" } }, { status });
+    const pod = podOf("web-1-a", { owner: set, phase: "Failed" });
+    return new SyncStory(idleDeploymentsAreDone, owner, [set, pod]).ends().violated;
+  };
+  expect(ended(1)).toBe("no old pod runs, and the new ones are missing");
+  expect(ended(2)).toBeNull();
 });

@@ -4,7 +4,7 @@ import { isSuccess } from "../../../models/machinery/status.ts";
 import { LAST_APPLIED_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import { combineMonitors } from "../../../src/checkers/shared-monitor.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { conditionOf, isDeleting, isTrue } from "../../cluster/objects.ts";
+import { conditionOf, isDeleting, isTrue, uidOf } from "../../cluster/objects.ts";
 import { sum, wrongCount } from "./counts.ts";
 import { COMPLETE, deadlineOf, hasDeadline, PAUSED, TIMED_OUT } from "./deployment-progress-is-reported.ts";
 import {
@@ -97,10 +97,20 @@ function scalingLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | n
   return isSilent ? "its status does not say that it is paused" : null;
 }
 
-/** Recreate does nothing else until the last old pod wakes it, through the status of its set. */
+/**
+ * Recreate does nothing else until the last old pod wakes it, through the status of its set. The end of a pod does not
+ * wake it by itself, so it also waits for a set with such a pod whose status is still to come.
+ */
 function awaitsOldPods(owner: Deployment, sets: readonly ReplicaSet[], view: View): boolean {
   if (!isRecreate(owner)) return false;
-  return oldSetInUse(owner, sets, view) !== null || sets.some(({ status }) => status?.terminatingReplicas);
+  const newSet = newSetOf(owner, sets);
+  const owesStatus = (set: ReplicaSet) =>
+    set !== newSet &&
+    set.status?.observedGeneration !== set.metadata.generation &&
+    view.controlledBy("pods", uidOf(set)).length > 0;
+  return (
+    oldSetInUse(owner, sets, view) !== null || sets.some((set) => set.status?.terminatingReplicas || owesStatus(set))
+  );
 }
 
 function rolloutLeft({ owner, view, latest }: Idle<Deployment>, sets: readonly ReplicaSet[]): string | null {
