@@ -42,7 +42,7 @@ function missingPaths(code: string): string[] {
 function unknownUsage(code: string): string[] {
   const commandNamed = (name: string) => program.commands.find((command) => command.name() === name);
   const isBare = commandNamed(code.split(" ")[0]!) !== undefined;
-  const calls = matches(isBare ? `seatrial ${code}` : code, /(?:^\s*|npx |\| )seatrial ([a-z].*?)(?= {2}| \|| #|$)/g);
+  const calls = matches(isBare ? `seatrial ${code}` : code, /(?:^\s*|npx |\| )seatrial ([a-z].*?)(?= {2}| \|| #|\)|$)/g);
   return calls.flatMap((call) => {
     const [name = "", ...words] = call.split(" ");
     const command = commandNamed(name);
