@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResponseFormat } from "./content-types.ts";
 import type { ServedResource } from "./discovery/resources.ts";
 import { expiredPageResponse } from "./expired-pages.ts";
-import { type HttpResponse, jsonResponse, statusObject, toStatusResponse } from "./http.ts";
+import { type HttpResponse, jsonLine, jsonResponse, statusObject, toStatusResponse } from "./http.ts";
 import { metricsResponse } from "./metrics.ts";
 import { podLogResponse } from "./pods.ts";
 import { PROTOBUF, toProtobuf, toProtobufFrame } from "./protobuf-encoding.ts";
@@ -147,7 +147,7 @@ export function watchLines(
     .map(({ type, object }, i) => {
       const told = type === "BOOKMARK" ? bookmark(resource, object) : asSent(resource, object);
       if (form.kind === "protobuf") return toProtobufFrame(type, told);
-      return `${JSON.stringify({ type, object: inForm(resource, form, [told], wallUs, {}, !isFirst || i > 0) })}\n`;
+      return jsonLine({ type, object: inForm(resource, form, [told], wallUs, {}, !isFirst || i > 0) }, resource.kind);
     })
     .join("");
 }

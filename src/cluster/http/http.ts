@@ -23,8 +23,21 @@ export function headerOf({ headers }: HttpRequest, name: string): string {
   return (typeof value === "string" ? value : value?.[0]) ?? "";
 }
 
+/** JSON with the escapes of Go's `json.Marshal`. */
+export function toGoJson(value: unknown): string {
+  const escaped = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, escaped);
+}
+
+/** A line of an answer about objects of a kind. Only revisions need Go's escapes: clients compare their bytes. */
+export function jsonLine(content: unknown, kind: unknown): string {
+  const isRevision = kind === "ControllerRevision" || kind === "ControllerRevisionList";
+  return `${isRevision ? toGoJson(content) : JSON.stringify(content)}\n`;
+}
+
 export function jsonResponse(status: number, content: unknown, headers: HttpResponse["headers"] = {}): HttpResponse {
-  return { status, headers: { ...JSON_HEADERS, ...headers }, body: `${JSON.stringify(content)}\n` };
+  const body = jsonLine(content, (content as { readonly kind?: unknown } | null | undefined)?.kind);
+  return { status, headers: { ...JSON_HEADERS, ...headers }, body };
 }
 
 export function textResponse(status: number, text: string): HttpResponse {

@@ -2,6 +2,7 @@
 import { parseDuration } from "../../../models/machinery/duration.ts";
 import { UNIX_EPOCH_US, wallOf } from "../../../models/machinery/time.ts";
 import { type FieldType, type Struct, structNamed, structOfKind } from "../../../models/machinery/types/index.ts";
+import { toGoJson } from "./http.ts";
 import { EITHER, MAGIC } from "./protobuf.ts";
 import { bytesField, doubleField, integerField, textField } from "./protobuf-writer.ts";
 
@@ -99,7 +100,7 @@ function basicOf(number: number, name: string, value: unknown): string {
     case "Duration":
       return bytesField(number, integerField(1, Math.round((Number(parseDuration(value as string)) || 0) * 1e9)));
     default:
-      return bytesField(number, textField(1, JSON.stringify(value)));
+      return bytesField(number, textField(1, toGoJson(value)));
   }
 }
 

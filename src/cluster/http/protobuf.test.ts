@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { jsonResponse } from "./http.ts";
 import { fromProtobuf } from "./protobuf.ts";
 import { toProtobuf, toProtobufFrame } from "./protobuf-encoding.ts";
 
@@ -43,6 +44,14 @@ test.each([
   { apiVersion: "coordination.k8s.io/v1", kind: "Lease", spec: { renewTime: "2026-03-01T10:00:00.000007Z" } },
 ])("a $kind is read as it was written", (object) => {
   expect(fromProtobuf(bytesOf(toProtobuf(object)))).toEqual(object);
+});
+
+test("the content of a revision has Go's escapes in both encodings, because clients compare its bytes", () => {
+  const revision = { apiVersion: "apps/v1", kind: "ControllerRevision", data: { command: "a && b <c >d" } };
+  const list = { apiVersion: "apps/v1", kind: "ControllerRevisionList", items: [revision] };
+  for (const content of [revision, list])
+    for (const body of [toProtobuf(content), jsonResponse(200, content).body])
+      expect(body).toContain(String.raw`{"command":"a \u0026\u0026 b \u003cc \u003ed"}`);
 });
 
 test("an event of a watch follows its length", () => {
