@@ -22,6 +22,8 @@ test.each<[object, string, Json]>([
   [{ type: "number" }, "self / 2.0 == 0.5", 1],
   [{ "x-kubernetes-int-or-string": true }, "type(self) == int ? self == 1 : self == '1%'", 1],
   [{ ...TEXT, format: "duration" }, "self == duration('48h')", "2 days"],
+  [{ ...TEXT, format: "date-time" }, "self == timestamp('2020-01-01T00:00:00Z')", "2020-01-01T02:00:00+02:00"],
+  [list(TEXT), "isQuantity(self[0]) && !isQuantity(self[1])", ["1Gi", "lots"]],
   [{ ...TEXT, format: "date" }, "self < timestamp('2020-01-02T00:00:00Z')", "2020-01-01"],
   [{ ...TEXT, format: "byte" }, "self == b'ab'", "YWI="],
   [

@@ -1,4 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
+import { createRequest } from "../../../models/machinery/client/requests.ts";
+import { onBehalfOf, userNamed } from "../../../models/machinery/users.ts";
 import { TestApi } from "./testing.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: reviews are looked at as they come
@@ -80,6 +82,13 @@ test("a webhook changes an object, and the next ones see it as it is then stored
   api.ask("merge", `${CONFIG_MAPS}/${metadata.name}`, { data: { a: "1" } });
   api.ask("DELETE", `${CONFIG_MAPS}/${metadata.name}`);
   expect(asked.slice(2).map(({ operation }) => operation)).toEqual(["UPDATE", "UPDATE", "DELETE"]);
+});
+
+test("a webhook sees the user on whose behalf a request is made", () => {
+  register("validating", "check");
+  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "of-ann", namespace: "default" } };
+  api.world.call("a", onBehalfOf(userNamed("ann"), createRequest(object)));
+  expect(asked).toMatchObject([{ userInfo: { username: "ann" } }]);
 });
 
 test("a webhook can refuse a deletion, also that of a collection, and its warnings reach the client", () => {

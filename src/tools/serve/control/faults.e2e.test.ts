@@ -203,9 +203,16 @@ test("every write that names its version gets its conflict, and a Fault says why
   }
 });
 
+test("a Fault takes the name of a resource with its group", async () => {
+  const leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
+  const lease = await ask("POST", leases, { metadata: { name: "grouped" } });
+  await inject("grouped", { conflicts: { resource: "leases.coordination.k8s.io" } });
+  expect(await ask("PUT", `${leases}/grouped`, lease)).toMatchObject({ reason: "Conflict" });
+});
+
 test("a Fault for a custom resource begins when that is defined", async () => {
   await inject("early", { conflicts: { resource: "widgets" } });
-  expect(await statusOf("early")).toMatchObject({ phase: "Refused" });
+  expect(await statusOf("early")).toMatchObject({ phase: "Refused", message: expect.stringContaining("widgets") });
   const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
   const spec = { group: "example.com", scope: "Cluster", names: { kind: "Widget", plural: "widgets" }, versions };
   await ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
