@@ -66,11 +66,13 @@ export interface Strategy {
   fields(object: KubeObject): Readonly<Record<string, string>>;
 }
 
-/** Where a client has sent an object. */
+/** Where a client has sent an object, and in which form. */
 export interface SentAs {
   readonly subresource: string;
   /** The version in the URL. */
   readonly apiVersion: string;
+  /** The object, or the result of the patch, before it became canonical. */
+  readonly written: KubeObject;
 }
 
 /** The rules of an update through a subresource. */

@@ -71,6 +71,8 @@ export interface ApiServerConfig {
    * certificate in PEM.
    */
   readonly defaultObjects?: { readonly authority: string };
+  /** The default plugins give VolumeAttributesClasses a finalizer. Their controller has to run, to remove it. */
+  readonly protectsAttributesClasses?: boolean;
 }
 
 // ---- The watch cache

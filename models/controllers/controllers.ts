@@ -1,4 +1,5 @@
 import { attachDetach } from "./attach-detach/index.ts";
+import { attributesClassProtection } from "./attributes-class-protection/index.ts";
 import { clusterRoleAggregation } from "./clusterrole-aggregation/index.ts";
 import type { Controller } from "./controller.ts";
 import { cronJob } from "./cronjob/index.ts";
@@ -59,4 +60,5 @@ export const CONTROLLERS: readonly Controller[] = [
   endpointSliceMirroring,
   clusterRoleAggregation,
   serviceAccountTokens,
+  attributesClassProtection,
 ];

@@ -98,6 +98,8 @@ export const PROVISIONED_BY_ANNOTATION = "pv.kubernetes.io/provisioned-by";
 export const MIGRATED_PLUGINS_ANNOTATION = "storage.alpha.kubernetes.io/migrated-plugins";
 export const CLAIM_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
 export const VOLUME_PROTECTION_FINALIZER = "kubernetes.io/pv-protection";
+export const ATTRIBUTES_PROTECTION_FINALIZER = "kubernetes.io/vac-protection";
+export const ATTRIBUTES_CLASSES = "volumeattributesclasses.storage.k8s.io";
 /** For classes without dynamic provisioning (component-helpers storage/volume, NotSupportedProvisioner). */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 

@@ -17,7 +17,12 @@ import { priority, strictPriority } from "./priority.ts";
 import { resourceQuota } from "./resource-quota.ts";
 import { runtimeClass } from "./runtime-class.ts";
 import { serviceAccountToken } from "./service-accounts.ts";
-import { defaultStorageClass, persistentVolumeClaimResize, storageObjectInUseProtection } from "./storage.ts";
+import {
+  attributesClassProtection,
+  defaultStorageClass,
+  persistentVolumeClaimResize,
+  storageObjectInUseProtection,
+} from "./storage.ts";
 
 export { authorize, nodeOf } from "./authorize.ts";
 
@@ -65,9 +70,15 @@ export const DEFAULT_ADMISSION: readonly AdmissionPlugin[] = [
 /**
  * The default plugins that are not disabled, after the two that stand for parts of the registries. ServiceAccountToken
  * is a part of the real ServiceAccount, and is disabled with it.
+ *
+ * @param protectsClasses whether VolumeAttributesClasses get their finalizer
  */
-export function defaultPluginsWithout(disabled: readonly string[]): readonly AdmissionPlugin[] {
+export function defaultPluginsWithout(
+  disabled: readonly string[],
+  protectsClasses = false,
+): readonly AdmissionPlugin[] {
   const isDisabled = (plugin: AdmissionPlugin): boolean =>
     disabled.includes(plugin.name) || (plugin === serviceAccountToken && isDisabled(serviceAccount));
-  return [permissions, certificateRequester, ...DEFAULT_ADMISSION.filter((plugin) => !isDisabled(plugin))];
+  const all = protectsClasses ? [...DEFAULT_ADMISSION, attributesClassProtection] : DEFAULT_ADMISSION;
+  return [permissions, certificateRequester, ...all.filter((plugin) => !isDisabled(plugin))];
 }

@@ -5,11 +5,14 @@ import { compareQuantities } from "../../machinery/quantity.ts";
 import { forbidden } from "../../machinery/status.ts";
 import { classOfClaim, hasClass } from "../../machinery/storage-class.ts";
 import {
+  ATTRIBUTES_CLASSES,
+  ATTRIBUTES_PROTECTION_FINALIZER,
   CLAIM_PROTECTION_FINALIZER,
   DEFAULT_STORAGE_CLASS_ANNOTATION as IS_DEFAULT,
   VOLUME_PROTECTION_FINALIZER,
 } from "../../machinery/well-known.ts";
 import type { AdmissionPlugin } from "../strategy.ts";
+import { isCreateOf } from "./creates.ts";
 
 /**
  * A claim without a storage class gets the default one (kubernetes
@@ -64,6 +67,16 @@ export const storageObjectInUseProtection: AdmissionPlugin = {
     if (request.verb !== "create" || finalizer === undefined || object === null) return object;
     if (hasFinalizer(object, finalizer)) return object;
     return withMeta(object, { finalizers: [...(object.metadata.finalizers ?? []), finalizer] });
+  },
+};
+
+/** The part of that plugin for VolumeAttributesClasses. Only a cluster with their controller has it. */
+export const attributesClassProtection: AdmissionPlugin = {
+  name: storageObjectInUseProtection.name,
+  admit(_context, request, object) {
+    if (!isCreateOf(ATTRIBUTES_CLASSES, request) || object === null) return object;
+    if (hasFinalizer(object, ATTRIBUTES_PROTECTION_FINALIZER)) return object;
+    return withMeta(object, { finalizers: [...(object.metadata.finalizers ?? []), ATTRIBUTES_PROTECTION_FINALIZER] });
   },
 };
 

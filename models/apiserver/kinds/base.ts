@@ -4,7 +4,7 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Time, UnstructuredObject } from "../../machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../machinery/resources.ts";
 import { structNamed, structOfKind } from "../../machinery/types/index.ts";
-import type { FieldError, Strategy } from "../strategy.ts";
+import type { FieldError, SentAs, Strategy } from "../strategy.ts";
 import { decoded, typeErrorsOf, unknownFieldsOf } from "./decoding.ts";
 import type { Errors } from "./fields.ts";
 import {
@@ -15,6 +15,7 @@ import {
   validateObjectMetaUpdate,
 } from "./meta.ts";
 import { dnsSubdomain, pathSegment } from "./names.ts";
+import { validateKeptPrefix } from "./sent-meta.ts";
 
 /** The rules that set a kind apart. The value in brackets applies if a rule is left out. */
 export interface KindRules<O extends KubeObject = KubeObject> {
@@ -42,6 +43,8 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   readonly validateStatus?: (object: O, old: O, errors: Errors) => void;
   /** Further checks of a status that a client has sent over http. Statuses of components are spared them. */
   readonly validateSentStatus?: (object: O, old: O, errors: Errors) => void;
+  /** Checks what only shows in an object as its client has written it, such as empty lists. `old` is null for a new one. */
+  readonly validateWritten?: (sent: SentAs, old: O | null, errors: Errors) => void;
   /** Checks an object that a client has sent over http, in this version. `old` is null for a new one. */
   readonly validateVersion?: (apiVersion: string, object: O, old: O | null, errors: Errors) => void;
   /** Further subresources that write the whole object, by their names. */
@@ -143,8 +146,11 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
     },
     createsOnUpdate: rules.createsOnUpdate === true,
     stamp: (object, old, now, sent) => rules.stamp?.(object as O, old as O | null, now, sent) ?? object,
-    validateSent(object, old, { subresource, apiVersion }) {
+    validateSent(object, old, sent) {
+      const { subresource, apiVersion } = sent;
       const errors: FieldError[] = [];
+      if (old !== null) validateKeptPrefix(object, subresource, name, errors);
+      rules.validateWritten?.(sent, old as O | null, errors);
       if (subresource === "status") rules.validateSentStatus?.(object as O, old as O, errors);
       if (subresource === "") rules.validateVersion?.(apiVersion, object as O, old as O | null, errors);
       return errors;

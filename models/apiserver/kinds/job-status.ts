@@ -4,6 +4,7 @@ import { isConditionTrue } from "../../machinery/conditions.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Job, JobStatus } from "../../machinery/kinds/index.ts";
 import { wallOf } from "../../machinery/time.ts";
+import type { SentAs } from "../strategy.ts";
 import { validateNotNegative } from "./common.ts";
 import { type Errors, invalid, required, withoutValue } from "./fields.ts";
 import { countIndexes } from "./job-policies.ts";
@@ -122,4 +123,22 @@ export function validateSentJobStatus({ spec, status = {} }: Job, { status: old 
   for (const type of ["Failed", "FailureTarget"])
     if (has(status, type))
       errors.push(withoutValue("status.conditions", `cannot set SuccessCriteriaMet=True and ${type}=true conditions`));
+}
+
+/**
+ * Times are stored in whole seconds, but compared as they were sent. So a client that repeats a time with a fraction
+ * changes it (ValidateJobStatusUpdate).
+ */
+export function validateWrittenTimes({ subresource, written }: SentAs, old: Job | null, errors: Errors): void {
+  if (subresource !== "status" || old === null) return;
+  const { status } = written as Job;
+  const refuse = (name: "startTime" | "completionTime", why: string) => {
+    const stored = old.status?.[name];
+    const [, whole] = /^(.*)\.0*[1-9]\d*Z$/.exec(status?.[name] ?? "") ?? [];
+    if (stored === `${whole}Z`) errors.push(invalid(`status.${name}`, stored, why));
+  };
+  refuse("completionTime", "field is immutable");
+  const isSuspended = status?.conditions?.some((one) => one?.type === "Suspended" && one.status === "True") ?? false;
+  const resumes = has(old.status ?? {}, "Suspended") && !isSuspended;
+  if (old.spec.suspend !== true && !resumes) refuse("startTime", "field is immutable for unsuspended job once set");
 }

@@ -10,7 +10,7 @@ import { isValidSelector, selects, validateLabelSelector, validateNotNegative, v
 import { type Errors, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped, mappedList } from "./fill.ts";
 import { validateFailurePolicy, validateJobTemplateUpdate, validateSuccessPolicy } from "./job-policies.ts";
-import { validateJobStatus, validateSentJobStatus } from "./job-status.ts";
+import { validateJobStatus, validateSentJobStatus, validateWrittenTimes } from "./job-status.ts";
 import { dnsLabel, domainPrefixedPath } from "./names.ts";
 import { Place } from "./place.ts";
 import { podTemplateDefaults } from "./pod-defaults.ts";
@@ -34,6 +34,7 @@ export const JOB: KindRules<Job> = {
     validateHostname(job, errors);
   },
   validateSentStatus: validateSentJobStatus,
+  validateWritten: validateWrittenTimes,
   warnings: workloadWarnings,
   validateUpdate: validateJobUpdate,
   validateStatus: validateJobStatus,

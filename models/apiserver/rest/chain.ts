@@ -36,8 +36,10 @@ export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
 }
 
 function pluginsOf({ state, rules }: ServerTurn): readonly AdmissionPlugin[] {
-  const { disableAdmissionPlugins } = state.config;
-  return disableAdmissionPlugins === undefined ? rules.admission : defaultPluginsWithout(disableAdmissionPlugins);
+  const { disableAdmissionPlugins, protectsAttributesClasses } = state.config;
+  return disableAdmissionPlugins === undefined
+    ? rules.admission
+    : defaultPluginsWithout(disableAdmissionPlugins, protectsAttributesClasses);
 }
 
 /** The object after all plugins have had the chance to change it (admission.MutationInterface). */

@@ -8,6 +8,7 @@ import { alreadyExists, badRequest, methodNotAllowed, objectResponse } from "../
 import { timeOf } from "../../machinery/time.ts";
 import { withAcceptedNames } from "../kinds/custom/names.ts";
 import { DEFINITIONS } from "../kinds/index.ts";
+import { pathSegment } from "../kinds/names.ts";
 import { note } from "../notes.ts";
 import { askStore, type CallOutcome } from "../storage/calls.ts";
 import { atRevision } from "../storage/codec.ts";
@@ -42,6 +43,9 @@ export function startCreate(turn: ServerTurn, flight: FlightDraft, request: Crea
   const { resource, subresource, namespace, name, object } = request;
   if (resource === "bindings") {
     flight.request = { ...request, resource: "pods", subresource: "binding", name: object.metadata.name };
+    const [wrong] = isSent(request) ? pathSegment(object.metadata.name) : [];
+    if (wrong !== undefined)
+      return refusal(badRequest(`Name parameter invalid: ${JSON.stringify(object.metadata.name)}: ${wrong}`));
     return object.metadata.name === ""
       ? refusal(badRequest("Name parameter required."))
       : startCreate(turn, flight, flight.request);
@@ -133,7 +137,7 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   const named = stamped(turn, flight, strategy, isKept ? withMeta(ready, { generation: generation! }) : ready, null);
   const object =
     resource === DEFINITIONS ? withAcceptedNames(named, contextOf(turn, flight).list(DEFINITIONS, "")) : named;
-  const errors = withSentErrors(flight, strategy, object, null, strategy.validate(object));
+  const errors = withSentErrors(flight, strategy, object, null, strategy.validate(object), given);
   const refused = invalidity(turn, object, resource, errors) ?? admissionRefusal(turn, flight, object, null);
   if (refused !== null) return refusal(refused);
   const said = reviewed(turn, flight, "validating", "CREATE", object, null);

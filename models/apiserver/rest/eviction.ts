@@ -19,7 +19,9 @@ import { answer, plainFailure, refusal, storeFailure } from "./answers.ts";
 import { admissionRefusal } from "./chain.ts";
 import { preconditionFailure } from "./deletion.ts";
 import { TRIES_MAX, unprocessed } from "./disruption.ts";
+import { deleteOptionsFlaw, evictionFlaw, isDryEviction } from "./eviction-options.ts";
 import { askWebhook, reviewedAtOnce } from "./reviews.ts";
+import { isSent } from "./sent.ts";
 import { attempt, beginWrite } from "./write.ts";
 
 const PODS = "pods";
@@ -28,12 +30,17 @@ const BUDGETS = "poddisruptionbudgets";
 export function startEviction(turn: ServerTurn, flight: FlightDraft, request: CreateRequest): Next | null {
   if (request.object.metadata.name !== request.name)
     return refusal(badRequest("name in URL does not match name in Eviction object"));
+  if (isSent(request)) {
+    const flaw = evictionFlaw(request);
+    if (flaw !== null) return refusal(flaw);
+    if (isDryEviction(request)) flight.request = { ...request, dryRun: true };
+  }
   const refused = admissionRefusal(turn, flight, request.object, null);
   if (refused !== null) return refusal(refused);
   const said = reviewedAtOnce(turn, flight, request.object, null);
   if (said.kind === "ask") return askWebhook(turn, flight, said.ask, { kind: "create" });
   if (said.kind === "refused") return refusal(said.status);
-  flight.request = { ...request, object: said.object! };
+  flight.request = { ...(flight.request as CreateRequest), object: said.object! };
   return readPod(turn, flight);
 }
 
@@ -53,6 +60,8 @@ export function evictionPodRead(turn: ServerTurn, flight: FlightDraft, response:
   const { name, namespace } = flight.request as CreateRequest;
   const [kv] = response.kvs;
   if (kv === undefined) return refusal(notFound(PODS, name));
+  const flaw = isSent(flight.request) ? deleteOptionsFlaw(flight.request as CreateRequest) : null;
+  if (flaw !== null) return refusal(flaw);
   const pod = turn.decode(kv) as Pod;
   const failed = preconditionFailure(turn, PODS, optionsOf(flight), pod);
   if (failed !== null) return refusal(failed);

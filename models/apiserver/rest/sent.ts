@@ -137,18 +137,23 @@ export function stamped(
   return strategy.stamp?.(object, old, timeOf(turn.wall), request.verb === "create" ? request.object : null) ?? object;
 }
 
-/** The errors of an object, with those that only a client can make. A client whose object has none gets its warnings. */
+/**
+ * The errors of an object, with those that only a client can make. A client whose object has none gets its warnings.
+ *
+ * @param written the object before it became canonical
+ */
 export function withSentErrors(
   flight: Flight,
   strategy: Strategy,
   object: KubeObject,
   old: KubeObject | null,
   errors: readonly FieldError[],
+  written: KubeObject,
 ): readonly FieldError[] {
   const { request } = flight;
   if (!isSent(request) || errors.some(({ reason }) => reason === "FieldValueTypeInvalid")) return errors;
   const { subresource, apiVersion = object.apiVersion } = request as Extract<ApiRequest, { verb: "update" }>;
-  const all = [...errors, ...(strategy.validateSent?.(object, old, { subresource, apiVersion }) ?? [])];
+  const all = [...errors, ...(strategy.validateSent?.(object, old, { subresource, apiVersion, written }) ?? [])];
   const { generateName } = object.metadata;
   if (old !== null && generateName && generateName !== old.metadata.generateName)
     invalidAll(all, "metadata.generateName", generateName, pathSegment(`${generateName}a`));

@@ -79,7 +79,8 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   if (stale !== null) return refusal(stale);
   const ready = prepared(request, strategy, admitted, existing);
   const object = stamped(turn, flight, strategy, ready, existing);
-  const errors = withSentErrors(flight, strategy, object, existing, errorsOf(request, strategy, object, existing));
+  const found = errorsOf(request, strategy, object, existing);
+  const errors = withSentErrors(flight, strategy, object, existing, found, asked);
   const flaw = invalidity(turn, object, resource, errors);
   if (flaw !== null) return refusal(flaw);
   const refused = admissionRefusal(turn, flight, object, existing);

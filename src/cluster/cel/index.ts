@@ -1,3 +1,4 @@
 export { EXPRESSIONS } from "./admission/expressions.ts";
+export { compileSelector } from "./devices.ts";
 export { checkRules } from "./rules/definition.ts";
 export { validateByRules } from "./rules/validate.ts";

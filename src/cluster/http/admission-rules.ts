@@ -2,11 +2,16 @@
 import { registrationStrategy } from "../../../models/apiserver/admission/dynamic/kinds.ts";
 import { type AdmissionLibraries, GROUP } from "../../../models/apiserver/admission/dynamic/types.ts";
 import type { ApiRules } from "../../../models/apiserver/index.ts";
+import { withCompiledSelectors } from "../../../models/apiserver/kinds/devices/selectors.ts";
 import type { Strategy } from "../../../models/apiserver/strategy.ts";
-import { EXPRESSIONS } from "../cel/index.ts";
+import { compileSelector, EXPRESSIONS } from "../cel/index.ts";
 import { toRequestedVersion, toStoredVersion } from "./conversions.ts";
 import { BUILT_IN_RESOURCES } from "./discovery/resources.ts";
 import { strategyWithRules } from "./validation-rules.ts";
+
+const SELECTING = ["deviceclasses", "resourceclaims", "resourceclaimtemplates"].map(
+  (name) => `${name}.resource.k8s.io`,
+);
 
 const versionsOf = (resource: string) => BUILT_IN_RESOURCES.filter(({ name }) => name === resource);
 
@@ -22,7 +27,7 @@ const dynamicAdmission: AdmissionLibraries = {
 };
 
 /**
- * The rules with CEL, for custom resources and for admission.
+ * The rules with CEL, for custom resources, for admission and for the selectors of devices.
  *
  * @param allowsHttp whether webhooks may have a URL without TLS, as simulated programs serve them
  */
@@ -34,6 +39,8 @@ export function rulesWithCel(allowsHttp: boolean): Pick<ApiRules, "strategyFor" 
       const { name, group } = resource;
       if (group === GROUP && !strategies.has(name))
         strategies.set(name, registrationStrategy(name, EXPRESSIONS, allowsHttp));
+      if (SELECTING.includes(name) && !strategies.has(name))
+        strategies.set(name, withCompiledSelectors(strategyWithRules(resource), compileSelector));
       return strategies.get(name) ?? strategyWithRules(resource, object, definition);
     },
   };

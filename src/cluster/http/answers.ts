@@ -1,6 +1,6 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ApiWatchRequest, Status, WatchEvent } from "../../../models/machinery/api.ts";
-import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Namespace } from "../../../models/machinery/kinds/index.ts";
 import type { ResponseFormat } from "./content-types.ts";
 import type { ServedResource } from "./discovery/resources.ts";
 import { expiredPageResponse } from "./expired-pages.ts";
@@ -20,6 +20,8 @@ export interface ApiCall {
   readonly form: ResponseFormat;
   /** Warnings for the client, beside the answer. */
   readonly warnings: readonly string[];
+  /** A deletion with `orphanDependents: false`. If its object has to wait, it gets 202 (endpoints/handlers/delete.go). */
+  readonly cascades?: boolean;
 }
 
 export interface ApiWatch {
@@ -50,7 +52,8 @@ export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Mi
     case "object": {
       if (form.kind === "log") return podLogResponse(response.object, form);
       if (form.kind === "token") return answerTokenRequest(response.object, form, wallUs);
-      const status = request.verb === "create" || response.isNew === true ? 201 : 200;
+      const waits = asked.cascades === true && isStillThere(response.object);
+      const status = request.verb === "create" || response.isNew === true ? 201 : waits ? 202 : 200;
       const content = inForm(resource, form, [asSent(resource, response.object)], wallUs, {}, false);
       return encoded(form, status, content, headers);
     }
@@ -58,6 +61,13 @@ export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Mi
       if (form.kind === "usage") return metricsResponse(response, form, wallUs);
       return encoded(form, 200, listOf(asked, response, wallUs), headers);
   }
+}
+
+/** Whether the object in the answer to a deletion still exists. */
+function isStillThere(object: KubeObject): boolean {
+  const { finalizers = [], deletionGracePeriodSeconds = 0 } = object.metadata;
+  const own = object.kind === "Namespace" ? ((object as Namespace).spec?.finalizers ?? []) : [];
+  return finalizers.length + own.length > 0 || deletionGracePeriodSeconds > 0;
 }
 
 function encoded(

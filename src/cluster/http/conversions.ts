@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
+import { fromAutoscalerV1, toAutoscalerV1 } from "./autoscalers.ts";
 
 /**
  * Converts objects between the versions of a resource. The API server of the models has a built-in resource in one
@@ -65,43 +66,10 @@ function withVersion(object: Loose, apiVersion: string): Loose {
 
 function converted({ apiVersion }: Versioned, object: Loose, to: "stored" | "asked"): Loose {
   if (apiVersion === EVENTS) return renamed(object, to === "stored" ? OF_EVENTS : FROM_EVENTS);
-  if (apiVersion === AUTOSCALERS) return to === "stored" ? withMetrics(object) : withPercentage(object);
+  if (apiVersion === AUTOSCALERS) return to === "stored" ? fromAutoscalerV1(object) : toAutoscalerV1(object);
   return object;
 }
 
 function renamed(object: Loose, names: Readonly<Record<string, string>>): Loose {
   return Object.fromEntries(Object.entries(object).map(([name, value]) => [names[name] ?? name, value]));
-}
-
-// ---- Autoscalers: version 1 knows only CPU usage (apis/autoscaling/v1/conversion.go)
-
-function withMetrics(object: Loose): Loose {
-  const { targetCPUUtilizationPercentage: percentage, ...spec } = (object["spec"] ?? {}) as Loose;
-  if (percentage === undefined) return object;
-  const target = { type: "Utilization", averageUtilization: percentage };
-  return { ...object, spec: { ...spec, metrics: [{ type: "Resource", resource: { name: "cpu", target } }] } };
-}
-
-interface Metric {
-  readonly resource?: {
-    readonly name?: string;
-    readonly target?: { readonly averageUtilization?: number };
-    readonly current?: { readonly averageUtilization?: number };
-  };
-}
-
-function withPercentage(object: Loose): Loose {
-  const { metrics, behavior: _, ...spec } = (object["spec"] ?? {}) as Loose;
-  const { currentMetrics, conditions: __, ...status } = (object["status"] ?? {}) as Loose;
-  const cpu = (list: unknown) =>
-    (list as readonly Metric[] | undefined)?.find(({ resource }) => resource?.name === "cpu");
-  const target = cpu(metrics)?.resource?.target?.averageUtilization;
-  const current = cpu(currentMetrics)?.resource?.current?.averageUtilization;
-  return {
-    ...object,
-    spec: { ...spec, ...(target === undefined ? {} : { targetCPUUtilizationPercentage: target }) },
-    ...(object["status"] === undefined
-      ? {}
-      : { status: { ...status, ...(current === undefined ? {} : { currentCPUUtilizationPercentage: current }) } }),
-  };
 }

@@ -1,10 +1,12 @@
 import type { DeleteOptions } from "../../../models/machinery/kinds/index.ts";
 import { badRequest } from "../../../models/machinery/status.ts";
-import { integerParameter, isDryRun, isObject, notSupported, StatusError } from "./status-errors.ts";
+import { integerParameter, invalidOption, isDryRun, isObject, notSupported, StatusError } from "./status-errors.ts";
 
 export interface DeleteRequest {
   readonly options: DeleteOptions;
   readonly isDry: boolean;
+  /** Whether it has the older option `orphanDependents: false`. */
+  readonly cascades: boolean;
 }
 
 /** Options are in the body or in the query; the body counts (apiserver endpoints/handlers/delete.go). */
@@ -13,6 +15,12 @@ export function parseDeleteOptions(body: unknown, query: URLSearchParams): Delet
   const { gracePeriodSeconds, propagationPolicy, preconditions, orphanDependents, dryRun } = body;
   const seconds = gracePeriodSeconds ?? query.get("gracePeriodSeconds");
   const orphans = orphanDependents ?? query.get("orphanDependents");
+  const isTwice = [orphanDependents, propagationPolicy].every((option) => option !== undefined && option !== null);
+  if (isTwice || (query.has("orphanDependents") && query.has("propagationPolicy"))) {
+    const given = JSON.stringify(propagationPolicy ?? query.get("propagationPolicy"));
+    const message = `Invalid value: ${given}: orphanDependents and deletionPropagation cannot be both set`;
+    throw invalidOption("DeleteOptions", "propagationPolicy", "FieldValueInvalid", message);
+  }
   const policy = propagationPolicy ?? query.get("propagationPolicy") ?? (orphans === null ? null : policyOf(orphans));
   return {
     options: {
@@ -21,6 +29,7 @@ export function parseDeleteOptions(body: unknown, query: URLSearchParams): Delet
       ...(isObject(preconditions) ? { preconditions } : {}),
     },
     isDry: Array.isArray(dryRun) && isDryRun(dryRun.map(String)),
+    cascades: String(orphans) === "false",
   };
 }
 

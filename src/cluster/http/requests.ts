@@ -167,7 +167,7 @@ function toApiRequest(
   const { resource, namespace, name } = place;
   const subresource = place.subresource as Subresource;
   const at = { resource: resource.name, namespace, name };
-  const call = (request: ApiRequest, warnings: readonly string[] = []): ParsedApiRequest => ({
+  const call = (request: ApiRequest, warnings: readonly string[] = []): ApiCall => ({
     kind: "call",
     request: { ...request, ...versionOfRequest(resource) },
     resource,
@@ -224,10 +224,10 @@ function toApiRequest(
     }
     case "DELETE": {
       if (subresource !== "") break;
-      const { options: given, isDry } = parseDeleteOptions(bodyOf(http) ?? {}, query);
+      const { options: given, isDry, cascades } = parseDeleteOptions(bodyOf(http) ?? {}, query);
       // The garbage collector ignores events, so they get none of its finalizers (core/event/strategy.go).
       const options = resource.name === "events" ? { ...given, propagationPolicy: "Background" as const } : given;
-      if (name !== "") return call({ verb: "delete", ...at, options, dryRun: dryRun || isDry });
+      if (name !== "") return { ...call({ verb: "delete", ...at, options, dryRun: dryRun || isDry }), cascades };
       // Nothing is deleted, and the answer is what would be.
       if (dryRun || isDry)
         return call({ verb: "list", ...at, ...selection, resourceVersion: "", resourceVersionMatch: "", ...ALL });

@@ -168,18 +168,23 @@ function operationsIn(body: Json): readonly Operation[] {
 
 type Operation = Readonly<Record<string, Json>>;
 
-const PERCENTAGE = "/spec/targetCPUUtilizationPercentage";
+/** The fields of autoscaling/v1 that are lists in the stored version. */
+const PERCENTAGES: ReadonlyMap<string, string> = new Map([
+  ["/spec/targetCPUUtilizationPercentage", "metrics"],
+  ["/status/currentCPUUtilizationPercentage", "currentMetrics"],
+]);
 
 /** An operation of a JSON patch, with its field as the stored version has it. */
 function storedOperation({ resource }: ResourcePath, operation: Operation): Operation {
   const { path, value = null } = operation;
   if (resource.defined !== undefined || storedVersion(resource) === resource.apiVersion || typeof path !== "string")
     return operation;
-  if (path === PERCENTAGE) {
-    const { spec } = toStoredVersion(resource, { spec: { targetCPUUtilizationPercentage: value } as Operation });
-    return { ...operation, path: "/spec/metrics", value: spec["metrics"] ?? null };
-  }
   const [, name = "", ...rest] = path.split("/");
+  const list = PERCENTAGES.get(path);
+  if (list !== undefined) {
+    const part = toStoredVersion(resource, { [name]: { [rest[0]!]: value } })[name];
+    return { ...operation, path: `/${name}/${list}`, value: part?.[list] ?? null };
+  }
   const [[stored = name, converted = value] = []] = Object.entries(toStoredVersion(resource, { [name]: value }));
   return { ...operation, path: ["", stored, ...rest].join("/"), ...("value" in operation ? { value: converted } : {}) };
 }

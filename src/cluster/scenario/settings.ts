@@ -88,6 +88,10 @@ const apiServer = {
     ),
     "All default admission plugins of kube-apiserver run, except these. Left out: only those that the built-in controllers need.",
   ),
+  protectsAttributesClasses: optional(
+    Schema.Boolean,
+    "The default plugins give VolumeAttributesClasses the finalizer that the controller `volumeattributesclass-protection` removes. Left out: they do not.",
+  ),
   defaultObjects: optional(
     Schema.Struct({ authority: withDefault(Schema.String, "", "The certificate of the cluster's authority, in PEM.") }),
     "The API servers create the built-in roles, the Service `kubernetes` and the like. Left out: they do not.",

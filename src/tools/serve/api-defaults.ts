@@ -9,6 +9,8 @@ import type { ClusterOptions } from "../../cluster/system/system.ts";
  * @param key a random text for the tokens in Secrets
  */
 export function withApiDefaults(system: ClusterOptions, authority: string, isBare: boolean, key = ""): ClusterOptions {
-  const apiServer = { ...system.config?.apiServer, disableAdmissionPlugins: isBare ? ["ServiceAccount"] : [] };
-  return withServiceAccounts({ ...system, config: { ...system.config, apiServer } }, { authority, key });
+  const disableAdmissionPlugins = isBare ? ["ServiceAccount"] : [];
+  const apiServer = { ...system.config?.apiServer, disableAdmissionPlugins, protectsAttributesClasses: true };
+  const controllers = { "volumeattributesclass-protection": {}, ...system.config?.controllers };
+  return withServiceAccounts({ ...system, config: { ...system.config, apiServer, controllers } }, { authority, key });
 }

@@ -108,7 +108,8 @@ export function registrationStrategy(
   const of = <O extends KubeObject>(noun: string, rules: KindRules<O>) => {
     const kind = `${phase === "mutating" ? "Mutating" : "Validating"}${noun}`;
     const hasStatus = name === REGISTERED.validating.policies;
-    return kindStrategy({ ...resourceNamed(name), apiVersion: `${GROUP}/v1`, kind, hasStatus }, rules);
+    const resource = { ...resourceNamed(name), apiVersion: `${GROUP}/v1`, kind, hasStatus };
+    return kindStrategy(resource, { ...rules, hasPlainFinalizers: true });
   };
   const { webhooks, policies, bindings } = REGISTERED[phase];
   if (name === webhooks) return of("WebhookConfiguration", configurationRules(phase, expressions, allowsHttp));

@@ -1,6 +1,7 @@
 /** Validation of policies and their bindings (kubernetes pkg/apis/admissionregistration/validation). */
 import { utf8Length } from "../../../machinery/base64.ts";
 import { parseApiVersion } from "../../../machinery/resources.ts";
+import { validateConditions as validateStatusConditions } from "../../kinds/common.ts";
 import { dns1035Label, dnsSubdomain, pathSegment, qualifiedName } from "../../kinds/names.ts";
 import { Place } from "../../kinds/place.ts";
 import { scopeOf } from "./evaluation.ts";
@@ -126,6 +127,7 @@ export function validatePolicyStatus(status: Place): void {
     warning.at("warning").require();
     warning.at("fieldRef").require();
   }
+  validateStatusConditions(status.at("conditions"));
 }
 
 export function validateBinding(phase: Phase, spec: Place): void {

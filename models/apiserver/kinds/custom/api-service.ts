@@ -63,6 +63,7 @@ const STATUSES = ["True", "False", "Unknown"];
 
 export const API_SERVICE: KindRules<ApiService> = {
   name: pathSegment,
+  hasPlainFinalizers: true,
   needsVersion: true,
   defaults(object) {
     const { service } = object.spec;

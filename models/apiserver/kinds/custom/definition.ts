@@ -20,6 +20,7 @@ export function definitionRules(libraries: SchemaLibraries): KindRules<Definitio
   return {
     generation: specChanged,
     needsVersion: true,
+    hasPlainFinalizers: true,
     defaults,
     create,
     update: withStoredVersion,

@@ -1,4 +1,4 @@
-/** DeviceClasses, ResourceClaims and their templates (kubernetes pkg/apis/resource). Selectors in CEL are not compiled. */
+/** DeviceClasses, ResourceClaims and their templates (kubernetes pkg/apis/resource). `selectors.ts` compiles their CEL. */
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { KubeObject, NodeSelector } from "../../../machinery/kinds/index.ts";
 import { type KindRules, specChanged, withMetaForStatus } from "../base.ts";
@@ -16,6 +16,7 @@ import {
   validateBindingConditions,
   validatePoolName,
 } from "./names.ts";
+import { SELECTOR_BYTES_MAX } from "./selectors.ts";
 
 const ITEMS_MAX = 32;
 const BYTES_MAX = 10 * 1024;
@@ -63,7 +64,7 @@ function validateSelectors(selectors: Place): void {
   for (const cel of limited(selectors, ITEMS_MAX).map((selector) => selector.at("cel"))) {
     if (!cel.isSet) cel.missing();
     else if (cel.at("expression").isEmpty) cel.at("expression").invalid("compilation failed: the expression is empty");
-    cel.at("expression").maxBytes(BYTES_MAX);
+    cel.at("expression").maxBytes(SELECTOR_BYTES_MAX);
   }
 }
 

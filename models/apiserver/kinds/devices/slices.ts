@@ -20,6 +20,13 @@ export const RESOURCE_SLICE: KindRules = {
   stamp: (slice, _old, timeAdded) =>
     mappedAt(slice, "spec.devices.*.taints.*", (taint) => filled(taint, { timeAdded })),
   validate: (slice, errors) => validateSlice(top(slice, errors).at("spec")),
+  // An empty list counts too.
+  validateWritten({ written }, _old, errors) {
+    const spec = top(written, errors).at("spec");
+    const lists = [spec.at("sharedCounters"), spec.at("devices")];
+    if (lists.every(({ value }) => Array.isArray(value)) && lists.some(({ isEmpty }) => isEmpty))
+      spec.invalid(ONLY_ONE, "");
+  },
   validateUpdate: immutableFields("spec.pool.name", "spec.driver", "spec.nodeName"),
   fields(slice) {
     const spec = top(slice).at("spec");
@@ -31,6 +38,7 @@ export const RESOURCE_SLICE: KindRules = {
   },
 };
 
+const ONLY_ONE = "only one of `sharedCounters` or `devices` is allowed";
 const NODE_FIELDS = ["nodeName", "nodeSelector", "allNodes"];
 
 /** validateResourceSliceSpec. */
@@ -44,8 +52,7 @@ function validateSlice(spec: Place): void {
   const terms = spec.at("nodeSelector").at("nodeSelectorTerms");
   if (spec.at("nodeSelector").isSet && terms.texts.length !== 1)
     terms.invalid("must have exactly one node selector term");
-  if (spec.present("sharedCounters", "devices").length > 1)
-    spec.invalid("only one of `sharedCounters` or `devices` is allowed", "");
+  if (spec.present("sharedCounters", "devices").length > 1) spec.invalid(ONLY_ONE, "");
   const devices = spec.at("devices");
   const isAdvanced = devices.items.some((device) => device.present("taints", "consumesCounters").length > 0);
   for (const device of limited(devices, isAdvanced ? 64 : 128, byName)) {

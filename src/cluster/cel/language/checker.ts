@@ -39,6 +39,8 @@ export interface Environment {
   readonly variables: ReadonlyMap<string, Type>;
   /** The type that a name such as `int` or `Object.spec` stands for. */
   typeNamed(name: string): Type | undefined;
+  /** Whether there is the macro `cel.bind`. */
+  readonly hasBind?: boolean;
 }
 
 /** What a name, with or without dots, stands for. */

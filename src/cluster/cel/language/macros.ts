@@ -6,8 +6,12 @@ import type { Value } from "./values.ts";
 export const ACCUMULATOR = "@result";
 const SORTED = "@sorted";
 
-/** The expansion of a call, or the call itself if it is no macro. Throws an Issue at a wrong argument. */
-export function expanded(written: Call): Expr {
+/**
+ * The expansion of a call, or the call itself if it is no macro. Throws an Issue at a wrong argument.
+ *
+ * @param hasBind whether `cel.bind` is a macro (ext/bindings.go)
+ */
+export function expanded(written: Call, hasBind: boolean): Expr {
   const { name, isMember, args, at } = written;
   if (!isMember) return name === "has" && args.length === 1 ? presenceTest(args[0]!, at) : written;
   const [range, ...rest] = args as [Expr, ...Expr[]];
@@ -86,6 +90,9 @@ export function expanded(written: Call): Expr {
       const present = name === "optMap" ? call("optional.of", bound) : bound;
       return call("_?_:_", member("hasValue", range), present, call("optional.none"));
     }
+    case "bind/3":
+      if (!hasBind || range.kind !== "ident" || range.name !== "cel") return written;
+      return bind(variablesOf([rest[0]!])[0]!, rest[1]!, last);
     case "sortBy/2": {
       const keys = loop(1, list(), appended(last), { range: ident(SORTED) });
       return bind(SORTED, range, member("@sortByAssociatedKeys", ident(SORTED), keys));

@@ -23,24 +23,26 @@ const OPERAND =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 
 /** The syntax tree of an expression, with its macros expanded. Throws an Issue at the first mistake. */
-export function parse(source: string): Expr {
+export function parse(source: string, hasBind = false): Expr {
   const { length } = source.length > LENGTH_MAX ? [...source] : source;
   if (length > LENGTH_MAX)
     throw new Issue(0, `expression code point size exceeds limit: size: ${length}, limit ${LENGTH_MAX}`);
-  return new Parser(tokensOf(source)).whole();
+  return new Parser(tokensOf(source), hasBind).whole();
 }
 
-function call(name: string, at: number, args: readonly Expr[], isMember = false): Expr {
-  return expanded({ kind: "call", name, isMember, args, at });
+function call(name: string, at: number, args: readonly Expr[], isMember = false, hasBind = false): Expr {
+  return expanded({ kind: "call", name, isMember, args, at }, hasBind);
 }
 
 class Parser {
   readonly #tokens: readonly Token[];
+  readonly #hasBind: boolean;
   #position = 0;
   #depth = 0;
 
-  constructor(tokens: readonly Token[]) {
+  constructor(tokens: readonly Token[], hasBind: boolean) {
     this.#tokens = tokens;
+    this.#hasBind = hasBind;
   }
 
   whole(): Expr {
@@ -151,7 +153,7 @@ class Parser {
       expr =
         open === null
           ? { kind: "select", operand: expr, field, mode: isOptional ? "optional" : "value", at }
-          : call(field, open.at, [expr, ...this.#arguments()], true);
+          : call(field, open.at, [expr, ...this.#arguments()], true, this.#hasBind);
     }
     this.#depth = depth;
     return expr;

@@ -33,7 +33,7 @@ export function describeUncompiled({ kind, message }: Uncompiled): string {
 
 export function compile(source: string, environment: Environment): Program | Uncompiled {
   try {
-    const checked = check(parse(source), environment);
+    const checked = check(parse(source, environment.hasBind), environment);
     if (checked.issues.length > 0) return { kind: "compilation", message: describeIssues(source, checked.issues) };
     const planned = plan(checked, environment);
     return {

@@ -24,6 +24,8 @@ export function typeVariable(name: string): Type {
 }
 
 export const DYN: Type = plainType("dyn");
+/** A value whose type is known only when the expression runs. Unlike `dyn`, a device selector may result in it. */
+export const ANY: Type = plainType("any");
 export const BOOL: Type = plainType("bool");
 export const INT: Type = plainType("int");
 export const DOUBLE: Type = plainType("double");
@@ -45,7 +47,7 @@ export function insideOptional({ name, params }: Type): Type | undefined {
 }
 
 export function isDynamic({ name }: Type): boolean {
-  return name === DYN.name || name === ERROR.name;
+  return name === DYN.name || name === ANY.name || name === ERROR.name;
 }
 
 export function isSameType(one: Type, other: Type): boolean {
@@ -69,7 +71,7 @@ export function moreGeneral(one: Type, other: Type): Type {
 }
 
 function isAsGeneral(one: Type, other: Type): boolean {
-  if (one.name === DYN.name || one.kind === "variable") return true;
+  if (one.name === DYN.name || one.name === ANY.name || one.kind === "variable") return true;
   if (one.name !== other.name) return false;
   return one.name === "type" || one.params.every((param, i) => isAsGeneral(param, other.params[i]!));
 }

@@ -1,0 +1,30 @@
+/** The metadata in a client's update. Upstream checks more of it than the components of the cluster can get wrong. */
+import type { KubeObject } from "../../machinery/kinds/index.ts";
+import { type Errors, invalidAll } from "./fields.ts";
+import type { NameCheck } from "./meta.ts";
+import { asPrefix } from "./names.ts";
+
+/** The kinds whose update is also checked as a new object is (`ValidateUpdate` of the strategies in pkg/registry). */
+const CHECKED_AS_NEW: ReadonlySet<string> = new Set(
+  [
+    "ConfigMap Endpoints LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod Secret ServiceAccount",
+    "APIService CertificateSigningRequest EndpointSlice FlowSchema Job PriorityLevelConfiguration RuntimeClass",
+    "ClusterRole ClusterRoleBinding Role RoleBinding IngressClass IPAddress",
+    "CSINode CSIStorageCapacity StorageClass VolumeAttachment VolumeAttributesClass",
+    "DeviceClass ResourceClaim ResourceClaimTemplate",
+    "MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration",
+    "ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration",
+  ].flatMap((line) => line.split(" ")),
+);
+
+/** For these kinds, `generateName` must still be the beginning of a valid name. */
+export function validateKeptPrefix(
+  { kind, metadata: { generateName } }: KubeObject,
+  subresource: string,
+  name: NameCheck,
+  errors: Errors,
+): void {
+  const isChecked = subresource === "" ? CHECKED_AS_NEW.has(kind) : kind === "CertificateSigningRequest";
+  if (generateName && isChecked)
+    invalidAll(errors, "metadata.generateName", generateName, name(asPrefix(generateName)));
+}

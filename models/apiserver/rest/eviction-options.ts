@@ -1,0 +1,43 @@
+/** The options in an eviction that a client has sent (registry/core/pod/storage/eviction.go). */
+import type { CreateRequest, Status } from "../../machinery/api.ts";
+import { invalid as invalidObject } from "../../machinery/status.ts";
+import { invalid } from "../kinds/fields.ts";
+import { Place, top } from "../kinds/place.ts";
+import type { FieldError } from "../strategy.ts";
+import { plainFailure } from "./answers.ts";
+
+const UNSAFE = "ignoreStoreReadErrorWithClusterBreakingPotential";
+
+function dryRunIn({ object }: CreateRequest): readonly string[] {
+  return top(object).at("deleteOptions").at("dryRun").texts;
+}
+
+/** Why the request is refused before its pod is read, or null (Create, propagateDryRun). */
+export function evictionFlaw(request: CreateRequest): Status | null {
+  if (top(request.object).at("deleteOptions").at(UNSAFE).value === true) {
+    const why = "can not be set for pod eviction, try after removing the option";
+    return invalidObject("evictions.policy", "Eviction", request.name, [invalid(`deleteOptions.${UNSAFE}`, true, why)]);
+  }
+  const inBody = dryRunIn(request).join(" ");
+  if (!request.dryRun || inBody === "" || inBody === "All") return null;
+  return plainFailure(500, `Non-matching dry-run options in request and content: [All] and [${inBody}]`);
+}
+
+/** The options can ask for a dry run too, as those of `kubectl drain --dry-run=server` do. */
+export function isDryEviction(request: CreateRequest): boolean {
+  return request.dryRun || dryRunIn(request).length > 0;
+}
+
+/** Why the pod cannot be deleted with these options, or null (meta/v1/validation, ValidateDeleteOptions). */
+export function deleteOptionsFlaw(request: CreateRequest): Status | null {
+  const errors: FieldError[] = [];
+  const options = top(request.object).at("deleteOptions");
+  const policy = new Place(options.at("propagationPolicy").value, "propagationPolicy", errors);
+  if (policy.isSet && options.at("orphanDependents").isSet)
+    policy.invalid("orphanDependents and deletionPropagation cannot be both set");
+  const policies = ["Foreground", "Background", "Orphan"];
+  if (policy.isSet && !policies.includes(policy.text)) policy.unsupported([...policies, "nil"]);
+  const dryRun = dryRunIn(request);
+  if (dryRun.some((value) => value !== "All")) new Place(dryRun, "dryRun", errors).unsupported(["All"]);
+  return errors.length === 0 ? null : invalidObject("", "DeleteOptions.meta.k8s.io", "", errors);
+}
