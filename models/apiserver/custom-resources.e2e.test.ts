@@ -190,7 +190,7 @@ test("a deleted definition stays exactly as long as its objects, even if the ser
         world.stop("a");
         world.startServer();
       }
-      world.advance(1000);
+      world.advance(200_000);
       expect(Object.keys(world.sizes())).toEqual(held.slice(released));
       expect(world.call("a", getRequest(DEFINITIONS, "", BOXES)).kind).toBe(
         released < held.length ? "object" : "status",
@@ -205,12 +205,21 @@ test("a deleted definition stays exactly as long as its objects, even if the ser
   fc.assert(property, { seed: 1, numRuns: 12 });
 });
 
+test("a deleted definition without objects can still be read for a moment", () => {
+  const world = new World();
+  world.object("a", { ...deleteRequest(DEFINITIONS, "", BOXES), apiVersion: DEFINITION.apiVersion });
+  world.advance(50_000);
+  expect(world.object("a", getRequest(DEFINITIONS, "", BOXES)).metadata.deletionTimestamp).toBeDefined();
+  world.advance(200_000);
+  expect(world.call("a", getRequest(DEFINITIONS, "", BOXES)).kind).toBe("status");
+});
+
 test("a watch sees the objects of a deleted definition go, and then ends", () => {
   const world = new World();
   world.object("a", create("v1", "a", 1));
   const watch = world.watch("a", inVersion("v1", watchRequest(BOXES)));
   world.object("a", { ...deleteRequest(DEFINITIONS, "", BOXES), apiVersion: DEFINITION.apiVersion });
-  world.advance(1000);
+  world.advance(200_000);
   expect([told(watch), watch.end]).toEqual([["ADDED a", "DELETED a"], null]);
 });
 

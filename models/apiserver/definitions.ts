@@ -1,6 +1,6 @@
 /**
  * The controllers of definitions, which run in each API server (apiextensions-apiserver pkg/controller: status,
- * establish, apiapproval, finalizer). They keep no state: what is due follows from the caches.
+ * establish, apiapproval, finalizer). What is due follows from the caches.
  */
 import { mapEach, mapEntries } from "../kernel/index.ts";
 import type { ApiRequest } from "../machinery/api.ts";
@@ -13,19 +13,32 @@ import { DEFINITIONS } from "./kinds/index.ts";
 import type { ServerTurn } from "./turn.ts";
 
 const NOTHING: readonly never[] = [];
+/** Upstream's finalizer needs several requests, so a client that has deleted a definition can still read it once. */
+const RELEASE_US = 100_000;
 
 /** The requests that are due, at most one for each definition, with ids by which one that is in flight is known. */
 export function dueForDefinitions(turn: ServerTurn): readonly (readonly [id: string, request: ApiRequest])[] {
   const cache = turn.cacheOf(DEFINITIONS);
   if (cache === undefined || turn.reflector.phase !== "ready") return NOTHING;
   const all = mapEntries(cache.objects).map(([, definition]) => definition as Definition);
-  return all.flatMap((definition) => {
+  const due = all.flatMap((definition) => {
     const request =
       isDeleting(definition) && hasFinalizer(definition, CLEANUP_FINALIZER)
         ? cleanup(turn, definition)
         : settling(turn, definition, all);
     return request === null ? [] : [[`definition ${definition.metadata.name}`, request] as const];
   });
+  const others = due.filter(([, request]) => !isRelease(request));
+  const { state, now } = turn;
+  if (others.length === due.length) state.releaseAt = 0;
+  else state.releaseAt ||= now + RELEASE_US;
+  if (state.releaseAt <= now) return due;
+  turn.wakeBy(state.releaseAt);
+  return others;
+}
+
+function isRelease(request: ApiRequest): boolean {
+  return request.verb === "update" && isDeleting(request.object) && !hasFinalizer(request.object, CLEANUP_FINALIZER);
 }
 
 function settling(turn: ServerTurn, definition: Definition, all: readonly Definition[]): ApiRequest | null {

@@ -65,6 +65,7 @@ export function boot(rules: ApiRules, config: ApiServerConfig, clock: BootReadin
     compactor: { version: 0, revision: 0, dueAt: every === 0 ? Number.MAX_SAFE_INTEGER : clock.now + every },
     repairs: [newRepair("serviceips", clock.now), newRepair("servicenodeports", clock.now)],
     bootstrapAt: clock.now,
+    releaseAt: 0,
     wakeAt: 0,
   };
   const turn = new ServerTurn(rules, state, clock);

@@ -179,6 +179,7 @@ function copyOf(state: ApiServerState): ApiServerState {
     compactor: state.compactor,
     repairs: state.repairs,
     bootstrapAt: state.bootstrapAt,
+    releaseAt: state.releaseAt,
     wakeAt: state.wakeAt,
   };
   // Few servers have any.

@@ -402,6 +402,8 @@ export interface ApiServerState {
   readonly repairs: readonly Repair[];
   /** When the server next checks that the system's namespaces and priority classes exist. */
   readonly bootstrapAt: Micros;
+  /** When the server releases the deleted definitions that have no objects left; 0: there are none. */
+  readonly releaseAt: Micros;
   /** When the timer fires; 0: it is not set. */
   readonly wakeAt: Micros;
   /** Answers and events that wait for a conversion webhook, by the id of its call. Left out: there never were any. */
