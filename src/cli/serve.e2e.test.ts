@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import * as https from "node:https";
 import * as k8s from "@kubernetes/client-node";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { Reports, seatrial } from "../../test/cli.ts";
 import { assertOwnKubeconfig } from "../tools/serve/server/kubeconfig.ts";
 import { LocalServer } from "../tools/serve/server/server.ts";
@@ -43,7 +43,10 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
     const account = new k8s.KubeConfig();
     account.loadFromFile(limited);
     const asAccount = (path: string) => statusOf(server + path, ca, account.getCurrentUser()!.token!);
+    // That is how kr8s asks who it is.
+    const review = await config.makeApiClient(k8s.AuthenticationV1Api).createTokenReview({ body: { spec: { token } } });
     const answers = {
+      user: review.status?.user?.username,
       ofAccount: [await asAccount("/api"), await asAccount("/api/v1/nodes"), await asAccount("/page")],
       statuses: [secure, wrong, plain.status],
       tooLarge: await tooLarge,
@@ -64,6 +67,7 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
   const text = expect.stringMatching(/./);
   const version = expect.objectContaining({ gitVersion: text, buildDate: text, gitCommit: text, goVersion: text });
   expect(await seen).toEqual({
+    user: "kubernetes-admin",
     ofAccount: [200, 403, 403],
     statuses: [200, 401, 401],
     tooLarge: 413,
@@ -74,6 +78,29 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
   expect(stderr).toContain('warning: nodes is forbidden: User "system:serviceaccount:default:default" cannot list');
   expect([status, stdout]).toEqual([0, expect.stringContaining("Recorded: seatrial replay")]);
   expect(reports.json<{ readonly suite: string }>("served.json").suite).toBe("served");
+}, 60_000);
+
+test("with --assume-secrets, a pod starts without its Secret, and a hangup keeps the recording", async () => {
+  const use = async (output: string) => {
+    const pods = `${/http:\S+(?=\/page)/.exec(output)?.[0]}/api/v1/namespaces/default/pods`;
+    const containers = [{ name: "main", image: "app", envFrom: [{ secretRef: { name: "absent" } }] }];
+    const body = JSON.stringify({ metadata: { name: "hopeful" }, spec: { containers } });
+    await fetch(pods, { method: "POST", headers: { "content-type": "application/json" }, body });
+    const read = async () => (await fetch(`${pods}/hopeful`)).json();
+    await vi.waitFor(async () => expect(await read()).toHaveProperty("status.phase", "Running"), 20_000);
+  };
+  let used: Promise<unknown> | null = null;
+  const { status } = await seatrial(
+    ["serve", "--kubeconfig", reports.at("assuming"), "--record", reports.at("hangup.json"), "--assume-secrets"],
+    (child, output) => {
+      if (/^Ready/m.test(output))
+        used ??= use(output)
+          .catch(String)
+          .finally(() => child.kill("SIGHUP"));
+    },
+  );
+  expect([status, await used]).toEqual([0, undefined]);
+  expect(JSON.stringify(reports.json("hangup.json"))).toContain("hopeful");
 }, 60_000);
 
 test("a taken port and a kubeconfig of other clusters are mistakes", async () => {

@@ -44,6 +44,6 @@ test("custom resources get the answers of kube-apiserver", () => {
       expect.soft(ours.code, name).toBe(REAL.get(name).code);
       expect.soft(ours, name).not.toEqual(REAL.get(name));
     } else expect.soft(ours, name).toEqual(REAL.get(name));
-    if (settles === true) api.world.advance(1000);
+    if (settles === true) api.world.advance(200_000);
   }
 });
