@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { strategyFor } from "../../../models/apiserver/kinds/index.ts";
 import type { Deployment } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { formatDiagnostics, readManifests } from "./index.ts";
+import { formatDiagnostics, ignoredFieldsForClients, readManifests } from "./index.ts";
 
 const folder = fileURLToPath(new URL("examples/", import.meta.url));
 const examples = readdirSync(folder)
@@ -408,4 +408,12 @@ describe("warnings", () => {
       'a.yaml:10:1: Pod "a" is a duplicate of a.yaml:1, and is applied over it',
     ]);
   });
+});
+
+test("a Role has no effect, unless the cluster has clients", () => {
+  const files = [
+    { path: "role.yaml", text: "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: a}" },
+  ];
+  expect(formatDiagnostics(readManifests(files).warnings)).toEqual([expect.stringContaining("not simulated")]);
+  expect(readManifests(files, ignoredFieldsForClients).warnings).toEqual([]);
 });

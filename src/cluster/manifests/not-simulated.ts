@@ -91,11 +91,16 @@ const SIMULATED_FOR_CLIENTS: readonly string[] = [
   ...["MutatingWebhookConfiguration", "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"],
 ];
 
+/** As {@link ignoredFieldsIn}, for a cluster whose API has clients. */
+export function ignoredFieldsForClients(object: KubeObject): readonly IgnoredField[] {
+  return ignoredFieldsIn(object).filter(({ what }) => !SIMULATED_FOR_CLIENTS.includes(what.split(" ").at(-1)!));
+}
+
 /** The API's warnings about a built-in object that a client has written, as the server has stored it. */
 export function noEffectWarnings(object: KubeObject): readonly string[] {
-  return ignoredFieldsIn(object)
-    .filter(({ what }) => !SIMULATED_FOR_CLIENTS.includes(what.split(" ").at(-1)!))
-    .map(({ what, why, field }) => `seatrial: ${field || `this ${what}`} is stored, but has no effect: ${why}`);
+  return ignoredFieldsForClients(object).map(
+    ({ what, why, field }) => `seatrial: ${field || `this ${what}`} is stored, but has no effect: ${why}`,
+  );
 }
 
 /** Kinds that could change or refuse a pod before a scheduler sees it. */

@@ -45,9 +45,14 @@ const DEFAULT_NAMESPACE = "default";
  * Reads the objects of manifest files: YAML documents, JSON, lists, and the output of `kubectl get -o yaml`. Checks
  * each object as the API server would on creation. Unknown fields are kept and give a warning, as with kubectl's
  * `--validate=warn`.
+ *
+ * @param ignoredIn finds what has no effect in the cluster that gets the objects
  */
-export function readManifests(files: readonly ManifestFile[]): Manifests {
-  const found = startReading(ignoredFieldsIn);
+export function readManifests(
+  files: readonly ManifestFile[],
+  ignoredIn: typeof ignoredFieldsIn = ignoredFieldsIn,
+): Manifests {
+  const found = startReading(ignoredIn);
   const given = files.flatMap((file) => candidatesIn(file, found));
   const owners = new Set(given.map(({ value }) => identityOf(value)));
   for (const candidate of given) {
