@@ -89,6 +89,9 @@ export class LocalServer {
     // The listener decides on a client without a valid certificate.
     const clients = identity.clientCa ? { ca: identity.clientCa, requestCert: true, rejectUnauthorized: false } : {};
     const secure = createSecureServer({ ...options, ...clients, key: identity.key, cert: identity.cert }, listener);
+    // Node pauses its parser until a long answer has left, but TLS still hands it the records that have arrived, and the
+    // connection ends with "Parse Error: Paused". With a listener, they go through the socket, which keeps them.
+    secure.on("secureConnection", (socket) => socket.on("data", () => {}));
     this.#gate = createNetServer({ noDelay: true }, (socket) => {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
