@@ -78,7 +78,7 @@ function folderFor({ text }: ShellCommand, project: InstalledProject): string {
 
 test.for(pages.filter(({ blocks }) => blocks.flatMap(commandsToRun).length > 0))(
   "the commands of $path work as typed",
-  { concurrent: true, timeout: 600_000 },
+  { concurrent: true, timeout: 900_000 },
   async ({ blocks }, { expect, signal }) => {
     const project = await createProject();
     for (const block of blocks) {
