@@ -88,6 +88,7 @@ test("no damage to a definition or an object makes the server throw", () => {
     ask("GET", `${THINGS}/a/scale`);
     ask("GET", "/openapi/v3/apis/example.com/v1");
     ask("DELETE", DEFINITIONS);
+    api.world.advance(200_000);
     expect(api.ask("GET", DEFINITIONS).body.items).toEqual([]);
   });
   fc.assert(property, { seed: 1, numRuns: 60, endOnFailure: true });
