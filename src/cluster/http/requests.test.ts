@@ -269,6 +269,7 @@ describe("custom resources", () => {
 
   test("they go with their definition", () => {
     api.ask("DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.example.com");
+    api.world.advance(200_000);
     expect(api.ask("GET", widgets).code).toBe(404);
     api.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition);
     expect(api.ask("GET", widgets).body.items).toEqual([]);
