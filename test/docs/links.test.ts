@@ -42,7 +42,10 @@ function missingPaths(code: string): string[] {
 function unknownUsage(code: string): string[] {
   const commandNamed = (name: string) => program.commands.find((command) => command.name() === name);
   const isBare = commandNamed(code.split(" ")[0]!) !== undefined;
-  const calls = matches(isBare ? `seatrial ${code}` : code, /(?:^\s*|npx |\| )seatrial ([a-z].*?)(?= {2}| \|| #|\)|$)/g);
+  const calls = matches(
+    isBare ? `seatrial ${code}` : code,
+    /(?:^\s*|npx |\| )seatrial ([a-z].*?)(?= {2}| \|| #|\)|$)/g,
+  );
   return calls.flatMap((call) => {
     const [name = "", ...words] = call.split(" ");
     const command = commandNamed(name);
@@ -69,8 +72,11 @@ describe("the Markdown files", () => {
   test("name only commands and options that exist", () => {
     expect(inAllCode(unknownUsage)).toEqual([]);
     const flags = program.commands.flatMap(({ options }) => options.map(({ long }) => long));
-    const unknownFlag = (code: string) =>
-      matches(code, /^(--[a-z][a-z-]*)/g).filter((flag) => flag !== "--help" && !flags.includes(flag));
+    // The flags that envtest gives to our `kube-apiserver`.
+    const ofApiServer = readFileSync(`${PROJECT_ROOT}/src/tools/serve/server/envtest/api-server-flags.ts`, "utf8");
+    const isKnown = (flag: string) =>
+      flag === "--help" || flags.includes(flag) || ofApiServer.includes(`"${flag.slice(2)}`);
+    const unknownFlag = (code: string) => matches(code, /^(--[a-z][a-z-]*)/g).filter((flag) => !isKnown(flag));
     const manual = pages.filter(({ path }) => /^(docs\/|README)/.test(path));
     expect(inAllCode(unknownFlag, manual)).toEqual([]);
   });
