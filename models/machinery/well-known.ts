@@ -140,3 +140,6 @@ export const INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 export const CRITICAL_POD_ANNOTATION = "scheduler.alpha.kubernetes.io/critical-pod";
 /** Kubernetes itself defines the resources whose names have this in them. */
 export const NATIVE_RESOURCE_DOMAIN = "kubernetes.io/";
+
+/** In `autoscaling/v1`, annotations with this prefix carry the fields that only v2 has. */
+export const AUTOSCALER_ANNOTATION_PREFIX = "autoscaling.alpha.kubernetes.io/";

@@ -2,13 +2,15 @@
  * Converts autoscalers between the versions 1 and 2 (apis/autoscaling/v1/conversion.go). Version 1 has fields only for
  * the usage of CPU. It carries the rest as JSON in annotations, so that an update does not lose it.
  */
+import { AUTOSCALER_ANNOTATION_PREFIX } from "../../../models/machinery/well-known.ts";
 import { isObject } from "./status-errors.ts";
 
 type Loose = Readonly<Record<string, unknown>>;
 
-const PREFIX = "autoscaling.alpha.kubernetes.io/";
 const CARRIED = ["metrics", "current-metrics", "behavior", "conditions"] as const;
-const DROPPED = [...CARRIED, "scale-down-tolerance", "scale-up-tolerance"].map((name) => PREFIX + name);
+const DROPPED = [...CARRIED, "scale-down-tolerance", "scale-up-tolerance"].map(
+  (name) => AUTOSCALER_ANNOTATION_PREFIX + name,
+);
 
 /** For each source of a metric: its fields in version 1, in Go's order, with their paths in version 2. `!`: never left out. */
 type Sources = Readonly<Record<string, string>>;
@@ -121,7 +123,10 @@ function cpuIn(metric: unknown, part: "target" | "current"): unknown {
 function withCarried(object: Loose, carried: Loose): Loose {
   const { annotations: given, ...metadata } = fieldsIn(object["metadata"]);
   const own = Object.entries(fieldsIn(given)).filter(([name]) => !DROPPED.includes(name));
-  const added = Object.entries(defined(carried)).map(([name, value]) => [PREFIX + name, JSON.stringify(value)]);
+  const added = Object.entries(defined(carried)).map(([name, value]) => [
+    AUTOSCALER_ANNOTATION_PREFIX + name,
+    JSON.stringify(value),
+  ]);
   if (added.length === 0 && own.length === Object.keys(fieldsIn(given)).length) return object;
   const all = [...own, ...added];
   return { ...object, metadata: all.length === 0 ? metadata : { ...metadata, annotations: Object.fromEntries(all) } };
@@ -151,7 +156,7 @@ export function toAutoscalerV1(object: Loose): Loose {
 /** The value in an annotation. One that is no JSON is ignored. */
 function carriedIn(object: Loose, name: (typeof CARRIED)[number]): unknown {
   try {
-    return JSON.parse(String(at(object, "metadata", "annotations", PREFIX + name)));
+    return JSON.parse(String(at(object, "metadata", "annotations", AUTOSCALER_ANNOTATION_PREFIX + name)));
   } catch {
     return undefined;
   }
