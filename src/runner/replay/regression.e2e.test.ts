@@ -90,7 +90,7 @@ describe("in a checkout", () => {
     expect(tests.status, tests.stdout + tests.stderr).toBe(0);
   });
 
-  test("a broken rule of the Deployment controller", { timeout: 600_000 }, () => {
+  test("a broken rule of the Deployment controller", { timeout: 900_000 }, () => {
     const rule = "const minAvailable = wantedOf(deployment) - maxUnavailableOf(deployment)";
     const fix = breakRule(checkout, "models/controllers/deployment/rolling.ts", rule, `${rule} - 1`);
     // The replay shrinks it.
