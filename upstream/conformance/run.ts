@@ -50,6 +50,7 @@ const tests = pattern === undefined ? await listTests() : known;
 const selected = tests.filter(
   (test) => whyLeftOut(test) === null && new RegExp(pattern ?? "").test(`${test.file} ${test.name}`),
 );
+if (selected.length === 0) throw new Error(`no conformance test that runs here matches ${JSON.stringify(pattern)}`);
 console.log(`${selected.length} tests, with logs in ${folder}`);
 const reports = (await Promise.all(shares(selected).map(runOnNewCluster))).flat();
 const results = selected.map(resultOf);
