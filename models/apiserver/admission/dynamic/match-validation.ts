@@ -1,6 +1,4 @@
-/** Validation of what webhooks and policies share (kubernetes pkg/apis/admissionregistration/validation). */
-import type { LabelSelector } from "../../../machinery/kinds/index.ts";
-import { validateLabelSelector } from "../../kinds/common.ts";
+import { validateSelectorAt } from "../../kinds/common.ts";
 import { pathSegment, qualifiedName } from "../../kinds/names.ts";
 import type { Place } from "../../kinds/place.ts";
 import type { Expressions, Role, Scope } from "./expressions.ts";
@@ -8,10 +6,6 @@ import type { Expressions, Role, Scope } from "./expressions.ts";
 export const FAILURE_POLICIES: readonly string[] = ["Fail", "Ignore"];
 export const REINVOCATION_POLICIES: readonly string[] = ["IfNeeded", "Never"];
 const CONDITIONS_MAX = 64;
-
-export function validateSelectorAt({ value, path, errors }: Place): void {
-  validateLabelSelector(value as LabelSelector | undefined, path, errors);
-}
 
 export function validateSelectors(match: Place): void {
   match.at("matchPolicy").oneOf(["Equivalent", "Exact"]);

@@ -1,7 +1,8 @@
 /** Validation of policies and their bindings (kubernetes pkg/apis/admissionregistration/validation). */
+
 import { utf8Length } from "../../../machinery/base64.ts";
 import { parseApiVersion } from "../../../machinery/resources.ts";
-import { validateConditions as validateStatusConditions } from "../../kinds/common.ts";
+import { validateSelectorAt, validateConditions as validateStatusConditions } from "../../kinds/common.ts";
 import { dns1035Label, dnsSubdomain, pathSegment, qualifiedName } from "../../kinds/names.ts";
 import { Place } from "../../kinds/place.ts";
 import { scopeOf } from "./evaluation.ts";
@@ -12,7 +13,6 @@ import {
   validateConditions,
   validateExpression,
   validateRule,
-  validateSelectorAt,
   validateSelectors,
 } from "./match-validation.ts";
 import type { Phase, Policy } from "./types.ts";
