@@ -1,3 +1,4 @@
+/** Validation of what webhooks and policies share (kubernetes pkg/apis/admissionregistration/validation). */
 import { validateSelectorAt } from "../../kinds/common.ts";
 import { pathSegment, qualifiedName } from "../../kinds/names.ts";
 import type { Place } from "../../kinds/place.ts";
