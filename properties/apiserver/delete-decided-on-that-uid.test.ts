@@ -40,10 +40,13 @@ test("violated when the delete hits a new object with the same name", () => {
   expect(deletes("kubelet-1", ofPod, podOf("a", { uid: "new" }))).toMatch(/UID Pod-a, but the one with UID new/);
 });
 
-test("holds when a controller deletes by name what Kubernetes deletes so", () => {
-  const seen = objectOf("ReplicaSet", "a");
-  const cached = [{ spec: { resource: "replicasets" }, objects: mapSet(emptyOrderedMap<Loose>(), "default/a", seen) }];
+test.each([
+  ["ReplicaSet", "replicasets"],
+  ["Endpoints", "endpoints"],
+])("holds when a controller deletes %s by name, as in Kubernetes", (kind, resource) => {
+  const seen = objectOf(kind, "a");
+  const cached = [{ spec: { resource }, objects: mapSet(emptyOrderedMap<Loose>(), "default/a", seen) }];
   const run = new ClusterDrill(deleteDecidedOnThatUid).step("controller-manager-1", { api: { informers: cached } });
-  const id = run.call("controller-manager-1", { ...ofClaim(), resource: "replicasets" });
-  expect(run.done(id, objectOf("ReplicaSet", "a", { metadata: { uid: "new" } })).violated).toBeNull();
+  const id = run.call("controller-manager-1", { ...ofClaim(), resource });
+  expect(run.done(id, objectOf(kind, "a", { metadata: { uid: "new" } })).violated).toBeNull();
 });

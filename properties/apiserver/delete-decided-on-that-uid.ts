@@ -7,9 +7,9 @@ import { cachedObject } from "../cluster/informers.ts";
 /**
  * The resources that controllers of Kubernetes 1.36 delete by name alone, although a name can come back
  * (controller_utils.go, RealPodControl.DeletePod; deployment/sync.go, cleanupDeployment; history/controller_history.go,
- * DeleteControllerRevision; volume/csi/csi_attacher.go, Detach).
+ * DeleteControllerRevision; volume/csi/csi_attacher.go, Detach; endpoint/endpoints_controller.go, syncService).
  */
-const DELETED_BY_NAME = ["pods", "replicasets", "controllerrevisions", "volumeattachments.storage.k8s.io"];
+const DELETED_BY_NAME = ["pods", "replicasets", "controllerrevisions", "endpoints", "volumeattachments.storage.k8s.io"];
 
 /**
  * Deletes by a person at kubectl are exempt, because a person means the name.
