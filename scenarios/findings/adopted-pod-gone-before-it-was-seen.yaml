@@ -6,6 +6,7 @@ evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/replicasets-converge
+  - workloads/replication-controllers-converge
   - workloads/deployments-converge
   - workloads/daemonsets-converge
   - workloads/autoscalers-converge

@@ -6,6 +6,7 @@ evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/replicasets-converge
+  - workloads/replication-controllers-converge
   - workloads/deployments-converge
   - workloads/daemonsets-converge
   - workloads/autoscalers-converge
@@ -35,13 +36,20 @@ edits:
         const { name } = resourceOfKind(written.apiVersion, written.kind);
     replace: |2
         const { name } = resourceOfKind(written.apiVersion, written.kind);
-        const isOfSet = name === "pods" && (owner.kind === "ReplicaSet" || owner.kind === "DaemonSet");
+        const isOfSet = name === "pods" && ["ReplicaSet", "ReplicationController", "DaemonSet"].includes(owner.kind);
         const expected = isOfSet ? mapGet(turn.state.expectations, keyOf(owner)) : undefined;
         if (expected?.creations > 0) {
           const made = [...(expected.made ?? []), keyOf(written)];
           turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, keyOf(owner), { ...expected, made }) };
           turn.enqueue(keyOf(owner));
         }
+  # No retry brings a ReplicationController back when its cache is up to date.
+  - file: models/controllers/replicaset/sync.ts
+    find: |2
+        if (stale !== null && of === REPLICA_SETS) {
+    replace: |2
+        if (stale !== null && of !== REPLICA_SETS) turn.enqueueAfter(key, 1_000_000);
+        if (stale !== null && of === REPLICA_SETS) {
   # The list of those pods outlives the other changes of an expectation.
   - file: models/machinery/client/expectations.ts
     find: "creations: old.creations - count,"

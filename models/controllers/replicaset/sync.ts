@@ -37,7 +37,8 @@ const SLOW_START_INITIAL_BATCH = 1;
 /** Works on a ReplicaSet (kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet). */
 export function sync(turn: ReplicaSetTurn, key: string, of = REPLICA_SETS): ReplicaSetOutcome {
   const stale = awaitOwnWrites(turn, key);
-  if (stale !== null) {
+  // The controller of ReplicationControllers does not wait (replication_controller.go, NewNoopConsistencyStore).
+  if (stale !== null && of === REPLICA_SETS) {
     turn.note(note.cacheStale);
     return stale;
   }
