@@ -4,7 +4,11 @@ reference: kubernetes#141592; the fix in PR 141593, merged after 1.36, is about 
 affects: Kubernetes 1.36.3
 evidence: reproduced
 suites: [control-plane, network]
-properties: [network/idle-slices-are-done, workloads/endpoints-follow-pods, network/services-answer]
+properties:
+  - network/idle-slices-are-done
+  - workloads/endpoints-follow-pods
+  - network/services-answer
+  - workloads/endpoints-are-mirrored
 scenario: scenarios/control-plane/slice-gone-before-its-creation-is-answered.yaml
 # The tracker forgets a slice only on the event of its deletion (HandleDeletion). That event may come before the answer
 # to the write, and a relist may skip it. StaleSlices then fails each sync, until the Service is seen to be gone.
@@ -35,3 +39,14 @@ edits:
     replace: |2
           turn.enqueueAfter(key, turn.config.sliceChangeDelayUs);
           return next(turn, { ...task, create: create.slice(1) });
+  # The mirroring controller has the same tracker (endpointslicemirroring_controller.go, syncEndpoints); only read there.
+  - file: models/controllers/endpoints/mirroring.ts
+    find: 'mapDelete } from "../../kernel/index.ts";'
+    replace: 'mapDelete, mapGet, mapSet } from "../../kernel/index.ts";'
+  - file: models/controllers/endpoints/mirroring.ts
+    find: if (isStale(turn.state.tracker, key, present))
+    replace: |-
+      const isGone = ({ uid, revision }) => revision <= view.version && !present.some(({ metadata }) => metadata.uid === uid);
+      const awaited = (mapGet(turn.state.tracker, key) ?? []).filter((one) => !isGone(one));
+      turn.state = { tracker: mapSet(turn.state.tracker, key, awaited) };
+      if (isStale(turn.state.tracker, key, present))
