@@ -89,8 +89,11 @@ function route(
   const place = isObject ? parseResourcePath(parts, custom) : null;
   if (place === null) return answered(nothingAt(parts));
   const { resource, subresource } = place;
-  const lacksNamespace = resource.defined !== undefined && resource.namespaced && place.namespace === "";
-  if (lacksNamespace && (http.method === "POST" || http.method === "DELETE")) return answered(nothingAt(parts));
+  // Across namespaces, objects can only be listed and watched.
+  if (resource.namespaced && place.namespace === "" && (http.method === "POST" || http.method === "DELETE")) {
+    if (resource.defined === undefined) throw NOT_ALLOWED;
+    return answered(nothingAt(parts));
+  }
   if (REFUSED.includes(subresource))
     throw new StatusError(failure("", 501, `${resource.name}/${subresource} cannot be simulated`));
   const form = parseAccept(http, query, resource.defined === undefined && resource.group !== "metrics.k8s.io");

@@ -29,9 +29,9 @@ export function parseResourcePath(parts: readonly string[], custom: readonly Ser
   if (isScoped) rest = rest.slice(2);
   const [plural = "", name = "", ...further] = rest;
   const resource = resourceAt(apiVersion, plural, custom);
-  // A custom resource has paths only in its scope, but all objects of a namespaced one can be listed together.
-  if (resource?.defined !== undefined && (resource.namespaced ? !isScoped && name !== "" : isScoped)) return null;
-  return resource === null ? null : { resource, namespace, name, subresource: further.join("/") };
+  // A resource has paths only in its scope, but all objects of a namespaced one can be listed together.
+  if (resource === null || (resource.namespaced ? !isScoped && name !== "" : isScoped)) return null;
+  return { resource, namespace, name, subresource: further.join("/") };
 }
 
 function resourceAt(apiVersion: string, plural: string, custom: readonly ServedResource[]): ServedResource | null {

@@ -7,7 +7,7 @@ import { badRequest } from "../../../models/machinery/status.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
 import { accessReviewStatus, rulesReviewStatus } from "./auth/access-reviews.ts";
 import { type AuthContext, type Caller, uncheckedCaller } from "./auth/context.ts";
-import { issueToken, type TokenRequest } from "./auth/token-requests.ts";
+import { issueToken } from "./auth/token-requests.ts";
 import { API_AUDIENCE, authenticateToken } from "./auth/tokens.ts";
 import type { ResponseFormat } from "./content-types.ts";
 import { type HttpResponse, jsonResponse, toStatusResponse } from "./http.ts";
@@ -90,7 +90,7 @@ export type TokenFormat = Extract<ResponseFormat, { readonly kind: "token" }> & 
 export function answerTokenRequest(account: KubeObject, form: TokenFormat, wallUs: Micros): HttpResponse {
   const { request, auth = uncheckedCaller("", wallUs).auth } = form;
   try {
-    return jsonResponse(201, issueToken(auth, account, request as unknown as TokenRequest));
+    return jsonResponse(201, issueToken(auth, account, canonical(request as unknown as KubeObject).object));
   } catch (error) {
     if (error instanceof StatusError) return toStatusResponse(error.status);
     throw error;

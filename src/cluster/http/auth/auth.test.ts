@@ -20,6 +20,12 @@ describe("tokens", () => {
   const createAccount = (name: string) => api.ask("POST", ACCOUNTS, { metadata: { name } }).body.metadata.uid;
   const issue = (name: string) => api.ask("POST", `${ACCOUNTS}/${name}/token`, {}).body.status.token;
 
+  test("a null in a request for a token counts as missing", () => {
+    createAccount("bound");
+    const spec = { boundObjectRef: { apiVersion: null, kind: "Secret", name: "absent" } };
+    expect(api.ask("POST", `${ACCOUNTS}/bound/token`, { spec }).body.message).toBe('secrets "absent" not found');
+  });
+
   test("a token expires a minute after its time, and that of a kubeconfig never", () => {
     createAccount("timed");
     const tokens = [issue("timed"), lastingToken({ namespace: "default", name: "timed" }, hashKey("test"))];
@@ -139,5 +145,25 @@ describe("rules", () => {
       { seed: 1, numRuns: 100 },
     );
     expect(outcomes.size).toBe(2);
+  });
+});
+
+describe("the scope of a path", () => {
+  const api = new SecuredApi();
+  const rules = [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }];
+  const binding = { roleRef: { kind: "Role", name: "all" }, subjects: [{ kind: "User", name: "tenant" }] };
+  api.ask("POST", `${RBAC}/namespaces/default/roles`, { metadata: { name: "all" }, rules });
+  api.ask("POST", `${RBAC}/namespaces/default/rolebindings`, { metadata: { name: "all" }, ...binding });
+
+  test("a Role does not reach cluster-scoped objects through its namespace", () => {
+    const code = (method: string, path: string, body?: object) =>
+      api.ask(method, `/api/v1/namespaces/default/${path}`, body, { "impersonate-user": "tenant" }).code;
+    expect(code("GET", "secrets")).toBe(200);
+    expect([code("GET", "nodes"), code("GET", "namespaces/kube-system")]).toEqual([404, 404]);
+    expect(code("POST", "nodes", { metadata: { name: "a" } })).toBe(404);
+  });
+
+  test("objects of all namespaces can be listed, but not deleted", () => {
+    expect(["GET", "DELETE"].map((method) => api.ask(method, "/api/v1/configmaps").code)).toEqual([200, 405]);
   });
 });

@@ -11,7 +11,7 @@ import { StatusError } from "../status-errors.ts";
 import type { AuthContext } from "./context.ts";
 import { API_AUDIENCE, type BoundObjects, type Claims, type ObjectRef, unixSeconds } from "./tokens.ts";
 
-export interface TokenRequest extends KubeObject {
+interface TokenRequest extends KubeObject {
   readonly spec?: {
     readonly audiences?: readonly string[] | null;
     readonly expirationSeconds?: number | null;
