@@ -11,6 +11,7 @@ import { PROTOBUF, toProtobuf, toProtobufFrame } from "./protobuf-encoding.ts";
 import { answerTokenRequest } from "./reviews.ts";
 import { asSent, warningsAboutStored } from "./sent-objects.ts";
 import { tableOf } from "./tables/index.ts";
+import { warningHeader } from "./warnings.ts";
 
 /** A request of the API, and how its client wants the answer. */
 export interface ApiCall {
@@ -39,7 +40,7 @@ export interface ApiWatch {
 export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Micros): HttpResponse {
   const { request, resource, form } = asked;
   const more = response.kind === "list" ? [] : (response.warnings ?? []);
-  const headers = warningHeader(resource, [
+  const headers = headersWith(resource, [
     ...asked.warnings,
     ...more,
     ...warningsAboutStored(resource, request, response),
@@ -80,9 +81,8 @@ function encoded(
   return { status, headers: { ...headers, "content-type": PROTOBUF }, body: toProtobuf(content) };
 }
 
-function warningHeader({ defined }: ServedResource, others: readonly string[]): HttpResponse["headers"] {
-  const texts = defined?.deprecation === undefined ? others : [defined.deprecation, ...others];
-  return texts.length === 0 ? {} : { warning: texts.map((text) => `299 - ${JSON.stringify(text)}`).join(", ") };
+function headersWith({ defined }: ServedResource, warnings: readonly string[]): HttpResponse["headers"] {
+  return warningHeader(defined?.deprecation === undefined ? warnings : [defined.deprecation, ...warnings]);
 }
 
 type List = Extract<ApiResponse, { readonly kind: "list" }>;
@@ -139,7 +139,7 @@ export const WATCH_HEADERS = { "content-type": "application/json", "cache-contro
 /** The same for one watch: with its format, and the warning that its version is deprecated. */
 export function watchHeaders({ resource, form }: ApiWatch): HttpResponse["headers"] {
   const format = form.kind === "protobuf" ? { "content-type": `${PROTOBUF};stream=watch` } : {};
-  return { ...WATCH_HEADERS, ...format, ...warningHeader(resource, []) };
+  return { ...WATCH_HEADERS, ...format, ...headersWith(resource, []) };
 }
 
 /**

@@ -1,4 +1,8 @@
-import { expect, test } from "vitest";
+import { once } from "node:events";
+import { createServer, get, type IncomingMessage } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
 import { type ApiBackend, createApiListener } from "./index.ts";
 
 const TABLE = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
@@ -47,4 +51,18 @@ test("a request that meets a bug of ours gets an answer, and the server goes on"
   const { status, body } = tableFrom({ call }, "/api/v1/namespaces/default/pods/p");
   expect(status).toBe(500);
   expect(body).toMatchObject({ reason: "InternalError", message: expect.stringContaining("TypeError") });
+});
+
+test("a warning reaches its client in UTF-8, unless it has a control character", async () => {
+  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "€" } };
+  const call: ApiBackend["call"] = (_http, _request, answer) =>
+    answer({ kind: "object", object, warnings: ["⚠ größer", "a\u007fb"] });
+  const server = createServer(createApiListener({ wallUs: () => 0, call } as ApiBackend)).listen(0, "127.0.0.1");
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const asked = get({ host: "127.0.0.1", port, path: "/api/v1/namespaces/default/configmaps/a" });
+  const [response] = (await once(asked, "response")) as [IncomingMessage];
+  expect(Buffer.from(response.headers.warning!, "latin1").toString()).toBe('299 - "⚠ größer"');
+  expect(await json(response)).toMatchObject(object);
 });

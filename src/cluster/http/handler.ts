@@ -90,7 +90,7 @@ function onClientsClock(http: HttpRequest, response: HttpResponse, backend: ApiB
 function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth?: () => AuthContext): void {
   const send = ({ status, headers, body }: HttpResponse) => {
     const encoding = bodyEncoding(headers);
-    response.writeHead(status, { "content-length": String(Buffer.byteLength(body, encoding)), ...headers });
+    writeHead(response, status, { "content-length": String(Buffer.byteLength(body, encoding)), ...headers });
     response.end(http.method === "HEAD" ? undefined : body, encoding);
   };
   const fail = (error: unknown) => toStatusResponse(internalErrorOf(error));
@@ -116,7 +116,7 @@ function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth
       const open = () => {
         if (isOpen) return;
         isOpen = true;
-        response.writeHead(200, headers);
+        writeHead(response, 200, headers);
         response.flushHeaders();
       };
       const stop = backend.watch(http, asked.request, {
@@ -141,6 +141,12 @@ function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing, auth
       response.on("close", stop);
     }
   }
+}
+
+function writeHead(response: Outgoing, status: number, headers: HttpResponse["headers"]): void {
+  response.writeHead(status, headers);
+  // Node sends the head in the encoding of the first text after it, and a warning is in bytes already.
+  if (headers["warning"] !== undefined) response.write("", "latin1");
 }
 
 /** A bug of ours in one request or answer must not end the server and all its other clients. */
