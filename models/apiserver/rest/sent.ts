@@ -2,12 +2,15 @@
  * Objects that clients send over http. The server decodes them as Go does, and tells its client about them. Components
  * of the cluster send objects that need none of this.
  */
+
 import { copyWith } from "../../kernel/index.ts";
 import type { ApiRequest, Status } from "../../machinery/api.ts";
-import type { KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
+import type { Json, KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { structOfKind } from "../../machinery/types/index.ts";
+import { pruned } from "../kinds/custom/complete.ts";
+import { type Definition, versionOf } from "../kinds/custom/schema.ts";
 import { typeErrorsOf } from "../kinds/decoding.ts";
 import { invalidAll } from "../kinds/fields.ts";
 import { pathSegment } from "../kinds/names.ts";
@@ -43,7 +46,7 @@ export function decodedObject(
   if (flaw !== undefined) return undecodable(request, asked, flaw);
   // The HTTP layer has removed those of other bodies.
   if (request.verb === "patch" && request.type === "json" && request.fieldValidation !== "Ignore") {
-    const texts = unknown.map((field) => `unknown field "${field}"`);
+    const texts = (undeclaredFields(turn, request, asked) ?? unknown).map((field) => `unknown field "${field}"`);
     if (request.fieldValidation === "Strict" && texts.length > 0)
       return undecodable(request, asked, `strict decoding error: ${texts.join(", ")}`);
     for (const text of texts) warn(flight, text);
@@ -68,6 +71,16 @@ export function decodedObject(
   return copyWith(result, {
     metadata: managedFields === undefined ? others : Object.assign(others, { managedFields }),
   });
+}
+
+/** The paths of the fields that the schema of a custom resource lacks. Undefined: the object has no schema. */
+function undeclaredFields(turn: ServerTurn, request: ApiRequest, object: KubeObject): readonly string[] | undefined {
+  const definition = turn.definitionOf(request.resource) as Definition | undefined;
+  const schema = definition && versionOf(definition, request.apiVersion)?.schema?.openAPIV3Schema;
+  if (schema === undefined) return undefined;
+  const unknown: string[] = [];
+  pruned(schema, object as unknown as Json, true, unknown);
+  return unknown;
 }
 
 /** The answer to an object that Go cannot read (endpoints/handlers: rest.go, transformDecodeError; patch.go). */

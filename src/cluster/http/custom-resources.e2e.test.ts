@@ -94,3 +94,14 @@ test("no damage to a definition or an object makes the server throw", () => {
   fc.assert(property, { seed: 1, numRuns: 60, endOnFailure: true });
   expect([...codes]).toEqual(expect.arrayContaining([200, 201, 400, 422]));
 });
+
+test("a JSON patch that adds an unknown field gets a warning, or is refused if it is strict", () => {
+  const api = new TestApi();
+  api.ask("POST", DEFINITIONS, DEFINITION);
+  api.ask("POST", THINGS, { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec: { n: 1 } });
+  const patch = (directive: string) =>
+    api.ask("json", `${THINGS}/a?fieldValidation=${directive}`, [{ op: "add", path: "/spec/colour", value: "red" }]);
+  expect(patch("Strict").body).toMatchObject({ code: 422, message: expect.stringContaining('field "spec.colour"') });
+  expect(patch("Warn").headers["warning"]).toBe('299 - "unknown field \\"spec.colour\\""');
+  expect([patch("Ignore").code, patch("Ignore").headers["warning"]]).toEqual([200, undefined]);
+});
