@@ -1,5 +1,5 @@
 import { copyWith } from "../kernel/index.ts";
-import type { KubeObject, ObjectMeta, OwnerReference } from "./kinds/index.ts";
+import type { Json, KubeObject, ObjectMeta, OwnerReference } from "./kinds/index.ts";
 
 /**
  * The key of an object in caches and queues: `namespace/name`, or `name` (client-go tools/cache, MetaNamespaceKeyFunc).
@@ -97,10 +97,17 @@ export function revisionOf(object: KubeObject): number {
   return Number(object.metadata.resourceVersion ?? 0);
 }
 
-/** The value at a simple path: `.spec.replicas`. */
-export function valueAt(object: unknown, path: string): unknown {
-  return path
-    .split(".")
-    .slice(1)
-    .reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], object);
+/** A field of an object, or undefined. Names are the user's, and may be `constructor`. */
+export function ownField<T>(object: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
+  return object !== undefined && Object.hasOwn(object, name) ? object[name] : undefined;
+}
+
+/** The value at a path such as `.spec.replicas`, or undefined. The path cannot lead into a list. */
+export function valueAt(object: object, path: string): Json | undefined {
+  let value = object as Json | undefined;
+  for (const name of path.split(".").slice(1)) {
+    if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
+    value = ownField(value as Readonly<Record<string, Json>>, name);
+  }
+  return value;
 }

@@ -155,19 +155,23 @@ export function isInScope({ spec }: ResourceQuota, resource: ResourceName, objec
   return scopes.every((scope) => resource === "pods" && podIsInScope(object as Pod, scope));
 }
 
-/** The attribute classes that a claim asks for, has, or is changing to, all count (pvcMatchesScopeFunc). */
+/** Each of the classes of a claim counts (pvcMatchesScopeFunc). */
 function claimIsInScope(claim: PersistentVolumeClaim, { scopeName, operator, values = [] }: ScopeRequirement): boolean {
   if (scopeName !== "VolumeAttributesClass") return false;
-  const classes = ATTRIBUTE_CLASSES.map((path) => valueAt(claim, path)).filter(Boolean) as readonly string[];
+  const classes = attributesClassesOf(claim);
   const labels = classes.length === 0 ? [{}] : classes.map((name) => ({ [scopeName]: name }));
   return labels.some((one) => meets({ key: scopeName, operator, values }, one));
 }
 
-const ATTRIBUTE_CLASSES: readonly string[] = [
-  ".spec.volumeAttributesClassName",
-  ".status.currentVolumeAttributesClassName",
-  ".status.modifyVolumeStatus.targetVolumeAttributesClassName",
-];
+/** The VolumeAttributesClasses that a claim or a volume asks for, has, or is changing to. */
+export function attributesClassesOf(object: KubeObject): readonly string[] {
+  const paths = [
+    ".spec.volumeAttributesClassName",
+    ".status.currentVolumeAttributesClassName",
+    ".status.modifyVolumeStatus.targetVolumeAttributesClassName",
+  ];
+  return paths.map((path) => valueAt(object, path)).filter(Boolean) as readonly string[];
+}
 
 function podIsInScope(pod: Pod, { scopeName, operator, values = [] }: ScopeRequirement): boolean {
   switch (scopeName) {

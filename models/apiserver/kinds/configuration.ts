@@ -1,7 +1,10 @@
 /** ConfigMaps and Secrets (kubernetes pkg/apis/core/validation/validation.go). */
+
 import { base64, base64Length, utf8Length } from "../../machinery/base64.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { ConfigMap, Secret, StringMap } from "../../machinery/kinds/index.ts";
+import { ownField } from "../../machinery/meta.ts";
+import { ACCOUNT_NAME_ANNOTATION, TOKEN_SECRET_TYPE } from "../../machinery/well-known.ts";
 import type { KindRules } from "./base.ts";
 import { type Errors, forbidden, IMMUTABLE, invalid, invalidAll, required, tooLong } from "./fields.ts";
 import { configKey } from "./names.ts";
@@ -27,8 +30,6 @@ export const CONFIG_MAP: KindRules<ConfigMap> = {
   },
 };
 
-const ACCOUNT_ANNOTATION = "kubernetes.io/service-account.name";
-
 /** The keys that a Secret of a type must have. */
 const KEYS_OF_TYPE: Readonly<Record<string, readonly string[]>> = {
   "kubernetes.io/dockercfg": [".dockercfg"],
@@ -43,15 +44,15 @@ export const SECRET: KindRules<Secret> = {
     const data = secret.data ?? {};
     validateData(data, "data", errors);
     validateSize(sizeOf(data, base64Length), "data", errors);
-    for (const key of KEYS_OF_TYPE[secret.type ?? ""] ?? [])
-      if (data[key] === undefined) errors.push(required(`data[${key}]`));
-    for (const key of secret.type?.startsWith("kubernetes.io/docker") ? (KEYS_OF_TYPE[secret.type] ?? []) : [])
+    const keys = ownField(KEYS_OF_TYPE, secret.type ?? "") ?? [];
+    for (const key of keys) if (data[key] === undefined) errors.push(required(`data[${key}]`));
+    for (const key of secret.type?.startsWith("kubernetes.io/docker") ? keys : [])
       if (data[key] !== undefined && !isJsonObject(data[key]))
         errors.push(invalid(`data[${key}]`, "<secret contents redacted>", "must be a JSON object"));
     if (secret.type === "kubernetes.io/ssh-auth" && data["ssh-privatekey"] === "")
       errors.push(required("data[ssh-privatekey]"));
-    if (secret.type === "kubernetes.io/service-account-token" && !secret.metadata.annotations?.[ACCOUNT_ANNOTATION])
-      errors.push(required(`metadata.annotations[${ACCOUNT_ANNOTATION}]`));
+    if (secret.type === TOKEN_SECRET_TYPE && !secret.metadata.annotations?.[ACCOUNT_NAME_ANNOTATION])
+      errors.push(required(`metadata.annotations[${ACCOUNT_NAME_ANNOTATION}]`));
     if (secret.type === "kubernetes.io/basic-auth" && data["username"] === undefined && data["password"] === undefined)
       errors.push(required("data[username]"), required("data[password]"));
   },

@@ -1,7 +1,7 @@
 import type { ResourceName } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, RBAC_GROUP, ROLE_BINDINGS, ROLES } from "../../machinery/rbac.ts";
-import { type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
+import { DEFINITIONS, type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
 import { structOfKind } from "../../machinery/types/index.ts";
 import type { Strategy } from "../strategy.ts";
 import { customStrategy, type KindRules, kindStrategy } from "./base.ts";
@@ -62,8 +62,7 @@ const STRATEGIES: ReadonlyMap<string, Strategy> = new Map(
   ].map((strategy) => [strategy.resource.name, strategy]),
 );
 
-/** The resource with the definitions of custom resources. */
-export const DEFINITIONS: ResourceName = "customresourcedefinitions.apiextensions.k8s.io";
+export { DEFINITIONS };
 
 /** Kinds that no component of the simulation uses. */
 const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([

@@ -1,6 +1,7 @@
 /** ResourceQuotas and LimitRanges (kubernetes pkg/apis/core/v1/defaults.go, pkg/apis/core/validation/validation.go). */
 
 import type { LimitRange, LimitRangeItem, ResourceList, ResourceQuota } from "../../machinery/kinds/index.ts";
+import { ownField } from "../../machinery/meta.ts";
 import { compareQuantities, milliValue, quantityError } from "../../machinery/quantity.ts";
 import type { KindRules } from "./base.ts";
 import {
@@ -71,7 +72,7 @@ function validateScopeSelector(requirements: Place, names: readonly string[]): v
     const [scope, operator, values] = ["scopeName", "operator", "values"].map((name) =>
       requirement.at(name).shownAt(`${requirements.path}.${name}`),
     ) as [Place, Place, Place];
-    const allowed = Object.hasOwn(SCOPES, scope.text) ? SCOPES[scope.text] : undefined;
+    const allowed = ownField(SCOPES, scope.text);
     if (allowed === undefined) scope.invalid("unsupported scope");
     else if (names.some((name) => !allowed.includes(name)))
       requirements.invalid("unsupported scope applied to resource");
@@ -92,7 +93,7 @@ function validateScopeSelector(requirements: Place, names: readonly string[]): v
 
 function validateScopes(scopes: readonly string[], names: readonly string[], errors: Errors): void {
   for (const scope of scopes) {
-    const allowed = SCOPES[scope];
+    const allowed = ownField(SCOPES, scope);
     if (allowed === undefined) errors.push(invalid("spec.scopes", scopes, "unsupported scope"));
     else if (names.some((name) => !allowed.includes(name)))
       errors.push(invalid("spec.scopes", scopes, "unsupported scope applied to resource"));

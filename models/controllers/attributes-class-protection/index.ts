@@ -1,20 +1,14 @@
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { updateRequest } from "../../machinery/client/requests.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
-import { hasFinalizer, isDeleting, valueAt, withMeta, withoutFinalizer } from "../../machinery/meta.ts";
+import { hasFinalizer, isDeleting, withMeta, withoutFinalizer } from "../../machinery/meta.ts";
+import { attributesClassesOf } from "../../machinery/quota.ts";
 import { isNotFound, isSuccess } from "../../machinery/status.ts";
 import { ATTRIBUTES_CLASSES, ATTRIBUTES_PROTECTION_FINALIZER as PROTECTION } from "../../machinery/well-known.ts";
 import { type Controller, type ControllerTurn, DONE, NO_SETTINGS } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 
 const USERS = ["persistentvolumes", "persistentvolumeclaims"];
-
-/** The fields in which a volume or a claim names a class. */
-const REFERENCES = [
-  ".spec.volumeAttributesClassName",
-  ".status.currentVolumeAttributesClassName",
-  ".status.modifyVolumeStatus.targetVolumeAttributesClassName",
-];
 
 /**
  * Keeps a VolumeAttributesClass from going while a volume or a claim names it (kubernetes
@@ -46,7 +40,7 @@ function withDueFinalizers(turn: Pick<ControllerTurn, "view">, found: KubeObject
   const { name, finalizers = [] } = found.metadata;
   if (!hasFinalizer(found, PROTECTION))
     return isDeleting(found) ? null : withMeta(found, { finalizers: [...finalizers, PROTECTION] });
-  const namesIt = (user: KubeObject) => REFERENCES.some((path) => valueAt(user, path) === name);
+  const namesIt = (user: KubeObject) => attributesClassesOf(user).includes(name);
   const isKept = !isDeleting(found) || USERS.some((resource) => turn.view(resource).list().some(namesIt));
   return isKept ? null : withoutFinalizer(found, PROTECTION);
 }

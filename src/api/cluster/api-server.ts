@@ -16,7 +16,7 @@ import {
   type Step,
 } from "../../../models/kernel/index.ts";
 import type { ApiServerMessage, ReviewOutcome, UserName } from "../../../models/machinery/api.ts";
-import { RESOURCES } from "../../../models/machinery/resources.ts";
+import { DEFINITIONS, RESOURCES } from "../../../models/machinery/resources.ts";
 import { watchHeaders } from "../../cluster/http/answers.ts";
 import { bearerTokenOf } from "../../cluster/http/auth/filters.ts";
 import { isWebToken } from "../../cluster/http/auth/tokens.ts";
@@ -85,7 +85,6 @@ export interface HttpApiTypes extends Omit<ApiServerTypes, "message" | "state"> 
 
 /** The timers of webhooks begin with this. */
 const WEBHOOK = "webhook ";
-const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
 
 /**
  * An API server that also speaks http. Both are one process: when it ends, so do the connections of its clients.

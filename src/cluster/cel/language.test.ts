@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { compile } from "./language/program.ts";
 import { DYN } from "./language/types.ts";
-import { fromJson } from "./language/values.ts";
+import { concatenated, fromJson } from "./language/values.ts";
 import { environmentWith } from "./library/environment.ts";
 
 const ENVIRONMENT = environmentWith([["x", DYN]]);
@@ -51,6 +51,22 @@ test.each([
   ["lists.range(9000000000).size() > 0 || true", "operation cancelled: actual cost limit exceeded"],
 ])("%s fails", (source, message) => {
   expect(evaluate(source)).toBe(message);
+});
+
+test.each([
+  ["a replacement", `['${"a".repeat(30_000)}'].map(s, s.replace('', s))`],
+  ["a joined string", `['${"a".repeat(30_000)}'].map(s, s.split('').join(s))`],
+])("%s that outgrows the memory is an error of CEL", (_, source) => {
+  expect(evaluate(source)).toContain("seatrial builds no list or string with more than");
+});
+
+test("a list cannot double without end", () => {
+  const half = new Array<null>(2 ** 21 + 1);
+  expect(() => concatenated(half, half)).toThrow("seatrial builds no list or string with more than");
+});
+
+test("an offset of a time zone with too many digits is an error of CEL", () => {
+  expect(evaluate(`timestamp(0).getHours('${"9".repeat(400)}:00')`)).toContain("unknown time zone");
 });
 
 test("an expression that is nested deeply is refused, and does not exhaust the stack", () => {

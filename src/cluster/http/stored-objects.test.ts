@@ -100,3 +100,26 @@ describe("warnings", () => {
     expect(api.ask("GET", `${CORE}/endpoints`).headers["warning"]).toContain("v1 Endpoints is deprecated");
   });
 });
+
+describe("odd requests", () => {
+  test("a type or a scope may be named like a member of JavaScript's objects", () => {
+    expect(api.ask("POST", `${CORE}/secrets`, { metadata: { name: "odd" }, type: "constructor" }).code).toBe(201);
+    const quota = { metadata: { name: "odd" }, spec: { hard: { pods: "1" }, scopes: ["constructor"] } };
+    expect(api.ask("POST", `${CORE}/resourcequotas`, quota).body.message).toContain("unsupported scope");
+  });
+
+  test("a body that is nested too deeply is refused", () => {
+    const revision = (levels: number) =>
+      `{"metadata":{"name":"deep"},"data":${'{"a":'.repeat(levels)}1${"}".repeat(levels)}}`;
+    const answer = (levels: number) => api.ask("POST", inGroup("apps", "controllerrevisions"), revision(levels));
+    expect(answer(20_000).body).toMatchObject({ code: 400, message: expect.stringContaining("1000 nested levels") });
+    expect(answer(999).code).toBe(201);
+  });
+
+  test("too many warnings are cut off, but not those about the simulation", () => {
+    const unknown = Object.fromEntries(Array.from({ length: 2000 }, (_, i) => [`field${i}`, 1]));
+    const { warning = "" } = api.ask("POST", POLICIES, { metadata: { name: "many" }, ...unknown }).headers;
+    expect(warning.length).toBeLessThan(8000);
+    expect(warning).toMatch(/^299 - "unknown field .*seatrial: this NetworkPolicy is stored/);
+  });
+});

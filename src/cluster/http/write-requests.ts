@@ -7,7 +7,7 @@ import { badRequest, failure, invalid } from "../../../models/machinery/status.t
 import { structNamed, structOfKind } from "../../../models/machinery/types/index.ts";
 import { renderPath } from "../../harness/schema.ts";
 import { parseYaml } from "../manifests/yaml.ts";
-import { BODY_TYPES, parseBody } from "./bodies.ts";
+import { BODY_BYTES_MAX, BODY_TYPES, parseBody } from "./bodies.ts";
 import { storedVersion, toStoredVersion } from "./conversions.ts";
 import type { KindName } from "./discovery/resources.ts";
 import { duplicateFields, fieldsInOrder, mayRepeatFields } from "./duplicates.ts";
@@ -45,9 +45,6 @@ export function patchType(http: HttpRequest, { resource }: ResourcePath): PatchR
   if (accepted.includes(type)) return PATCHES[type as keyof typeof PATCHES];
   throw unsupported(accepted);
 }
-
-/** apiserver server/config.go, MaxRequestBodyBytes. */
-const BODY_BYTES_MAX = 3 * 1024 * 1024;
 
 function tooLarge(why: string): StatusError {
   return new StatusError(failure("RequestEntityTooLarge", 413, `Request entity too large: ${why}`));
@@ -261,10 +258,11 @@ function strictErrors(http: HttpRequest, unknown: readonly string[]): readonly s
   const texts = unknown.map((field) => `unknown field "${field}"`);
   if (!isJson(http)) return [repeatedKeys(http) ?? [], texts].flat();
   if (unknown.length === 0 && !mayRepeatFields(http.body)) return [];
+  const isUnknown = new Set(unknown);
   const found = fieldsInOrder(http.body).flatMap(({ path, isRepeated }) => {
     if (!isRepeated && unknown.length === 0) return [];
     const field = renderPath(path);
-    if (unknown.includes(field)) return [`unknown field "${field}"`];
+    if (isUnknown.has(field)) return [`unknown field "${field}"`];
     return isRepeated ? [`duplicate field "${field}"`] : [];
   });
   return [...new Set([...found, ...texts])];

@@ -61,7 +61,7 @@ export function validateExpression(
 }
 
 /** Match conditions cannot use the variables of their policy. */
-export function validateConditions(conditions: Place, hasParams: boolean, expressions: Expressions): void {
+export function validateMatchConditions(conditions: Place, hasParams: boolean, expressions: Expressions): void {
   conditions.maxItems(CONDITIONS_MAX);
   const names = new Set<string>();
   for (const condition of conditions.items) {

@@ -2,7 +2,8 @@
 
 import { utf8Length } from "../../../machinery/base64.ts";
 import { parseApiVersion } from "../../../machinery/resources.ts";
-import { validateSelectorAt, validateConditions as validateStatusConditions } from "../../kinds/common.ts";
+import { validateConditions, validateSelectorAt } from "../../kinds/common.ts";
+import { kindFlaw } from "../../kinds/custom/name-checks.ts";
 import { dns1035Label, dnsSubdomain, pathSegment, qualifiedName } from "../../kinds/names.ts";
 import { Place } from "../../kinds/place.ts";
 import { scopeOf } from "./evaluation.ts";
@@ -10,8 +11,8 @@ import { type Expressions, RESERVED_WORDS, type Role, type Scope } from "./expre
 import {
   FAILURE_POLICIES,
   REINVOCATION_POLICIES,
-  validateConditions,
   validateExpression,
+  validateMatchConditions,
   validateRule,
   validateSelectors,
 } from "./match-validation.ts";
@@ -36,7 +37,7 @@ export function validatePolicy(phase: Phase, policy: Policy, spec: Place, expres
     validateMatch(phase, constraints);
     constraints.at("resourceRules").require();
   }
-  validateConditions(spec.at("matchConditions"), whole.hasParams, expressions);
+  validateMatchConditions(spec.at("matchConditions"), whole.hasParams, expressions);
   for (const [i, variable] of spec.at("variables").items.entries()) {
     const name = variable.at("name");
     if (name.text.trim() === "") name.missing("name is not specified");
@@ -70,8 +71,8 @@ function validateParamKind(paramKind: Place): void {
     if (version === "") apiVersion.invalid("version must be specified");
     else report(version, dns1035Label(version));
   }
-  const messages = kind.require() ? dns1035Label(kind.text.toLowerCase()) : [];
-  if (messages.length > 0) kind.invalid(`may have mixed case, but should otherwise match: ${messages.join(",")}`);
+  const flaw = kind.require() ? kindFlaw(kind.text) : null;
+  if (flaw !== null) kind.invalid(flaw);
 }
 
 function validateMatch(phase: Phase, match: Place): void {
@@ -127,7 +128,7 @@ export function validatePolicyStatus(status: Place): void {
     warning.at("warning").require();
     warning.at("fieldRef").require();
   }
-  validateStatusConditions(status.at("conditions"));
+  validateConditions(status.at("conditions"));
 }
 
 export function validateBinding(phase: Phase, spec: Place): void {

@@ -7,7 +7,7 @@ import type { Expressions } from "./expressions.ts";
 import {
   FAILURE_POLICIES,
   REINVOCATION_POLICIES,
-  validateConditions,
+  validateMatchConditions,
   validateRule,
   validateSelectors,
 } from "./match-validation.ts";
@@ -37,7 +37,7 @@ export function validateWebhooks(webhooks: Place, expressions: Expressions, allo
     validateSelectors(webhook);
     webhook.at("reinvocationPolicy").oneOf(REINVOCATION_POLICIES);
     validateClientConfig(webhook.at("clientConfig"), isPlain);
-    validateConditions(webhook.at("matchConditions"), false, expressions);
+    validateMatchConditions(webhook.at("matchConditions"), false, expressions);
     const versions = webhook.at("admissionReviewVersions");
     if (!versions.isEmpty || !isPlain) validateVersions(versions);
     if (!name.isEmpty) name.addTo(names);

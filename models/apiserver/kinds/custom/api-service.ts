@@ -3,8 +3,7 @@ import { base64Length } from "../../../machinery/base64.ts";
 import type { Condition, KubeObject } from "../../../machinery/kinds/index.ts";
 import type { KindRules } from "../base.ts";
 import { type Errors, invalid, invalidAll, notSupported, required } from "../fields.ts";
-import { dnsSubdomain, pathSegment, portNumber } from "../names.ts";
-import { dns1035Label } from "./name-checks.ts";
+import { dns1035Label, dnsSubdomain, pathSegment, portNumber } from "../names.ts";
 import { condition } from "./names.ts";
 import type { ServiceReference } from "./schema.ts";
 

@@ -1,17 +1,6 @@
 import { type Errors, invalid } from "../fields.ts";
+import { dns1035Label } from "../names.ts";
 import type { Names } from "./schema.ts";
-
-const FORMAT = "[a-z]([-a-z0-9]*[a-z0-9])?";
-const LABEL = new RegExp(`^${FORMAT}$`);
-const MESSAGE = `a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '${FORMAT}')`;
-
-/** A DNS label that begins with a letter (apimachinery util/validation, IsDNS1035Label). */
-export function dns1035Label(value: string): readonly string[] {
-  return [
-    ...(value.length > 63 ? ["must be no more than 63 characters"] : []),
-    ...(LABEL.test(value) ? [] : [MESSAGE]),
-  ];
-}
 
 /** Adds one error with all that is wrong with a label. */
 export function validateLabel(value: string, field: string, errors: Errors): void {

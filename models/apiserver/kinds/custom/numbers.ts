@@ -62,9 +62,10 @@ function isMultiple(value: number, factor: number): boolean {
   return quotient === whole || (whole > 0 && (quotient - whole) / (quotient + whole) < 1e-9);
 }
 
-/** A float as Go's `%v` prints it: `0.5`, `1e+06`. */
-function goFloat(value: number): string {
+/** The shortest text of a number, as Go's `%v` and `%g` write it: `0.5`, `1e+06`. */
+export function goFloat(value: number): string {
+  if (!Number.isFinite(value)) return Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
   const [digits, exponent] = value.toExponential().split("e") as [string, string];
-  if (Number(exponent) >= -4 && Number(exponent) < 6) return String(value);
+  if (Number(exponent) >= -4 && Number(exponent) < 6) return Object.is(value, -0) ? "-0" : String(value);
   return `${digits}e${exponent[0]}${exponent.slice(1).padStart(2, "0")}`;
 }

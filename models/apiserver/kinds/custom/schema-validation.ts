@@ -1,5 +1,6 @@
 /** Checks the schema in a definition (apiextensions-apiserver apis/apiextensions/validation). */
 import type { Json } from "../../../machinery/kinds/index.ts";
+import { ownField } from "../../../machinery/meta.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "../fields.ts";
 import { pruned } from "./complete.ts";
 import { validateEmbedded, validateResource } from "./embedded.ts";
@@ -10,7 +11,6 @@ import {
   isObject,
   type JsonObject,
   META_FIELDS,
-  ownField,
   type Schema,
   someSchema,
 } from "./schema.ts";

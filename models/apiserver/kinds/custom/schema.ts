@@ -1,5 +1,6 @@
 import { DEDUCED } from "../../../machinery/apply/index.ts";
 import type { Condition, Json, KubeObject } from "../../../machinery/kinds/index.ts";
+import { ownField } from "../../../machinery/meta.ts";
 import {
   basic,
   type Field,
@@ -166,23 +167,9 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** A field of an object, or undefined. Names are the user's, and may be `constructor`. */
-export function ownField<T>(object: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
-  return object !== undefined && Object.hasOwn(object, name) ? object[name] : undefined;
-}
-
 /** The schema of a field of an object, or undefined. */
 export function schemaOfField(schema: Schema, name: string): Schema | undefined {
   return ownField(schema.properties, name) ?? schemaOfOthers(schema);
-}
-
-/** The value at a path such as `.spec.replicas`, or undefined. */
-export function valueAt(object: object, path: string): Json | undefined {
-  const step = (value: Json | undefined, name: string) => (isObject(value) ? ownField(value, name) : undefined);
-  return path
-    .split(".")
-    .slice(1)
-    .reduce(step, object as Json);
 }
 
 /** The schemas of `allOf`, `anyOf`, `oneOf` and `not`, each with its path below the schema. */

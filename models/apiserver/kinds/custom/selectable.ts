@@ -1,6 +1,7 @@
 /** The fields of a custom resource that field selectors can use (registry/customresource/strategy.go). */
 import type { KubeObject } from "../../../machinery/kinds/index.ts";
-import { type Definition, valueAt, versionOf } from "./schema.ts";
+import { valueAt } from "../../../machinery/meta.ts";
+import { type Definition, versionOf } from "./schema.ts";
 
 /** Their names in one version, such as `spec.color`. */
 export function selectableFields(definition: KubeObject, apiVersion: string | undefined): readonly string[] {

@@ -1,7 +1,7 @@
 /** The rules of a custom resource that is defined (apiextensions-apiserver pkg/registry/customresource). */
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { Json, KubeObject, UnstructuredObject } from "../../../machinery/kinds/index.ts";
-import { withMeta, withoutMeta } from "../../../machinery/meta.ts";
+import { valueAt, withMeta, withoutMeta } from "../../../machinery/meta.ts";
 import type { ResourceInfo } from "../../../machinery/resources.ts";
 import type { FieldError, Strategy } from "../../strategy.ts";
 import { customStrategy, kindStrategy } from "../base.ts";
@@ -17,7 +17,6 @@ import {
   type Schema,
   someSchema,
   typeOfResource,
-  valueAt,
   versionOf,
 } from "./schema.ts";
 import { selectableValues } from "./selectable.ts";

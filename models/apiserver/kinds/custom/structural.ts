@@ -3,9 +3,10 @@
  * (apiextensions-apiserver apiserver/schema/validation.go, complete.go).
  */
 import { deepEqual } from "../../../machinery/equality.ts";
+import { ownField } from "../../../machinery/meta.ts";
 import { type Errors, forbidden, invalid, required } from "../fields.ts";
 import type { SchemaLibraries } from "./libraries.ts";
-import { combinedSchemas, innerSchemas, keepsUnknown, ownField, type Schema } from "./schema.ts";
+import { combinedSchemas, innerSchemas, keepsUnknown, type Schema } from "./schema.ts";
 
 const ROOT = "at the root";
 

@@ -3,11 +3,12 @@ import { deepEqual } from "../../../machinery/equality.ts";
 import { formatCheck } from "../../../machinery/formats.ts";
 import { canonicalJson } from "../../../machinery/hash.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
+import { ownField } from "../../../machinery/meta.ts";
 import type { FieldError } from "../../strategy.ts";
 import { duplicate, type Errors, invalid, notSupported, required, tooLong, tooMany } from "../fields.ts";
 import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
 import { numberFlaws } from "./numbers.ts";
-import { isObject, type JsonObject, ownField, type Schema, schemaOfField } from "./schema.ts";
+import { isObject, type JsonObject, type Schema, schemaOfField } from "./schema.ts";
 
 /** The check of one value. */
 interface Check {

@@ -1,4 +1,5 @@
 /** The texts that Go parses and writes again in one form: quantities, times and bytes. */
+import { daysInMonth } from "../../../machinery/formats.ts";
 import type { Json, Quantity } from "../../../machinery/kinds/index.ts";
 import { canonicalQuantity, quantityError } from "../../../machinery/quantity.ts";
 import { timeOf, wallOf } from "../../../machinery/time.ts";
@@ -43,16 +44,10 @@ function inUtc(type: keyof typeof LAYOUTS, text: string): string | null {
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match.slice(1, 7).map(Number);
   const [fraction = "", sign, offsetHours = "0", offsetMinutes = "0"] = match.slice(7);
   if (type === "MicroTime" && fraction.length !== 6) return null;
-  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59)
-    return null;
+  if (day < 1 || day > daysInMonth(year, month) || hour > 23 || minute > 59 || second > 59) return null;
   const end = type === "Time" ? "Z" : `.${fraction}Z`;
   if (sign === undefined && match[4]!.length === 2) return text.slice(0, 19) + end;
   const offset = (sign === "-" ? -1 : 1) * (Number(offsetHours) * 60 + Number(offsetMinutes));
   const midnight = wallOf(`${text.slice(0, 10)}T00:00:00Z`);
   return timeOf(midnight + ((hour * 60 + minute - offset) * 60 + second) * 1_000_000).slice(0, -1) + end;
-}
-
-function daysIn(year: number, month: number): number {
-  if (month !== 2) return [4, 6, 9, 11].includes(month) ? 30 : 31;
-  return year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : 28;
 }

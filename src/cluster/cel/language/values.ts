@@ -204,8 +204,17 @@ export function unordered(list: List, identity: (element: Value) => string): Lis
   return list;
 }
 
+/** More than a request can hold. Joining costs so little that the limit of cost does not stop a value that doubles. */
+const SIZE_MAX = 2 ** 22;
+
+/** Fails before a list or a text of this size is built, if it is too large. */
+export function checkSize(size: number): void {
+  if (size > SIZE_MAX) fail(`seatrial builds no list or string with more than ${SIZE_MAX} elements`);
+}
+
 /** `+` of lists. In an unordered list, an element takes the place of one with the same identity. */
 export function concatenated(one: List, other: List): List {
+  checkSize(one.length + other.length);
   const identity = IDENTITIES.get(one);
   if (identity === undefined) return [...one, ...other];
   return unordered([...new Map([...one, ...other].map((element) => [identity(element), element])).values()], identity);

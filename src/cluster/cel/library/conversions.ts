@@ -1,4 +1,5 @@
 /** Conversions between the types of CEL (cel-go common/stdlib, common/types). */
+import { goFloat } from "../../../../models/apiserver/kinds/custom/numbers.ts";
 import { parseDuration } from "../../../../models/machinery/duration.ts";
 import { type Overload, overload, reading } from "../language/functions.ts";
 import { Issue } from "../language/syntax.ts";
@@ -24,14 +25,6 @@ function unreadable(type: string): never {
   return fail(`type conversion error from 'string' to '${type}'`);
 }
 
-/** The shortest text of a number, as Go's `%g` writes it. */
-function formatDouble(value: number): string {
-  if (!Number.isFinite(value)) return Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
-  const [digits, exponent] = value.toExponential().split("e") as [string, string];
-  if (Number(exponent) >= -4 && Number(exponent) < 6) return Object.is(value, -0) ? "-0" : String(value);
-  return `${digits}e${exponent[0]}${exponent.slice(1).padStart(2, "0")}`;
-}
-
 export function parseDouble(text: string): number {
   if (/^[+-]?inf(?:inity)?$/i.test(text)) return (text.startsWith("-") ? -1 : 1) * Number.POSITIVE_INFINITY;
   if (/^nan$/i.test(text)) return Number.NaN;
@@ -41,7 +34,7 @@ export function parseDouble(text: string): number {
 
 /** The result of `string()` for a value without parts. */
 export function textOf(value: Value): string {
-  if (typeof value === "number") return formatDouble(value);
+  if (typeof value === "number") return goFloat(value);
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Duration) return formatDuration(value);
   if (value instanceof Timestamp) return formatTimestamp(value);

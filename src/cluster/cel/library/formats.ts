@@ -1,5 +1,6 @@
 /** Named formats, such as `format.dns1123Label().validate(name)` (apiserver cel/library/format.go). */
 import {
+  asPrefix,
   dns1035Label,
   dnsLabel,
   dnsSubdomain,
@@ -19,11 +20,10 @@ type Format = readonly [check: Check, patternSize: number];
 
 const TYPE = "kubernetes.NamedFormat";
 
-/** A prefix of a name may end with a dash (apimachinery api/validation, maskTrailingDash). */
-const asPrefix =
+const ofPrefix =
   (check: Check): Check =>
   (text) =>
-    check(text.replace(/.-$/s, "a"));
+    check(asPrefix(text));
 const ofSchemas =
   (name: string, message: string): Check =>
   (text) =>
@@ -34,9 +34,9 @@ const FORMATS: Readonly<Record<string, Format>> = {
   dns1123Subdomain: [dnsSubdomain, 60],
   dns1035Label: [dns1035Label, 30],
   qualifiedName: [qualifiedName, 60],
-  dns1123LabelPrefix: [asPrefix(dnsLabel), 30],
-  dns1123SubdomainPrefix: [asPrefix(dnsSubdomain), 60],
-  dns1035LabelPrefix: [asPrefix(dns1035Label), 30],
+  dns1123LabelPrefix: [ofPrefix(dnsLabel), 30],
+  dns1123SubdomainPrefix: [ofPrefix(dnsSubdomain), 60],
+  dns1035LabelPrefix: [ofPrefix(dns1035Label), 30],
   labelValue: [labelValue, 40],
   uri: [(text) => [parseRequestUri(text)].filter((result) => typeof result === "string"), 1103],
   uuid: [ofSchemas("uuid", "does not match the UUID format"), 72],

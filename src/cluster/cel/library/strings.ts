@@ -3,7 +3,7 @@ import type { RE2JS } from "re2js";
 import { compileRe2 } from "../../re2.ts";
 import { type Cost, exactly, type Overload, overload, reading, type Size, scaled } from "../language/functions.ts";
 import { Issue } from "../language/syntax.ts";
-import { fail, type List, shown, sizeOf } from "../language/values.ts";
+import { checkSize, fail, type List, shown, sizeOf } from "../language/values.ts";
 import { bySizes, COPYING, matchingCost, ofOverload, productOf, sumOf } from "./costs.ts";
 import { SEARCHING } from "./lists.ts";
 
@@ -37,13 +37,15 @@ function split(text: string, separator: string, most = -1n): string[] {
 
 function replace(text: string, old: string, replacement: string, most = -1n): string {
   const parts = old === "" ? ["", ...text, ""] : text.split(old);
+  const count = most < 0n ? parts.length - 1 : Math.min(parts.length - 1, Number(most));
+  checkSize(text.length + count * (replacement.length - old.length));
   return parts.reduce((all, part, i) => all + (most < 0n || i <= most ? replacement : old) + part);
 }
 
 function join(list: List, separator = ""): string {
-  return list
-    .map((part) => (typeof part === "string" ? part : fail(`join: invalid input: ${shown(part)}`)))
-    .join(separator);
+  const parts = list.map((part) => (typeof part === "string" ? part : fail(`join: invalid input: ${shown(part)}`)));
+  checkSize(parts.reduce((size, part) => size + part.length + separator.length, 0));
+  return parts.join(separator);
 }
 
 const ESCAPES: ReadonlyMap<string, string> = new Map(

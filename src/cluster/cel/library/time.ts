@@ -1,5 +1,5 @@
 /** Timestamps and durations: their texts and their parts (cel-go common/types/timestamp.go, duration.go). */
-import { formatCheck } from "../../../../models/machinery/formats.ts";
+import { daysInMonth, formatCheck } from "../../../../models/machinery/formats.ts";
 import { type Calendar, calendarOf, timeOf, UNIX_EPOCH_US, wallOf } from "../../../../models/machinery/time.ts";
 import { type Overload, overload } from "../language/functions.ts";
 import { Duration, fail, SECOND_NS, Timestamp } from "../language/values.ts";
@@ -51,7 +51,7 @@ export function formatDuration({ ns }: Duration): string {
 /** The offset from UTC at a time. `zone` is a name such as `Europe/Paris`, or an offset such as `-02:30`. */
 function offsetSecondsOf(zone: string, seconds: number): number {
   const written = zone.includes(":") ? zone : namedOffset(zone, seconds);
-  const [, sign, hours, minutes, rest = "0"] = /^([+-]?)(\d+):(\d+)(?::(\d+))?$/.exec(written) ?? [];
+  const [, sign, hours, minutes, rest = "0"] = /^([+-]?)(\d{1,6}):(\d{1,6})(?::(\d\d))?$/.exec(written) ?? [];
   if (hours === undefined) return fail(`unknown time zone ${zone}`);
   return (sign === "-" ? -1 : 1) * (Number(hours) * 3600 + Number(minutes) * 60 + Number(rest));
 }
@@ -67,8 +67,9 @@ function namedOffset(timeZone: string, seconds: number): string {
 }
 
 function dayOfYear({ year, month, day }: Calendar): number {
-  const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
-  return Math.floor((367 * month - 362) / 12) - (month <= 2 ? 0 : isLeap ? 1 : 2) + day - 1;
+  let days = day - 1;
+  for (let earlier = 1; earlier < month; earlier++) days += daysInMonth(year, earlier);
+  return days;
 }
 
 const PARTS: Readonly<Record<string, (calendar: Calendar, time: Timestamp) => number>> = {

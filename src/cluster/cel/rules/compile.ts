@@ -1,19 +1,12 @@
 /** Compiles the rules of a schema (apiextensions-apiserver apiserver/schema/cel/compilation.go). */
-import type { Schema } from "../../../../models/apiserver/kinds/custom/schema.ts";
+import type { Schema, ValidationRule } from "../../../../models/apiserver/kinds/custom/schema.ts";
 import { compile, describeUncompiled, type Program } from "../language/program.ts";
 import { BOOL, optionalOf, STRING } from "../language/types.ts";
 import { environmentWith } from "../library/environment.ts";
 import { type Declared, declare } from "../schema/declarations.ts";
 
-/** An element of `x-kubernetes-validations`. */
-export interface Rule {
-  readonly rule?: string;
-  readonly message?: string;
-  readonly messageExpression?: string;
-  readonly reason?: string;
-  readonly fieldPath?: string;
-  readonly optionalOldSelf?: boolean;
-}
+/** An element of `x-kubernetes-validations`, which may not have been checked yet. */
+export type Rule = Partial<ValidationRule>;
 
 export interface CompiledRule {
   readonly rule: Rule;
@@ -29,7 +22,7 @@ interface CompiledRules {
 }
 
 export function rulesOf(schema: Schema): readonly Rule[] {
-  return (schema as { readonly "x-kubernetes-validations"?: readonly Rule[] })["x-kubernetes-validations"] ?? [];
+  return schema["x-kubernetes-validations"] ?? [];
 }
 
 /** A definition is checked and then used with the same objects. */

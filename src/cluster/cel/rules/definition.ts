@@ -10,13 +10,9 @@ const EXPRESSION_COST_MAX = 10_000_000;
 const SCHEMA_COST_MAX = 100_000_000;
 const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 
-/**
- * The mistakes in the rules of a structural schema.
- *
- * @param isUnchanged whether an update leaves the schema as it was. Then single expressions may cost too much
- */
-export function checkRules(schema: Schema, path: string, isUnchanged = false): FieldError[] {
-  const check = new RuleCheck(isUnchanged);
+/** The mistakes in the rules of a structural schema. */
+export function checkRules(schema: Schema, path: string): FieldError[] {
+  const check = new RuleCheck();
   check.visit({ schema, path, count: 1, uncorrelated: null }, true);
   const { malformed, errors, costs } = check;
   const total = costs.reduce((sum, { cost }) => sum + cost, 0);
@@ -52,11 +48,6 @@ class RuleCheck {
   readonly malformed: FieldError[] = [];
   readonly errors: FieldError[] = [];
   readonly costs: { readonly field: string; readonly cost: number }[] = [];
-  readonly #isUnchanged: boolean;
-
-  constructor(isUnchanged: boolean) {
-    this.#isUnchanged = isUnchanged;
-  }
 
   visit(place: Place, isRoot = false): void {
     const { schema, path, uncorrelated } = place;
@@ -111,7 +102,7 @@ class RuleCheck {
   #count(at: string, part: string, cost: number): void {
     const field = `${at}.${part}`;
     this.costs.push({ field, cost });
-    if (cost > EXPRESSION_COST_MAX && !this.#isUnchanged)
+    if (cost > EXPRESSION_COST_MAX)
       this.errors.push(forbidden(field, tooCostly(`estimated ${part} cost`, cost / EXPRESSION_COST_MAX)));
   }
 }

@@ -1,14 +1,21 @@
 /** Checks a custom resource by the rules of its schema (apiextensions-apiserver apiserver/schema/cel/validation.go). */
-import { type Schema, schemaOfOthers } from "../../../../models/apiserver/kinds/custom/schema.ts";
+
+import {
+  isObject,
+  type Schema,
+  schemaOfField,
+  schemaOfOthers,
+} from "../../../../models/apiserver/kinds/custom/schema.ts";
 import { duplicate, forbidden, invalid, required, withoutValue } from "../../../../models/apiserver/kinds/fields.ts";
 import type { FieldError } from "../../../../models/apiserver/strategy.ts";
 import { utf8Length } from "../../../../models/machinery/base64.ts";
 import { deepEqual } from "../../../../models/machinery/equality.ts";
 import type { Json } from "../../../../models/machinery/kinds/index.ts";
+import { ownField } from "../../../../models/machinery/meta.ts";
 import type { Program } from "../language/program.ts";
 import { fromJson, identityOf, NO_OVERLOAD, Optional, type Value } from "../language/values.ts";
 import { asResource, visible } from "../schema/declarations.ts";
-import { isJsonObject, typed } from "../schema/values.ts";
+import { typed } from "../schema/values.ts";
 import { type CompiledRule, compiledRulesOf, type Rule, rulesOf } from "./compile.ts";
 import { childPath, normalizedFieldPath } from "./field-path.ts";
 
@@ -51,13 +58,8 @@ function hasRules(schema: Schema): boolean {
   return found;
 }
 
-function schemaOfField(schema: Schema, name: string): Schema | undefined {
-  const { properties = {} } = schema;
-  return Object.hasOwn(properties, name) ? properties[name] : schemaOfOthers(schema);
-}
-
 function fieldOf(object: Json | undefined, name: string): Json | undefined {
-  return isJsonObject(object) && Object.hasOwn(object, name) ? object[name] : undefined;
+  return isObject(object) ? ownField(object, name) : undefined;
 }
 
 /** Finds the earlier state of an element. Only lists with keys have one. */
@@ -73,7 +75,7 @@ function predecessors(schema: Schema, old: Json | undefined): (item: Json) => Js
 function isSame(schema: Schema | undefined, value: Json, old: Json | undefined): boolean {
   // Upstream finds no counterpart for a field without a schema, such as `metadata.name`, so its object counts as changed.
   if (schema === undefined || old === undefined) return false;
-  if (isJsonObject(value) && isJsonObject(old)) {
+  if (isObject(value) && isObject(old)) {
     const names = Object.keys(value);
     if (names.length !== Object.keys(old).length) return false;
     return names.every((name) => isSame(schemaOfField(schema, name), value[name]!, fieldOf(old, name)));
@@ -121,7 +123,7 @@ class Validation {
     if (Array.isArray(value)) {
       const before = predecessors(schema, old);
       for (const [i, item] of value.entries()) descend(schema.items, item, before(item), `${path}[${i}]`);
-    } else if (isJsonObject(value))
+    } else if (isObject(value))
       for (const [name, inner] of Object.entries(value)) {
         const at = schema.properties === undefined ? `${path}[${name}]` : childPath(path, name);
         // The stored object may have been written with another version.

@@ -1,5 +1,5 @@
 /** JSON as a CEL value of the type that its schema declares (apiserver cel/common/valuesunstructured.go). */
-import { type Schema, schemaOfOthers } from "../../../../models/apiserver/kinds/custom/schema.ts";
+import { isObject, type Schema, schemaOfOthers } from "../../../../models/apiserver/kinds/custom/schema.ts";
 import { base64Flaw } from "../../../../models/machinery/base64.ts";
 import { deepEqual } from "../../../../models/machinery/equality.ts";
 import { parseLooseDuration } from "../../../../models/machinery/formats.ts";
@@ -20,10 +20,6 @@ import { durationOf, parseTimestamp } from "../library/time.ts";
 import { visible } from "./declarations.ts";
 import { escapedName, propertyNamed } from "./names.ts";
 
-export function isJsonObject(json: Json | undefined): json is JsonObject {
-  return typeof json === "object" && json !== null && !Array.isArray(json);
-}
-
 /** Fails for data that does not fit the schema. */
 export function typed(json: Json, schema: Schema): Value {
   if (json === null)
@@ -35,7 +31,7 @@ export function typed(json: Json, schema: Schema): Value {
   }
   switch (schema.type) {
     case "object":
-      return isJsonObject(json)
+      return isObject(json)
         ? new TypedMap(json, visible(schema))
         : unfit("a map for the provided schema with type=object");
     case "array":
@@ -110,11 +106,11 @@ class TypedMap extends JsonMap {
   }
 
   protected override read(key: string): Value | undefined {
-    const isObject = this.#schema.properties !== undefined;
-    const name = isObject ? propertyNamed(key) : key;
+    const isStruct = this.#schema.properties !== undefined;
+    const name = isStruct ? propertyNamed(key) : key;
     const schema = this.#schemaOf(name);
     const json = Object.hasOwn(this.json, name) ? this.json[name] : undefined;
-    return schema === undefined || json === undefined || (isObject && json === null) ? undefined : typed(json, schema);
+    return schema === undefined || json === undefined || (isStruct && json === null) ? undefined : typed(json, schema);
   }
 
   override keys(): List {

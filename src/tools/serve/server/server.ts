@@ -6,13 +6,12 @@ import { failure, unauthorized } from "../../../../models/machinery/status.ts";
 import type { AuthContext } from "../../../cluster/http/auth/context.ts";
 import { bearerTokenOf } from "../../../cluster/http/auth/filters.ts";
 import { isWebToken } from "../../../cluster/http/auth/tokens.ts";
+import { BODY_BYTES_MAX } from "../../../cluster/http/bodies.ts";
 import { type ApiBackend, createApiListener, toStatusResponse } from "../../../cluster/http/index.ts";
 import { UsageError } from "../../../loader/usage-error.ts";
 import { CONNECTION_HEADER } from "../cluster.ts";
 import type { TlsIdentity } from "./certificates.ts";
 
-/** The most that a request may send (apiserver server/config.go, MaxRequestBodyBytes). */
-const BODY_BYTES_MAX = 3 * 1024 * 1024;
 /** Longer than clients keep a connection that they do not use, so that they are the ones who close it. */
 const KEEP_ALIVE_MS = 120_000;
 
