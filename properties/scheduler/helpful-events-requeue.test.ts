@@ -66,3 +66,15 @@ test("a change during an attempt counts when the pod comes back", () => {
   expect(ended("backoff")).toBeNull();
   expect(ended("unschedulable")).toContain("the change of Node n1 can make NodeUnschedulable accept n1");
 });
+
+test("the deletion of a nominated pod counts only if its status shows the nomination", () => {
+  const deleted = (status: Loose) => {
+    const nominated = avoiding("a");
+    const waiting = { ...nominated, spec: { ...nominated.spec, nodeName: undefined }, status };
+    const before = stateOf(open, [waiting], "InterPodAffinity");
+    const nominator = { byPod: orderedMapFrom([[waiting.metadata.uid, { node: "n1" }]]) };
+    return after({ ...before, queue: { ...before.queue, nominator } }, stateOf(open, [], "InterPodAffinity"));
+  };
+  expect(deleted({ nominatedNodeName: "n1" })).toContain("the end of the nomination of Pod default/b");
+  expect(deleted({})).toBeNull();
+});

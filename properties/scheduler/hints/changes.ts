@@ -63,9 +63,11 @@ export function changesBetween(old: SchedulerState, state: SchedulerState): read
 function changesOfWaitingPod(old: SchedulerState, before: Pod, after: Pod | null): readonly Change[] {
   const released = (node = ""): readonly Change[] =>
     node === "" ? [] : [{ kind: "nominatedPod", before: onNode(before, node), after: null }];
-  if (after === null) return released(mapGet(old.queue.nominator.byPod, uidOf(before))?.node);
-  if (!waitsForNode(after)) return [];
+  // Kubernetes frees only the room of a nomination that the status shows (eventhandlers.go,
+  // deletePodFromSchedulingQueue). Others belong to the finding room-of-a-pod-bound-elsewhere.
   const nominated = before.status?.nominatedNodeName;
+  if (after === null) return nominated ? released(mapGet(old.queue.nominator.byPod, uidOf(before))?.node) : [];
+  if (!waitsForNode(after)) return [];
   const isSame =
     same(before.metadata.labels, after.metadata.labels) && same(before.spec.tolerations, after.spec.tolerations);
   return [
