@@ -13,6 +13,7 @@ const CREATED: readonly ResourceName[] = ["pods", "persistentvolumeclaims", "rep
 /** The controllers of workloads, by kind. */
 const CONTROLLERS: Readonly<Record<string, string>> = {
   ReplicaSet: "replicaset",
+  ReplicationController: "replicationcontroller",
   Deployment: "deployment",
   StatefulSet: "statefulset",
   DaemonSet: "daemonset",
@@ -55,7 +56,7 @@ export class Refusals {
     const nameOf = ({ request }: ApiCall) => `${request.resource} ${keyOfRequest(request)}`;
     const isStatus = ({ request }: ApiCall) => "subresource" in request && request.subresource === "status";
     calls.listen({
-      resources: ["replicasets", "statefulsets", "daemonsets"],
+      resources: ["replicasets", "replicationcontrollers", "statefulsets", "daemonsets"],
       called: (call) => {
         if (isStatus(call)) this.#unwritten.add(nameOf(call));
       },

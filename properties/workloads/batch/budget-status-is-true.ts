@@ -104,10 +104,10 @@ function expectedOf(budget: PodDisruptionBudget, view: View): number | null {
   return [...workloads].reduce((sum, workload) => sum + (workload!.spec.replicas ?? 1), 0);
 }
 
-/** The Deployment, StatefulSet or lone ReplicaSet above an object. */
+/** The Deployment, StatefulSet, ReplicationController or lone ReplicaSet above an object. */
 function workloadOf(object: KubeObject, view: View): Scalable | null {
   const { kind, name, uid } = controllerOf(object)!;
-  const kinds = object.kind === "Pod" ? ["ReplicaSet", "StatefulSet"] : ["Deployment"];
+  const kinds = object.kind === "Pod" ? ["ReplicaSet", "StatefulSet", "ReplicationController"] : ["Deployment"];
   const key = joinKey(object.metadata.namespace, name);
   const owner = kinds.includes(kind) ? view.get<ReplicaSet>(`${kind.toLowerCase()}s`, key) : null;
   if (owner?.metadata.uid !== uid) return null;
