@@ -55,6 +55,18 @@ describe("a service with a ready endpoint", () => {
     expect(drill().exemptions).toEqual([]);
   });
 
+  test("exempts a service while it publishes a pod that is not ready", () => {
+    const published = () => drill(result(1, "refused")).put(service("web", { publishNotReadyAddresses: true }));
+    const unready = slice(["10.0.0.1", "ready"]);
+    unready.endpoints[0].conditions.serving = false;
+    expect(published().put(unready).pending).toBeNull();
+    expect(published().put(unready).exemptions).toEqual([
+      { object: "Service default/web", reason: "a service publishes a pod that is not ready" },
+    ]);
+    expect(published().pending).toMatch(/ended as refused/);
+    expect(drill(result(1, "refused")).put(unready).pending).toMatch(/ended as refused/);
+  });
+
   test("holds if the load balancer does not allow all sources", () => {
     const by = (spec: Loose) => {
       const status = { loadBalancer: { ingress: [{ ip: "198.18.0.9" }] } };

@@ -8,7 +8,7 @@ import { isGuarded, isLocalOnly, isRouted, serviceOfPlan } from "./targets.ts";
 /** How many of the latest requests must have been answered. */
 const ANSWERS = 3;
 
-/** Services with an endpoint to which no route leads are exempt. */
+/** Services with a ready endpoint that cannot answer are exempt: no route leads to it, or it does not serve. */
 export const servicesAnswer: ClusterProperty = {
   id: "network/services-answer",
   kind: "eventually",
@@ -32,9 +32,10 @@ export const servicesAnswer: ClusterProperty = {
           state?.kind === "trafficClient" ? state.config.plans : [],
         );
         const services = new Set(plans.flatMap((plan) => serviceOfPlan(slices.ledger, plan) ?? []));
-        return [...services]
-          .filter((service) => !isAllRouted(slices, service))
-          .map((service) => ({ object: `Service ${service}`, reason: "no route leads to an endpoint" }));
+        return [...services].flatMap((service) => {
+          const reason = whyExempt(slices, service);
+          return reason === null ? [] : { object: `Service ${service}`, reason };
+        });
       },
     });
   },
@@ -49,15 +50,21 @@ function isReady({ conditions }: Endpoint): boolean {
   return conditions?.ready !== false;
 }
 
-function isAllRouted(slices: SliceLedger, service: string): boolean {
-  return slices.endpointsOf(service).every((endpoint) => !isReady(endpoint) || isRouted(slices.ledger, endpoint));
+/** With `publishNotReadyAddresses`, a pod is a ready endpoint even if nothing of it runs. */
+function whyExempt(slices: SliceLedger, service: string): string | null {
+  const ready = slices.endpointsOf(service).filter(isReady);
+  if (!ready.every((endpoint) => isRouted(slices.ledger, endpoint))) return "no route leads to an endpoint";
+  const isPublished = slices.ledger.get<Service>("services", service)?.object.spec.publishNotReadyAddresses === true;
+  return isPublished && ready.some(({ conditions }) => conditions?.serving === false)
+    ? "a service publishes a pod that is not ready"
+    : null;
 }
 
 function whyNot(slices: SliceLedger, { results }: TrafficClientState, plan: TrafficPlan): string | null {
   const service = serviceOfPlan(slices.ledger, plan);
   if (service === null || plan.times > 0) return null;
   const endpoints = slices.endpointsOf(service);
-  const isReachable = endpoints.some(isReady) && isAllRouted(slices, service);
+  const isReachable = endpoints.some(isReady) && whyExempt(slices, service) === null;
   const { ledger } = slices;
   if (!isReachable || isLocalOnly(ledger, service, plan) || isGuarded(ledger, service, plan)) return null;
   const last = results.filter((result) => result.plan === plan.name).slice(-ANSWERS);
