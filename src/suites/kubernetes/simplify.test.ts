@@ -5,6 +5,7 @@ import { sampleArbitrary } from "../../harness/fast-check.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { clusterScenario } from "./scenario.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS } from "./timings.ts";
 
 const sizes = (of: ClusterScenario) =>
   [...simplerScenarios(of)].map(({ system }) => `${system.masters}+${system.nodes}`);
@@ -70,6 +71,37 @@ test("simpler scenarios have fewer objects, replicas and images, or a simpler co
   expect(simpler.some(({ images }) => images.length === 0)).toBe(true);
   expect(simpler.some(({ runtime }) => runtime === "docker")).toBe(true);
   expect(simpler.some(({ config }) => config.kubelet.syncFrequencyMs === 60_000)).toBe(true);
+});
+
+describe("simpler configurations", () => {
+  const generated = (index: number) => {
+    const { system, phases } = sampleArbitrary(clusterScenario(controlPlaneSuite.profiles.quick!), 5, index);
+    return scenarioWith({
+      system: { masters: 1, nodes: 1, config: system.config },
+      phases: { ...phases, stayDown: [] },
+    });
+  };
+
+  test.each([0, 1, 2])("come to an end, and nodes always renew their leases in time (%i)", (index) => {
+    let scenario = generated(index);
+    const seen = new Set<string>();
+    for (let simpler = [...simplerScenarios(scenario)]; simpler.length > 0; simpler = [...simplerScenarios(scenario)]) {
+      for (const { kubelet, controllers } of simpler.map(({ system }) => system.config)) {
+        const graceUs = controllers["node-lifecycle"]?.nodeMonitorGraceUs ?? 50_000_000;
+        expect(kubelet.leaseRenewMs * 1000).toBeLessThan(graceUs);
+      }
+      scenario = simpler.at(-1)!;
+      expect(seen).not.toContain(JSON.stringify(scenario));
+      seen.add(JSON.stringify(scenario));
+    }
+    expect(scenario.system.config).toEqual(scenarioWith({}).system.config);
+  });
+
+  test("real timings get their time to settle", () => {
+    const { config, settleMs } = SHORT_TIMINGS;
+    const before = scenarioWith({ system: { masters: 1, nodes: 1, config }, phases: { chaosMs: 1000, settleMs } });
+    expect([...simplerScenarios(before)].map(({ phases }) => phases.settleMs)).toEqual([REAL_TIMINGS.settleMs]);
+  });
 });
 
 test("an image whose program ends stays as long as an object uses it", () => {

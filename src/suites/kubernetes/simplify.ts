@@ -4,13 +4,14 @@ import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/sce
 import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
 import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Rename, renameBy, simplerConfigs, withOneDefault, withRenamed } from "../shared/simplify.ts";
-import { SHORT_TIMINGS } from "./timings.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS } from "./timings.ts";
 
 /** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */
 export function* simplerScenarios(scenario: ClusterScenario): Iterable<ClusterScenario> {
   yield* fewerHosts(scenario);
   yield* fewerObjects(scenario);
   yield* defaultSettings(scenario);
+  yield* defaultConfigs(scenario);
 }
 
 function* fewerHosts(scenario: ClusterScenario): Iterable<ClusterScenario> {
@@ -104,30 +105,56 @@ function* defaultSettings(scenario: ClusterScenario): Iterable<ClusterScenario> 
   const { system } = scenario;
   const defaults = clusterWith({});
   for (const field of ["zones", "runtime", "liveRestore", "node", "nodeOverrides"] as const)
-    if (JSON.stringify(system[field]) !== JSON.stringify(defaults[field]))
-      yield { ...scenario, system: { ...system, [field]: defaults[field] } };
+    if (!isSame(system[field], defaults[field])) yield { ...scenario, system: { ...system, [field]: defaults[field] } };
+}
+
+/** The default configuration, that with short timings, and then single fields of one of them. */
+function* defaultConfigs(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system, phases } = scenario;
   const sessions = Math.max(4, ...scenario.workload.map(({ session = 0 }) => session + 1));
-  for (const simpler of simplerConfigsOf(system.config)) {
-    const config = {
+  const { config } = system;
+  const withConfig = (simpler: ClusterSettings, settleMs: number): ClusterScenario[] => {
+    const next = {
       ...simpler,
       kubectl: { ...simpler.kubectl, sessions: Math.max(sessions, simpler.kubectl.sessions) },
     };
-    if (JSON.stringify(config) !== JSON.stringify(system.config)) yield { ...scenario, system: { ...system, config } };
-  }
+    if (isSame(next, config)) return [];
+    return [{ ...scenario, system: { ...system, config: next }, phases: { ...phases, settleMs } }];
+  };
+  const [real, short] = [settingsWith({}), settingsWith(SHORT_TIMINGS.config)];
+  // Each change leads to the nearer of the two, so that no change undoes another.
+  const isShort = differences(config, short) < differences(config, real);
+  // With real timings, a cluster needs longer to settle.
+  yield* withConfig(real, Math.max(phases.settleMs, isShort ? REAL_TIMINGS.settleMs : 0));
+  if (isShort) yield* withConfig(short, phases.settleMs);
+  for (const simpler of withFieldOf(config, isShort ? short : real)) yield* withConfig(simpler, phases.settleMs);
 }
 
-/** The default configuration and that with short timings, then single fields of the latter. */
-function* simplerConfigsOf(config: ClusterSettings): Iterable<ClusterSettings> {
-  const short = settingsWith(SHORT_TIMINGS.config);
-  const text = JSON.stringify(config);
-  for (const simpler of [settingsWith({}), short]) if (JSON.stringify(simpler) !== text) yield simpler;
+/** The configuration with one part or field of `base`. */
+function* withFieldOf(config: ClusterSettings, base: ClusterSettings): Iterable<ClusterSettings> {
   for (const part of Object.keys(config) as (keyof ClusterSettings)[])
-    for (const simpler of simplerConfigs<Readonly<Record<string, unknown>>>(
-      config[part],
-      short[part],
-      coupledFieldsOf(part),
-    ))
-      if (JSON.stringify(simpler) !== JSON.stringify(config[part])) yield { ...config, [part]: simpler };
+    for (const simpler of simplerConfigs<Part>(config[part], base[part], coupledFieldsOf(part))) {
+      const changed = { ...config, [part]: simpler };
+      if (isSame(heartbeatsOf(changed), heartbeatsOf(config))) yield changed;
+    }
+}
+
+type Part = Readonly<Record<string, unknown>>;
+
+/** These only make sense together: a node that renews its lease less often than it has to is lost again and again. */
+function heartbeatsOf({ kubelet, controllers }: ClusterSettings): unknown {
+  return [kubelet.leaseRenewMs, controllers["node-lifecycle"]];
+}
+
+/** The number of fields in which `config` differs from `base`. */
+function differences(config: ClusterSettings, base: ClusterSettings): number {
+  const differing = (own: Part, other: Part) => Object.keys(own).filter((key) => !isSame(own[key], other[key]));
+  return (Object.keys(config) as (keyof ClusterSettings)[]).flatMap((part) => differing(config[part], base[part]))
+    .length;
+}
+
+function isSame(one: unknown, other: unknown): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
 }
 
 /** Matches the fields that only make sense together. */
