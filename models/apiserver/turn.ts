@@ -1,12 +1,14 @@
 import { type ClockReading, type Draft, type Micros, mapDelete, mapGet, mapSet, Turn } from "../kernel/index.ts";
 import type { ApiResponse, ResourceName, Status } from "../machinery/api.ts";
 import { uidFrom } from "../machinery/hash.ts";
-import type { Json, KubeObject, Uid } from "../machinery/kinds/index.ts";
+import type { Json, KubeObject, Service, Uid } from "../machinery/kinds/index.ts";
+import { keyFor } from "../machinery/meta.ts";
 import { RESOURCES, type ResourceInfo, resourceNamed } from "../machinery/resources.ts";
 import { statusResponse } from "../machinery/status.ts";
 import type { KeyValue } from "../store/types.ts";
 import type { AdmissionLibraries } from "./admission/dynamic/types.ts";
-import { isOfBuiltIn } from "./kinds/custom/schema.ts";
+import { conversionService, withoutWebhook } from "./kinds/custom/conversion.ts";
+import { isOfBuiltIn, type ServiceReference } from "./kinds/custom/schema.ts";
 import { DEFINITIONS } from "./kinds/index.ts";
 import type { AdmissionPlugin, Authorize, Strategy } from "./strategy.ts";
 import type { ApiServerState, ApiServerTypes, Cache, Flight, Reflector } from "./types.ts";
@@ -29,6 +31,8 @@ export interface ApiRules {
    */
   decode(kv: KeyValue): KubeObject;
   encode(object: KubeObject): string;
+  /** For recordings of release 366bd7d: dry runs trust the cache, and no controller writes the status of definitions. */
+  readonly isAsReleased?: boolean;
 }
 
 /** The one timer of an API server. */
@@ -88,12 +92,24 @@ export class ServerTurn extends Turn<ApiServerTypes> {
     return this.rules.strategyFor(resourceNamed(resource), object, this.definitionOf(resource));
   }
 
-  /** The definition of a custom resource, as this server knows it. */
+  /**
+   * The definition of a custom resource, as this server knows it. Containers run no code, so a conversion webhook behind
+   * a Service counts only if the Service has an external name.
+   */
   definitionOf(resource: ResourceName): KubeObject | undefined {
     if (!resource.includes(".")) return undefined;
     const definitions = this.cacheOf(DEFINITIONS);
     const definition = definitions === undefined ? undefined : mapGet(definitions.objects, resource);
-    return definition === undefined || isOfBuiltIn(definition) ? undefined : definition;
+    if (definition === undefined || isOfBuiltIn(definition)) return undefined;
+    const service = conversionService(definition);
+    return service === undefined || this.externalNameOf(service) !== undefined
+      ? definition
+      : withoutWebhook(definition);
+  }
+
+  externalNameOf({ namespace = "", name = "" }: ServiceReference): string | undefined {
+    const service = mapGet(this.cacheOf("services")!.objects, keyFor(namespace, name)) as Service | undefined;
+    return service?.spec.externalName;
   }
 
   /** The object that the store has under a key. */

@@ -31,6 +31,8 @@ export interface AttachDetachConfig {
   /** How long the driver takes to attach a disk, and to detach it. */
   readonly attachUs: Micros;
   readonly detachUs: Micros;
+  /** For recordings of release 366bd7d: it detaches a volume without asking the API for its node. */
+  readonly trustsCache?: boolean;
 }
 
 /** What an attachment waits for: its driver, or that a node unmounts a volume that it does not need any more. */
@@ -147,6 +149,7 @@ function sync(turn: Turn, name: string, unmountedAt: string | null): Outcome<Tas
 
 /** Whether a volume is detached because the cache says that its node has unmounted it, and not by force. */
 function seemsUnmounted(turn: Turn, volume: PersistentVolume | null, nodeName: string): boolean {
+  if (turn.config.trustsCache === true) return false;
   const node = turn.view<Node>("nodes").get("", nodeName);
   return node !== null && !isOutOfService(node) && !isInUse(node, volume);
 }

@@ -91,6 +91,8 @@ export interface ClientsState {
 export interface ClientsConfig {
   readonly kind: "clients";
   readonly servers: readonly ProcessId[];
+  /** Whether their requests come from a recording of release 366bd7d. */
+  readonly isOfRelease?: boolean;
 }
 
 export interface ClientsTypes extends MachineTypes {

@@ -1,7 +1,6 @@
 import * as Schema from "effect/Schema";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
-import type { Property } from "../../checkers/property.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import { API_FAULTS, ApiFaultSchema } from "../../cluster/api-faults/schema.ts";
 import { applyClusterEvent } from "../../cluster/driver/events.ts";
@@ -19,6 +18,7 @@ import type { AnySuite, Suite } from "../../harness/suite.ts";
 import { formatSeconds } from "../../reporters/format.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ClientRequest } from "./clients.ts";
+import { sameAsRecorded } from "./same-as-recorded.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 
 /** A recording may be of any length. */
@@ -129,21 +129,6 @@ export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, 
       applyClusterEvent(world as unknown as World<ClusterTypes>, event, index);
   }
 }
-
-const sameAsRecorded: Property<ServedTypes> = {
-  id: "served/same-as-recorded",
-  kind: "always",
-  source: "A recording has everything that came to the cluster from outside, so the cluster does the same again",
-  monitor: ({ violate }) => ({
-    onRequest(_process, _id, body) {
-      const { kind, recorded, reached } = body as Extract<ClientRequest, { readonly kind: "checkpoint" }>;
-      if (kind === "checkpoint" && recorded !== reached)
-        violate(
-          `until here, the run has the hash ${reached}, and the recorded one had ${recorded}: was it another version?`,
-        );
-    },
-  }),
-};
 
 /** Repeats what happened to a cluster that was served to clients outside. */
 export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedScenario> = {

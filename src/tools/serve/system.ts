@@ -1,3 +1,4 @@
+import type { ApiRules } from "../../../models/apiserver/index.ts";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
 import { runtime } from "../../../models/runtime/index.ts";
@@ -11,6 +12,7 @@ import { topologyOf } from "../../cluster/system/process-ids.ts";
 import type { System } from "../../simulator/system.ts";
 import { type ClientsConfig, type ClientsState, type ClientsTypes, clientsMachine } from "./clients.ts";
 import { withCalendarTimes } from "./container-times.ts";
+import { RELEASED_RULES, withReleasedSettings } from "./released-rules.ts";
 
 /** The types of all processes of a cluster, and of the clients outside. */
 export interface ServedTypes extends MachineTypes {
@@ -27,18 +29,25 @@ export interface ServedTypes extends MachineTypes {
 export const CLIENTS = "clients";
 
 /** API servers check all rules of custom resources, and have their admission webhooks called from outside. */
-const API = {
-  machine: withApiFaults(apiServerWith(rulesWithCel(false)), (client) => client === CLIENTS),
-  webhooks: CLIENTS,
-};
+function apiWith(rules: Partial<ApiRules>) {
+  return { machine: withApiFaults(apiServerWith(rules), (client) => client === CLIENTS), webhooks: CLIENTS };
+}
+
+const API = apiWith(rulesWithCel(false));
+const RELEASED_API = apiWith(RELEASED_RULES);
 
 const RUNTIME = withCalendarTimes(runtime) as unknown as Machine<ServedTypes>;
 
-/** A cluster, and the clients outside. */
-export function servedSystem(spec: ClusterSpec, runsByCalendar = false): System<ServedTypes> {
+/**
+ * A cluster, and the clients outside.
+ *
+ * @param runsByCalendar only the recordings of release 366bd7d lack it, so they get the rules of that release
+ */
+export function servedSystem(given: ClusterSpec, runsByCalendar = false): System<ServedTypes> {
+  const [spec, api] = runsByCalendar ? [given, API] : [withReleasedSettings(given), RELEASED_API];
   const machine = clientsMachine as unknown as Machine<ServedTypes>;
-  const config = { kind: "clients", servers: topologyOf(spec).apiServers } as const;
-  const cluster = clusterWithGuests<ServedTypes>(spec, API, [{ id: CLIENTS, host: CLIENTS, machine, config }]);
+  const config: ClientsConfig = { kind: "clients", servers: topologyOf(spec).apiServers, isOfRelease: !runsByCalendar };
+  const cluster = clusterWithGuests<ServedTypes>(spec, api, [{ id: CLIENTS, host: CLIENTS, machine, config }]);
   return {
     ...cluster,
     processes: cluster.processes.map((process) =>

@@ -5,10 +5,37 @@ import type { Errors } from "../fields.ts";
 import { validateAnnotations, validateLabels } from "../meta.ts";
 import { defaulted, pruned } from "./complete.ts";
 import { REVIEW_VERSIONS } from "./definition-validation.ts";
-import { type Definition, isObject, type JsonObject, type Schema, storedVersionOf, versionOf } from "./schema.ts";
+import {
+  type Definition,
+  isObject,
+  type JsonObject,
+  type Schema,
+  type ServiceReference,
+  storedVersionOf,
+  versionOf,
+} from "./schema.ts";
 
 export function hasWebhook(definition: KubeObject): boolean {
   return (definition as Definition).spec.conversion?.strategy === "Webhook";
+}
+
+/** The Service behind which the conversion webhook of a definition is, if it is behind one. */
+export function conversionService(definition: KubeObject): ServiceReference | undefined {
+  return (definition as Definition).spec.conversion?.webhook?.clientConfig?.service;
+}
+
+/** Definitions never change, and strategies are kept for each one. */
+const WITHOUT_WEBHOOK = new WeakMap<KubeObject, Definition>();
+
+/** A definition that converts as the strategy `None` does. It still names its Service. */
+export function withoutWebhook(definition: KubeObject): KubeObject {
+  const { spec } = definition as Definition;
+  if (!WITHOUT_WEBHOOK.has(definition))
+    WITHOUT_WEBHOOK.set(definition, {
+      ...definition,
+      spec: { ...spec, conversion: { ...spec.conversion, strategy: "None" } },
+    });
+  return WITHOUT_WEBHOOK.get(definition)!;
 }
 
 /** The version in which objects are written to the store: `example.com/v1`. */
