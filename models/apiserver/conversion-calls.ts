@@ -2,14 +2,20 @@
 import { emptyOrderedMap, mapEntries, mapGet, mapSet } from "../kernel/index.ts";
 import type { ApiRequest, ApiWatchRequest, ResourceName, ReviewCall, Status } from "../machinery/api.ts";
 import { uidFrom } from "../machinery/hash.ts";
-import type { KubeObject, Service } from "../machinery/kinds/index.ts";
+import type { KubeObject } from "../machinery/kinds/index.ts";
 import { keyFor } from "../machinery/meta.ts";
 import { failure } from "../machinery/status.ts";
 import { serviceFailure } from "./admission/dynamic/services.ts";
 import type { ObjectReader } from "./authorization/authorizer.ts";
 import type { Conversion } from "./conversions.ts";
-import { NO_CODE } from "./kinds/custom/client-config.ts";
-import { type ConversionTask, conversionReview, convertedBy } from "./kinds/custom/conversion.ts";
+import { NOT_CONVERTED } from "./kinds/custom/client-config.ts";
+import {
+  type ConversionTask,
+  conversionReview,
+  conversionService,
+  convertedBy,
+  hasWebhook,
+} from "./kinds/custom/conversion.ts";
 import type { Definition } from "./kinds/custom/schema.ts";
 import type { ServerTurn } from "./turn.ts";
 
@@ -32,7 +38,7 @@ export function callFor(turn: ServerTurn, task: ConversionTask): ReviewCall | St
   return conversionFailure(convertedBy(task, "", { kind: "failed", message: call }) as string);
 }
 
-/** Of Services, only one with an external name leads to a program. */
+/** Of Services, only one with an external name comes here; see `definitionOf`. */
 function resolved(turn: ServerTurn, { metadata, spec }: Definition): ReviewCall | string {
   if (turn.state.config.webhooks === undefined) return "this cluster calls no webhooks";
   const { url, service, caBundle } = spec.conversion?.webhook?.clientConfig ?? {};
@@ -42,11 +48,26 @@ function resolved(turn: ServerTurn, { metadata, spec }: Definition): ReviewCall 
     ...(caBundle === undefined ? {} : { caBundle }),
   };
   if (service === undefined) return { ...call, url: url ?? "" };
-  const { namespace = "", name = "", port = 443, path = "/" } = service;
-  const objects = cachedObjects(turn);
-  const { externalName } = (objects.get("services", namespace, name) as Service | null)?.spec ?? {};
-  if (externalName !== undefined) return { ...call, url: `https://${externalName}:${port}${path}` };
-  return serviceFailure(objects, service, TIMEOUT_SECONDS) ?? NO_CODE;
+  const { port = 443, path = "/" } = service;
+  return { ...call, url: `https://${turn.externalNameOf(service)}:${port}${path}` };
+}
+
+/**
+ * What a client is told if its answer would have needed a webhook that is not called.
+ *
+ * @param objects those of the answer, as they are stored
+ */
+export function skippedConversionWarnings(
+  turn: ServerTurn,
+  definition: KubeObject,
+  objects: readonly KubeObject[],
+  apiVersion: string,
+): readonly string[] {
+  const service = hasWebhook(definition) ? undefined : conversionService(definition);
+  if (service === undefined || objects.every((object) => object.apiVersion === apiVersion)) return [];
+  const unreachable = serviceFailure(cachedObjects(turn), service, TIMEOUT_SECONDS);
+  const inReality = unreachable === null ? [] : [`seatrial: a real cluster would answer 500: ${unreachable}`];
+  return [`seatrial: ${NOT_CONVERTED}`, ...inReality];
 }
 
 function cachedObjects(turn: ServerTurn): ObjectReader {

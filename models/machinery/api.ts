@@ -229,6 +229,7 @@ export type ApiResponse =
       readonly continue: string;
       /** How many objects follow on later pages; -1: unknown. */
       readonly remainingItemCount: number;
+      readonly warnings?: readonly string[];
     }
   | { readonly kind: "status"; readonly status: Status; readonly warnings?: readonly string[] };
 

@@ -4,7 +4,7 @@ import type { ApiRequest, ApiResponse, Selection } from "../../machinery/api.ts"
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { statusResponse } from "../../machinery/status.ts";
 import { isSelectedAfterConversion, needsConversionToSelect } from "../cacher/selection.ts";
-import { definitionFor, startConversion } from "../conversion-calls.ts";
+import { definitionFor, skippedConversionWarnings, startConversion } from "../conversion-calls.ts";
 import type { Conversion } from "../conversions.ts";
 import { convertedAtOnce, fromStorage } from "../kinds/custom/conversion.ts";
 import type { CallOutcome } from "../storage/calls.ts";
@@ -26,7 +26,18 @@ export function convertAnswer(turn: ServerTurn, { client, id, request }: Flight,
   }
   const objects = stored.map((object) => fromStorage(definition, object));
   const apiVersion = request.apiVersion!;
-  const conversion: Answering = { kind: "answer", definition, apiVersion, objects, client, id, request, response };
+  const skipped = skippedConversionWarnings(turn, definition, objects, apiVersion);
+  const told = skipped.length === 0 ? response : { ...response, warnings: [...(response.warnings ?? []), ...skipped] };
+  const conversion: Answering = {
+    kind: "answer",
+    definition,
+    apiVersion,
+    objects,
+    client,
+    id,
+    request,
+    response: told,
+  };
   const ready = convertedAtOnce(definition, objects, apiVersion);
   const refused = ready === null ? startConversion(turn, conversion) : null;
   if (ready !== null) answerConverted(turn, conversion, ready);

@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { runScenario } from "../../harness/run.ts";
 import { decode } from "../../harness/schema.ts";
 import { type Cluster, eventually, simulate } from "../index.ts";
 import { takeSimulations } from "../registry.ts";
+import type { OperatorSuite } from "./suite.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-conversion-"));
 afterAll(() => {
@@ -50,29 +51,77 @@ const PROGRAM = `
     await new Promise((resolve) => setTimeout(resolve, 500));
     const path = "/apis/example.com/v2/" + plural;
     const created = await (await ask(path, { apiVersion: "example.com/v2", kind, metadata: { name: "a" }, count: 3 })).json();
-    if (created.kind === "Status") seen.push(created.message.split(": ").at(-1));
-    else {
-      const { value } = await (await ask(path + "?watch=1")).body.getReader().read();
-      seen.push(created.count, JSON.parse(Buffer.from(value).toString()).object.count);
-    }
+    const { value } = await (await ask(path + "?watch=1")).body.getReader().read();
+    seen.push(created.count, JSON.parse(Buffer.from(value).toString()).object.count);
+    seen.push((await ask(path + "/a")).headers.get("warning")?.match(/only the apiVersion|absent.. not found/g));
   }`;
 
-test("a program converts its custom resources, at a URL and behind a Service", () => {
+test("a program converts its custom resources at a URL or an external name, and is warned otherwise", () => {
   const program = join(directory, "operator.mjs");
   writeFileSync(program, PROGRAM);
-  const expected = JSON.stringify([[3, 3, 3, 3, 'service "absent" not found'], 3, 3]);
+  const warnings = ["only the apiVersion", 'absent\\" not found'];
+  const expected = JSON.stringify([[3, 3, null, 3, 3, null, null, null, warnings], 3, 3, null]);
   const suite = simulate<Cluster>("conversion", {
     cluster: {},
     program,
     properties: [
       eventually("it sees version 2, and version 1 is stored", (cluster) => {
         const { seen } = (cluster.programs[0]?.state.exports ?? {}) as { readonly seen?: unknown };
-        const stored = ["crates", "barrels"].flatMap((plural) => cluster.list(`${plural}.example.com`));
+        const stored = ["crates", "barrels", "sacks"].flatMap((plural) => cluster.list(`${plural}.example.com`));
         const found = JSON.stringify([seen, ...stored.map((object) => (object as { readonly size?: number }).size)]);
         return found === expected || `it is ${found}`;
       }),
     ],
   });
   const parts = { suite: suite.name, system: { nodes: 0 }, phases: { chaosMs: 10_000, settleMs: 10_000 } };
-  expect(runScenario(suite, decode(suite.schema, parts, "a scenario")).verdict).toEqual({ kind: "holds" });
+  expect(runScenario(suite, decode(suite.schema, parts, "a scenario"))).toMatchObject({
+    verdict: { kind: "holds" },
+    remarks: [expect.stringMatching(/^CustomResourceDefinition sacks.example.com: only the apiVersion/)],
+  });
+});
+
+describe("what has no effect in a simulation", () => {
+  const object = (apiVersion: string, kind: string, fields: object = {}) => ({
+    ...{ apiVersion, kind, metadata: { name: "a" } },
+    ...fields,
+  });
+  const secure = { metadata: { name: "a", labels: { "pod-security.kubernetes.io/enforce": "baseline" } } };
+  const webhook = { name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"] };
+  const configuration = (one: object) =>
+    object("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", { webhooks: [one] });
+  const objects = [
+    object("v1", "Namespace", secure),
+    object("rbac.authorization.k8s.io/v1", "Role"),
+    object("example.com/v1", "Box"),
+    configuration({ ...webhook, clientConfig: { service: { namespace: "a", name: "a" } } }),
+  ];
+  const program = join(directory, "idle.mjs");
+  writeFileSync(program, "setInterval(() => {}, 1000);");
+  const properties = [eventually<Cluster>("it has a namespace", (cluster) => cluster.list("namespaces").length > 0)];
+  const remarksOf = (suite: OperatorSuite, given: readonly object[]) => {
+    const parts = { suite: suite.name, system: { nodes: 0, objects: given }, phases: { chaosMs: 5000 } };
+    return runScenario(suite, decode(suite.schema, parts, "a scenario")).remarks;
+  };
+  const hook = /ValidatingWebhookConfiguration a: .*never called/;
+
+  test.each([
+    ["no program", {}, [/it refuses no pod/, /Role.*everybody may do everything/, hook]],
+    ["an administrator", { program }, [/Role.*unless the option serviceAccount/, hook]],
+    ["an account", { program, serviceAccount: "default" }, [hook]],
+  ])("is named for %s, in warnings and beside the verdict", (name, options, patterns) => {
+    const suite = simulate<Cluster>(name, { cluster: { objects }, properties, ...options });
+    const expected = patterns.map((pattern) => expect.stringMatching(pattern));
+    const files = objects.map((one) => ({ path: "a.json", text: JSON.stringify(one) }));
+    expect(suite.manifests!.read(files).warnings).toEqual(expected);
+    expect(remarksOf(suite, objects)).toEqual(expected);
+  });
+
+  test("an object that the API refuses is a mistake in the options, and is named in a stored scenario", () => {
+    const matchConditions = [{ name: "a", expression: "objekt" }];
+    const wrong = [configuration({ ...webhook, clientConfig: { url: "https://a" }, matchConditions })];
+    expect(() => simulate<Cluster>("refused", { cluster: { objects: wrong }, properties })).toThrow(/objekt/);
+    expect(remarksOf(simulate<Cluster>("stored", { cluster: {}, properties }), wrong)).toEqual([
+      expect.stringMatching(/^the run lacks an object that Kubernetes refuses: .*objekt/),
+    ]);
+  });
 });

@@ -88,7 +88,7 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
 }
 
 /** These plugins need accounts and classes that clusters usually have beside the user's manifests. */
-const DISABLED_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PersistentVolumeClaimResize"];
+export const DISABLED_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PersistentVolumeClaimResize"];
 
 /** Turns on the default admission plugins, unless the user has chosen them. */
 function withAdmission(system: ClusterSpec): ClusterSpec {

@@ -3,11 +3,13 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { clusterLedgerOf } from "../../../properties/cluster/ledger.ts";
 import type { Monitor, MonitorContext, Property } from "../../checkers/property.ts";
+import { combineMonitors } from "../../checkers/shared-monitor.ts";
 import { readManifestPaths } from "../../cluster/manifests/files.ts";
 import { JSON_CHARACTERS_MAX } from "../../cluster/manifests/index.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, clusterFields } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, SystemSchema } from "../../cluster/scenario/schema.ts";
+import { readUserManifests, remarksOnRefusals } from "../../cluster/scenario/user-manifests.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { performOperation } from "../../cluster/system/requests.ts";
@@ -34,8 +36,9 @@ import type { ContainerTypes } from "./container.ts";
 import { inClusterConfig } from "./container.ts";
 import { operatorScenario } from "./generate.ts";
 import { OperatorNarrator } from "./narrator.ts";
+import { ignoredBySimulation, remarksOnObjects, remarksOnWebhooks } from "./not-simulated.ts";
 import { parseServiceAccount, permissionObjectsIn } from "./service-account.ts";
-import { isProgram, type OperatorTypes, operatorSystem, PROGRAM_FIELD } from "./system.ts";
+import { isProgram, type OperatorTypes, operatorSystem, PROGRAM_FIELD, RULES } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
 
 /** The options of a cluster. Those that are left out differ from run to run. */
@@ -121,8 +124,18 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
     ),
   });
   const base = CLUSTER_SUITE_BASE as unknown as OperatorSuite;
+  const ignoredIn = ignoredBySimulation(spec, ids.length > 0, account !== null);
   return {
     ...base,
+    manifests: {
+      ...CLUSTER_SUITE_BASE.manifests,
+      read: (files) => readUserManifests(files, ignoredIn, RULES.strategyFor),
+    },
+    remarks: ({ system }) => [
+      ...remarksOnRefusals(system.objects, RULES.strategyFor),
+      // Generated workloads are not the user's concern.
+      ...(own === undefined ? [] : remarksOnObjects(system.objects, ignoredIn)),
+    ],
     name: id,
     summary: name,
     schema: schema as unknown as OperatorSuite["schema"],
@@ -181,7 +194,7 @@ function objectsOf(
   const inCode = objects.map((object, i) => ({ path: `objects[${i}]`, text: JSON.stringify(object, null, 2) }));
   const files = [...inCode, ...readManifestPaths(manifests, JSON_CHARACTERS_MAX * 2)];
   if (files.length === 0) return undefined;
-  const { objects: read, flaws } = CLUSTER_SUITE_BASE.manifests.read(files);
+  const { objects: read, flaws } = readUserManifests(files, undefined, RULES.strategyFor);
   if (flaws.length > 0) throw new Error(`the cluster of ${JSON.stringify(name)}:\n${flaws.join("\n")}`);
   return read;
 }
@@ -209,7 +222,8 @@ function clusterMonitor(
   const view = { content: clusterViewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
   const seen: ConditionContext<OperatorTypes> = { ...context, view };
   const own = property.monitor(seen);
-  return ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatorTypes>;
+  const monitor = ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatorTypes>;
+  return combineMonitors(monitor, { remarks: () => remarksOnWebhooks(view.content) });
 }
 
 function profilesOf(chaosMsMax: number): ClusterSuite["profiles"] {

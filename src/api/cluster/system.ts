@@ -44,7 +44,8 @@ export function isPacket(message: OperatorTypes["message"]): message is ProgramT
   return PACKETS.has(message.kind);
 }
 
-const SERVER = apiServerWith(rulesWithCel(true));
+export const RULES = rulesWithCel(true);
+const SERVER = apiServerWith(RULES);
 
 /**
  * A cluster whose API servers also speak http, and programs on hosts of their own.

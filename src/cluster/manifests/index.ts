@@ -1,6 +1,6 @@
 export { JSON_CHARACTERS_MAX, parseFieldPath } from "./documents.ts";
 export { prerequisitesOf, storageClass, topologyNeeded } from "./infrastructure.ts";
-export { ignoredFieldsForClients, ignoredFieldsIn } from "./not-simulated.ts";
+export { type IgnoredField, ignoredFieldsIn, ignoredInClientManifests, uncalledWebhooksIn } from "./not-simulated.ts";
 export { desiredPodCount, podSpecOf } from "./pod-specs.ts";
-export { formatDiagnostics, readManifests, readStoredObjects } from "./read.ts";
+export { formatDiagnostics, readManifests, readStoredObjects, refusalOf } from "./read.ts";
 export type * from "./types.ts";

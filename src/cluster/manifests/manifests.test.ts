@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { strategyFor } from "../../../models/apiserver/kinds/index.ts";
 import type { Deployment } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { formatDiagnostics, ignoredFieldsForClients, readManifests } from "./index.ts";
+import { formatDiagnostics, ignoredInClientManifests, readManifests } from "./index.ts";
 
 const folder = fileURLToPath(new URL("examples/", import.meta.url));
 const examples = readdirSync(folder)
@@ -415,5 +415,35 @@ test("a Role has no effect, unless the cluster has clients", () => {
     { path: "role.yaml", text: "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: a}" },
   ];
   expect(formatDiagnostics(readManifests(files).warnings)).toEqual([expect.stringContaining("not simulated")]);
-  expect(readManifests(files, ignoredFieldsForClients).warnings).toEqual([]);
+  expect(readManifests(files, ignoredInClientManifests).warnings).toEqual([]);
+});
+
+describe("a definition", () => {
+  const filesWith = (pattern: string, more: object = {}) => {
+    const schema = { openAPIV3Schema: { type: "object", properties: { a: { type: "string", pattern } } } };
+    const versions = ["v1", "v2"].map((name) => ({ name, served: true, storage: name === "v1", schema }));
+    const spec = { group: "example.com", scope: "Cluster", names: { kind: "Box", plural: "boxes" }, versions, ...more };
+    const type = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition" };
+    const box = { apiVersion: "example.com/v1", kind: "Box", metadata: { name: "a" } };
+    return [{ ...type, metadata: { name: "boxes.example.com" }, spec }, box].map((object) => ({
+      path: "a.json",
+      text: JSON.stringify(object),
+    }));
+  };
+
+  test("has Go's patterns, not JavaScript's", () => {
+    const counts = ["(?i)^a$", "^[a\\_]$", "^(?!a)"].map((pattern) => readManifests(filesWith(pattern)).flaws.length);
+    expect(counts).toEqual([0, 0, 1]);
+  });
+
+  test("gets a warning for clients only if its conversion webhook is behind a Service", () => {
+    const warnings = (clientConfig: object) => {
+      const conversion = { strategy: "Webhook", webhook: { clientConfig, conversionReviewVersions: ["v1"] } };
+      return formatDiagnostics(readManifests(filesWith("a", { conversion }), ignoredInClientManifests).warnings);
+    };
+    expect(warnings({ url: "https://localhost/convert" })).toEqual([]);
+    expect(warnings({ service: { namespace: "a", name: "b" } })).toEqual([
+      expect.stringMatching(/clientConfig.service is not simulated, only the apiVersion .* a url/),
+    ]);
+  });
 });

@@ -1,5 +1,8 @@
+import { NOT_CONVERTED } from "../../../models/apiserver/kinds/custom/client-config.ts";
+import type { Definition } from "../../../models/apiserver/kinds/custom/schema.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
+import { structOfKind } from "../../../models/machinery/types/index.ts";
 import { POD_SECURITY_ENFORCE_LABEL } from "../../../models/machinery/well-known.ts";
 import { POD_SPEC_PATHS } from "./pod-specs.ts";
 
@@ -92,9 +95,28 @@ const SIMULATED_FOR_CLIENTS: readonly string[] = [
 ];
 
 /** As {@link ignoredFieldsIn}, for a cluster whose API has clients. */
-export function ignoredFieldsForClients(object: KubeObject): readonly IgnoredField[] {
+function ignoredFieldsForClients(object: KubeObject): readonly IgnoredField[] {
   return ignoredFieldsIn(object).filter(({ what }) => !SIMULATED_FOR_CLIENTS.includes(what.split(" ").at(-1)!));
 }
+
+/** As {@link ignoredFieldsForClients}, for manifests. Custom resources are left to the clients' own controllers. */
+export function ignoredInClientManifests(object: KubeObject): readonly IgnoredField[] {
+  const isCustom = structOfKind(object.apiVersion, object.kind) === undefined && !(object.kind in KINDS);
+  return isCustom ? [] : [...ignoredFieldsForClients(object), ...uncalledWebhooksIn(object)];
+}
+
+/** The webhooks behind a Service that a definition or a configuration of webhooks names. */
+export function uncalledWebhooksIn(object: KubeObject): readonly IgnoredField[] {
+  const { kind } = object;
+  const isConverted = kind === "CustomResourceDefinition" && (object as Definition).spec.versions.length > 1;
+  if (!isConverted && !/^(Validating|Mutating)WebhookConfiguration$/.test(kind)) return [];
+  const webhook = isConverted ? ["spec", "conversion", "webhook"] : ["webhooks", "*"];
+  const field = firstPlace(object, [...webhook, "clientConfig", "service"], "");
+  return field === null ? [] : [{ what: `${kind} service`, why: isConverted ? NOT_CONVERTED : NOT_CALLED, field }];
+}
+
+const NOT_CALLED =
+  "the webhook is never called, and only fails while its Service has no ready pod; give it a url instead";
 
 /** The API's warnings about a built-in object that a client has written, as the server has stored it. */
 export function noEffectWarnings(object: KubeObject): readonly string[] {

@@ -1,3 +1,5 @@
+import type { ApiRules } from "../../../models/apiserver/index.ts";
+import { withSchemaLibraries } from "../../../models/apiserver/kinds/custom/strategy.ts";
 import { strategyFor } from "../../../models/apiserver/kinds/index.ts";
 import type { FieldError, Strategy } from "../../../models/apiserver/strategy.ts";
 import { isObject } from "../../../models/machinery/apply/values.ts";
@@ -6,6 +8,7 @@ import { controllerOf } from "../../../models/machinery/meta.ts";
 import { parseApiVersion, type ResourceInfo, resourceOfKind } from "../../../models/machinery/resources.ts";
 import type { SourcePosition } from "../../harness/source-positions.ts";
 import { printable } from "../../narration/text.ts";
+import { compileRe2 } from "../re2.ts";
 import { withoutServerFields } from "./cleaning.ts";
 import { type FieldPath, type ManifestDocument, parseDocuments, parseFieldPath } from "./documents.ts";
 import { unknownKindError } from "./kinds.ts";
@@ -22,8 +25,14 @@ interface Candidate {
   readonly value: unknown;
 }
 
+type StrategyFor = ApiRules["strategyFor"];
+
+/** The rules of an API server without CEL. Patterns in definitions are Go's. */
+const USUAL_RULES: StrategyFor = withSchemaLibraries(strategyFor, { compilePattern: compileRe2 });
+
 /** The results of reading so far. */
 interface Reading {
+  readonly rules: StrategyFor;
   readonly ignoredIn: (object: KubeObject) => readonly IgnoredField[];
   readonly objects: ManifestObject[];
   readonly warnings: ManifestDiagnostic[];
@@ -35,8 +44,8 @@ interface Reading {
   >;
 }
 
-function startReading(ignoredIn: Reading["ignoredIn"]): Reading {
-  return { ignoredIn, objects: [], warnings: [], errors: [], ignored: new Map() };
+function startReading(ignoredIn: Reading["ignoredIn"], rules = USUAL_RULES): Reading {
+  return { rules, ignoredIn, objects: [], warnings: [], errors: [], ignored: new Map() };
 }
 
 const DEFAULT_NAMESPACE = "default";
@@ -47,12 +56,14 @@ const DEFAULT_NAMESPACE = "default";
  * `--validate=warn`.
  *
  * @param ignoredIn finds what has no effect in the cluster that gets the objects
+ * @param rules those of its API server
  */
 export function readManifests(
   files: readonly ManifestFile[],
   ignoredIn: typeof ignoredFieldsIn = ignoredFieldsIn,
+  rules?: StrategyFor,
 ): Manifests {
-  const found = startReading(ignoredIn);
+  const found = startReading(ignoredIn, rules);
   const given = files.flatMap((file) => candidatesIn(file, found));
   const owners = new Set(given.map(({ value }) => identityOf(value)));
   for (const candidate of given) {
@@ -145,7 +156,7 @@ function readObject(candidate: Candidate, found: Reading): KubeObject | null {
   if (shape.length > 0) return null;
   const given = candidate.value as KubeObject;
   const resource = resourceOfKind(given.apiVersion, given.kind);
-  const strategy = strategyFor(resource);
+  const strategy = found.rules(resource);
   for (const field of strategy.unknownFields(given))
     found.warnings.push(diagnosticAt(candidate, field, `${nameOf(given, resource)}: unknown field "${field}"`));
   const mistyped = decodingErrors(given, strategy);
@@ -156,7 +167,7 @@ function readObject(candidate: Candidate, found: Reading): KubeObject | null {
 function keepIfValid(candidate: Candidate, given: KubeObject, known: readonly FieldError[], found: Reading): void {
   const resource = resourceOfKind(given.apiVersion, given.kind);
   const object = inNamespace(given, resource);
-  const errors = apiErrors(object, strategyFor(resource));
+  const errors = apiErrors(object, found.rules(resource));
   const others = known.filter(({ field }) => errors.every((error) => error.field !== field));
   for (const error of [...others, ...errors]) found.errors.push(apiDiagnostic(candidate, resource, error));
   if (others.length + errors.length > 0) return;
@@ -216,6 +227,13 @@ function shapeErrors(candidate: Candidate): readonly ManifestDiagnostic[] {
 /** The errors that the API server would find while it decodes the object. With any, it checks nothing else. */
 function decodingErrors(object: KubeObject, strategy: Strategy): readonly FieldError[] {
   return strategy.validate(strategy.defaults(object)).filter(({ reason }) => reason === "FieldValueTypeInvalid");
+}
+
+/** Why an API server refuses to create an object, or null if it is valid. */
+export function refusalOf(object: KubeObject, rules = USUAL_RULES): string | null {
+  const resource = resourceOfKind(object.apiVersion, object.kind);
+  const [error] = apiErrors(inNamespace(object, resource), rules(resource));
+  return error === undefined ? null : `${nameOf(object, resource)} is invalid: ${error.field}: ${error.message}`;
 }
 
 /** The errors that the API server would report on creation. */

@@ -1,23 +1,43 @@
+import type { ApiRules } from "../../../models/apiserver/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
 import type { InputFile, ManifestReader, ParsedInput } from "../../harness/suite.ts";
-import { formatDiagnostics, prerequisitesOf, readManifests, topologyNeeded } from "../manifests/index.ts";
+import {
+  formatDiagnostics,
+  ignoredFieldsIn,
+  prerequisitesOf,
+  readManifests,
+  refusalOf,
+  topologyNeeded,
+} from "../manifests/index.ts";
 import type { ManifestSpec } from "./schema.ts";
 import { isRecord, withoutSecrets } from "./secrets.ts";
 import { planOfManifest, WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
 
-/** Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets. */
+/**
+ * Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets.
+ *
+ * @param ignoredIn finds what has no effect in the suite's clusters
+ * @param rules those of their API servers
+ */
+export function readUserManifests(
+  files: readonly InputFile[],
+  ignoredIn = ignoredFieldsIn,
+  rules?: ApiRules["strategyFor"],
+): ParsedInput {
+  const { objects: read, warnings, flaws, nothingRuns } = readManifests(files, ignoredIn, rules);
+  const objects = read.map(({ object }) => object);
+  const prerequisites = prerequisitesOf(objects);
+  return {
+    objects: [...prerequisites, ...objects].map(withoutSecrets),
+    warnings: [...formatDiagnostics(warnings), ...prerequisites.map(assumedToExist)],
+    flaws: formatDiagnostics(flaws),
+    nothingRuns,
+  };
+}
+
 export const manifestReader: ManifestReader = {
-  read(files: readonly InputFile[]): ParsedInput {
-    const { objects: read, warnings, flaws, nothingRuns } = readManifests(files);
-    const objects = read.map(({ object }) => object);
-    const prerequisites = prerequisitesOf(objects);
-    return {
-      objects: [...prerequisites, ...objects].map(withoutSecrets),
-      warnings: [...formatDiagnostics(warnings), ...prerequisites.map(assumedToExist)],
-      flaws: formatDiagnostics(flaws),
-      nothingRuns,
-    };
-  },
+  read: (files) => readUserManifests(files),
   inline(scenario, read) {
     if (!isRecord(scenario)) return scenario;
     const { system, workload } = scenario;
@@ -30,6 +50,20 @@ export const manifestReader: ManifestReader = {
     return inlined;
   },
 };
+
+/**
+ * Remarks on the first objects of a scenario that the API refuses. Release 366bd7d hardly checked the kinds that no
+ * controller reads, such as definitions and roles, so its scenarios may have invalid ones.
+ */
+export function remarksOnRefusals(
+  objects: readonly ManifestSpec[],
+  rules?: ApiRules["strategyFor"],
+): readonly string[] {
+  return (objects as unknown as readonly KubeObject[]).flatMap((object) => {
+    const refusal = KNOWN_RESOURCES.some(({ kind }) => kind === object.kind) ? null : refusalOf(object, rules);
+    return refusal === null ? [] : `the run lacks an object that Kubernetes refuses: ${refusal}`;
+  });
+}
 
 function assumedToExist({ kind, metadata }: KubeObject): string {
   return `${kind} ${metadata.name} is not among the manifests: it is assumed to exist`;

@@ -9,7 +9,7 @@ import { SCHEDULER_NOTES } from "../../../models/scheduler/index.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
-import { manifestReader } from "../../cluster/scenario/user-manifests.ts";
+import { manifestReader, remarksOnRefusals } from "../../cluster/scenario/user-manifests.ts";
 import { withControllersOfWorkload } from "../../cluster/system/optional-controllers.ts";
 import { KUBECTL } from "../../cluster/system/process-ids.ts";
 import { performOperation } from "../../cluster/system/requests.ts";
@@ -37,6 +37,7 @@ export const CLUSTER_SUITE_BASE = {
   rules: CLUSTER_RULES,
   settle: { pollMs: 1000, stayPolls: 30 },
   manifests: manifestReader,
+  remarks: ({ system }) => remarksOnRefusals(system.objects),
   contradiction: findScenarioError,
   system: (scenario) => clusterSystem(withControllersOfWorkload(scenario)),
   perform: performOperation,

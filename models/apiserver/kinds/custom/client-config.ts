@@ -41,5 +41,5 @@ export function isValidCaBundle(bundle = ""): boolean {
   return /^-----BEGIN CERTIFICATE-----\s+M[\w+/=\s]+^-----END CERTIFICATE-----/m.test(atob(bundle));
 }
 
-export const NO_CODE =
-  "the containers behind a Service run no code here; give the conversion webhook a url, or its Service an externalName";
+export const NOT_CONVERTED =
+  "only the apiVersion of objects is converted, because the containers behind a Service run no code here; give the conversion webhook a url, or its Service an externalName";

@@ -4,8 +4,9 @@ import type { FieldError } from "../../strategy.ts";
 import { type KindRules, specChanged } from "../base.ts";
 import { decoded, typeErrorsOf } from "../decoding.ts";
 import { typeInvalid } from "../fields.ts";
-import { NO_CODE } from "./client-config.ts";
+import { NOT_CONVERTED } from "./client-config.ts";
 import { isEmpty, withFields, withItems } from "./complete.ts";
+import { conversionService } from "./conversion.ts";
 import { validateDefinition, validateDefinitionChange } from "./definition-validation.ts";
 import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
 import { validateNames } from "./name-checks.ts";
@@ -35,11 +36,8 @@ export function definitionRules(libraries: SchemaLibraries): KindRules<Definitio
     warnings(definition, old) {
       const before = old === null ? [] : unknownFormats(old);
       const added = unknownFormats(definition).filter((format) => !before.includes(format));
-      const isBehindService = definition.spec.conversion?.webhook?.clientConfig?.service !== undefined;
-      const ofConversion =
-        isBehindService && definition.spec.versions.length > 1
-          ? [`seatrial: objects cannot be converted: ${NO_CODE}`]
-          : [];
+      const isBehindService = conversionService(definition) !== undefined;
+      const ofConversion = isBehindService && definition.spec.versions.length > 1 ? [`seatrial: ${NOT_CONVERTED}`] : [];
       return [...added.map((format) => `unrecognized format ${JSON.stringify(format)}`), ...ofConversion];
     },
   };

@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { UNIX_EPOCH_US } from "../../../../models/machinery/time.ts";
 import { interactiveClusterSpec } from "../../../cluster/driver/sizing.ts";
-import { formatDiagnostics, ignoredFieldsForClients, readManifests } from "../../../cluster/manifests/index.ts";
+import { formatDiagnostics, ignoredInClientManifests, readManifests } from "../../../cluster/manifests/index.ts";
 import { withAllKinds } from "../../../cluster/system/all-kinds.ts";
 import type { ClusterOptions } from "../../../cluster/system/system.ts";
 import { filesBelow, loadManifestFile } from "../../../loader/manifests.ts";
@@ -153,7 +153,7 @@ function loadObjects(paths: readonly string[], warn: (line: string) => void): re
   if (paths.length === 0) return [];
   const { objects, warnings, flaws } = readManifests(
     paths.flatMap(filesBelow).map(loadManifestFile),
-    ignoredFieldsForClients,
+    ignoredInClientManifests,
   );
   for (const line of formatDiagnostics(warnings)) warn(line);
   if (flaws.length > 0) throw new UsageError(...formatDiagnostics(flaws));
