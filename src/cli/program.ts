@@ -223,7 +223,7 @@ function addServe(root: Command): Command {
       new Option(
         "--bare",
         "only the API, as envtest has it, for tests that play the controllers themselves: no controllers, scheduler or nodes",
-      ).conflicts("nodes"),
+      ).conflicts(["nodes", "assumeSecrets", "missingImages"]),
     )
     .option(
       "--assume-secrets",

@@ -5,6 +5,7 @@ import * as https from "node:https";
 import * as k8s from "@kubernetes/client-node";
 import { afterAll, expect, test, vi } from "vitest";
 import { Reports, seatrial } from "../../test/cli.ts";
+import { Credentials } from "../tools/serve/server/authentication.ts";
 import { assertOwnKubeconfig } from "../tools/serve/server/kubeconfig.ts";
 import { LocalServer } from "../tools/serve/server/server.ts";
 
@@ -111,4 +112,15 @@ test("a taken port and a kubeconfig of other clusters are mistakes", async () =>
   const file = reports.at("other");
   writeFileSync(file, "clusters: [{ name: production }]");
   expect(() => assertOwnKubeconfig(file)).toThrow(`${file}: has other content, which would be lost`);
+});
+
+test("the recording cannot be one of the kubeconfigs", () => {
+  const [one, two] = [reports.at("one"), reports.at("two")];
+  for (const record of [one, two])
+    expect(() => new Credentials(one, [`default/a=${two}`], record)).toThrow("is also named for a kubeconfig");
+});
+
+test("an option for pods is a mistake with --bare, which has no nodes", async () => {
+  const { status, stderr } = await seatrial(["serve", "--bare", "--missing-images", "a"]);
+  expect([status, stderr]).toEqual([2, expect.stringContaining("cannot be used with option '--missing-images")]);
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { SecuredApi } from "../../src/cluster/http/testing.ts";
+import { withoutOwnWarnings } from "../api/differences.ts";
 import { allSteps } from "./requests.ts";
 import { type Loose, lineOf } from "./steps.ts";
 
@@ -14,7 +15,7 @@ test("tokens, roles, reviews and admission plugins give the answers of a real AP
     const answer = api.ask(method, path, sent, headers);
     body = answer.body;
     // Only our server warns of objects without effect.
-    const warning = (answer.headers["warning"] ?? "").replace(/(, )?299 - "seatrial: [^"]*"/, "");
+    const warning = withoutOwnWarnings(answer.headers["warning"] ?? "");
     lines.push(lineOf(next.value, answer.code, warning, body));
   }
   const recorded = readFileSync(new URL("answers.jsonl", import.meta.url), "utf8")

@@ -3,6 +3,7 @@ import type { Property } from "../../checkers/property.ts";
 import { truncate, truncateMiddle } from "../../narration/text.ts";
 import { type ProgramTypes, realmOfState } from "../../sandbox/node/machine.ts";
 import type { ProcessView } from "../../simulator/system.ts";
+import { exitMessageOf } from "../program-output.ts";
 import { hasEndedByItself } from "./ending.ts";
 
 /** After the heal, a process may still learn of a broken connection or two. */
@@ -38,7 +39,7 @@ export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Propert
       const watch = ({ id, state }: ProcessView<ProgramTypes>) => {
         const own = all.get(id)!;
         const error = state.printed.findLast((line) => line.startsWith("Uncaught "));
-        own.exitMessage = error ?? state.printed.find((line) => /\w/.test(line)) ?? own.exitMessage;
+        own.exitMessage = exitMessageOf(state.printed) || own.exitMessage;
         if (!hasEndedByItself(state)) return;
         if (realmOfState(state).status.hasCrashed && error !== undefined) uncaught.add(error);
         if (!isRestarted(state.exitCode!)) return;

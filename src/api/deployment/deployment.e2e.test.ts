@@ -141,9 +141,9 @@ describe("with mayExit", () => {
   });
 
   test.each([0, 4000])("a program that always fails after %i ms is in a crash loop", (ms) => {
-    const source = `setTimeout(() => { console.log("no config"); process.exit(2); }, ${ms});`;
+    const source = `setTimeout(() => { console.log("starting"); console.log("fatal: no config"); process.exit(2); }, ${ms});`;
     expect(run(source, { phases: { chaosMs: 5000, settleMs: 30_000 } }, { mayExit: true }).verdict).toMatchObject({
-      violation: { property: "app/no-crash-loop", explanation: expect.stringContaining("exit code 2: no config") },
+      violation: { property: "app/no-crash-loop", explanation: expect.stringContaining("code 2: fatal: no config") },
     });
   });
 

@@ -40,7 +40,7 @@ type UntimedEvent = ServedEvent extends infer Event ? (Event extends unknown ? O
 /** The header in which the server says on which connection a request came. */
 export const CONNECTION_HEADER = "x-seatrial-connection";
 
-/** The user of all clients. It may do everything. */
+/** The sender of all requests. One that another client has made names that client too (`onBehalfOf`). */
 const USER = "kubernetes-admin";
 
 /** After how many events a recording has another hash, so that a replay that differs says where. */

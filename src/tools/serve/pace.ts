@@ -3,7 +3,7 @@ import type { ServedCluster } from "./cluster.ts";
 import { FaultController } from "./control/control.ts";
 import { SkippableWaits } from "./waits.ts";
 
-/** How time passes: as that of the clients, but without waits for pods; or so many times as fast as theirs. */
+/** How time passes: as that of the clients, but without waits for pods; or as a multiple of their speed. */
 export type Speed = "ahead" | number;
 
 const SECOND_US = 1_000_000;

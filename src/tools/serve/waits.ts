@@ -34,7 +34,7 @@ const STARTING: readonly string[] = ["ContainerCreating", "PodInitializing"];
 /** A pod that is deleted stays for this long by the clients' clock, unless its containers stop earlier. */
 const TERMINATING_US = 1_200_000;
 
-/** A stage of an object that ends by itself, after so many seconds at most. */
+/** A stage of an object that ends by itself within `seconds`. */
 interface Stage {
   readonly name: "creating" | "probing" | "terminating" | "emptying" | "recovering" | "silent" | "unready" | "tainted";
   readonly seconds: number;

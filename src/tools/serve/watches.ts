@@ -10,7 +10,7 @@ interface OpenWatch {
   readonly endsAtUs: Micros;
   /** Whether its first events are the objects that exist. They are as fresh as a list. */
   readonly beginsWithState?: boolean;
-  /** Hears that so many events reach it late. */
+  /** Is called with the number of events that reach it late. */
   delayed?(events: number): void;
 }
 

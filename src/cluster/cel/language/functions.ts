@@ -95,7 +95,7 @@ function typeNamed(name: string): Type {
   return name.startsWith("kubernetes.") ? structType(name, () => undefined) : plainType(ALIASES.get(name) ?? name);
 }
 
-/** Whether a value has a type. As in cel-go, the first element of a list speaks for all. */
+/** Whether a value has a type. As in cel-go, only the first element of a list is checked. */
 export function hasType(value: Value, { kind, name, params }: Type): boolean {
   if (kind === "variable" || name === "dyn") return true;
   if (isList(value)) return name === "list" && (value.length === 0 || hasType(value[0]!, params[0]!));

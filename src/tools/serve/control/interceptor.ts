@@ -92,7 +92,7 @@ export class RequestInterceptor implements Interceptor {
     return watchLag !== undefined && concerns(watchLag.resource, resource) ? watchLag.seconds * 1_000_000 : 0;
   }
 
-  /** A watch of the resource gets so many events late. */
+  /** Counts the events that a watch of the resource gets late. */
   delayed(resource: string, events: number): void {
     if (this.lagUs(resource) > 0) this.times += events;
   }

@@ -33,9 +33,10 @@ export class Credentials {
   /**
    * @param kubeconfig the file for the administrator's
    * @param accounts the values of `--service-account`
+   * @param record the file for the recording, which no kubeconfig may replace
    * @throws UsageError if a value is malformed, or its file cannot be written
    */
-  constructor(kubeconfig: string, accounts: readonly string[]) {
+  constructor(kubeconfig: string, accounts: readonly string[], record: string) {
     this.#kubeconfig = kubeconfig;
     this.#accounts = accounts.map(parseAccount);
     const files = new Set([resolve(kubeconfig)]);
@@ -45,6 +46,8 @@ export class Credentials {
       assertWritable({ [FLAG]: file });
       assertOwnKubeconfig(file, FLAG);
     }
+    if (files.has(resolve(record)))
+      throw new UsageError(`--record: ${printable(record)} is also named for a kubeconfig`);
   }
 
   /** The administrator's comes last, because clients wait for it. */

@@ -55,7 +55,7 @@ export async function startServing(
 ) {
   assertWritable({ "--kubeconfig": options.kubeconfig, "--record": options.record });
   assertOwnKubeconfig(options.kubeconfig);
-  const credentials = new Credentials(options.kubeconfig, options.serviceAccount ?? []);
+  const credentials = new Credentials(options.kubeconfig, options.serviceAccount ?? [], options.record);
   const objects = loadObjects(options.manifests ?? [], warn);
   const identity = await createTlsIdentity();
   const { token, secretKey } = credentials;
