@@ -75,6 +75,8 @@ function always(wanted: boolean): FlagRule {
 
 function featureGate(item: string): string | null {
   const [name = "", value = ""] = item.split("=").map((part) => part.trim());
+  // Some gates in beta are on by default and others off, so either value changes something.
+  if (name === "AllBeta") return "seatrial supports only the default of each gate";
   const usual = defaultOfGate(name);
   if (usual === null) return `Kubernetes 1.36 has no gate ${name}`;
   return parseBoolean(value) === usual ? null : `seatrial supports only the default, ${name}=${usual}`;

@@ -183,6 +183,7 @@ test.each([
   "--enable-admission-plugins=OwnerReferencesPermissionEnforcement",
   "--feature-gates=WatchList=false",
   "--feature-gates=AllAlpha=true",
+  "--feature-gates=AllBeta=false",
   "--insecure-port=8080",
   "--runtime-config=api/all=true",
   "--runtime-config=batch/v1=false",
@@ -196,7 +197,13 @@ test.each([
 
 test("flags are honoured, or accepted if they change nothing", () => {
   const parse = (...more: string[]) => parseApiServerFlags([...usualFlags(), ...more], expect.unreachable).apiServer;
-  const same = ["", "-v", "4", "--feature-gates=WatchList=true", "--runtime-config=batch/v1,api/alpha=false"];
+  const same = [
+    "",
+    "-v",
+    "4",
+    "--feature-gates=WatchList=true,WatchListClient=true",
+    "--runtime-config=batch/v1,api/alpha=false",
+  ];
   expect(parse(...same)).toEqual(parse());
   expect(parse().disableAdmissionPlugins).toEqual(["ServiceAccount", "NodeRestriction"]);
   expect(parse("--enable-admission-plugins=NodeRestriction", "--service-node-port-range", "100-200")).toMatchObject({
