@@ -53,7 +53,7 @@ const PROGRAM = `
     const created = await (await ask(path, { apiVersion: "example.com/v2", kind, metadata: { name: "a" }, count: 3 })).json();
     const { value } = await (await ask(path + "?watch=1")).body.getReader().read();
     seen.push(created.count, JSON.parse(Buffer.from(value).toString()).object.count);
-    seen.push((await ask(path + "/a")).headers.get("warning")?.match(/only the apiVersion|absent.. not found/g));
+    seen.push((await ask(path)).headers.get("warning")?.match(/only the apiVersion|absent.. not found/g));
   }`;
 
 test("a program converts its custom resources at a URL or an external name, and is warned otherwise", () => {

@@ -39,7 +39,7 @@ export interface ApiWatch {
  */
 export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Micros): HttpResponse {
   const { request, resource, form } = asked;
-  const more = response.kind === "list" ? [] : (response.warnings ?? []);
+  const more = response.warnings ?? [];
   const headers = headersWith(resource, [
     ...asked.warnings,
     ...more,

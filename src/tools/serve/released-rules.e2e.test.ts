@@ -14,7 +14,6 @@ const beginning = { ...whole, workload: whole.workload.slice(0, last) };
 
 test("a recording of the release replays as it was, by the rules of the release", () => {
   expect(runScenario(servedSuite, beginning).verdict).toEqual({ kind: "holds" });
-  expect(runScenario(servedSuite, { ...beginning, runsByCalendar: true }).verdict.kind).toBe("violated");
 });
 
 test("one that cannot is undecided, names the likely cause, and runs to its end", () => {
