@@ -13,7 +13,8 @@ export const CHECKED_POLICIES = REGISTERED.validating.policies;
  */
 export function dueForPolicies(turn: ServerTurn): readonly (readonly [id: string, request: ApiRequest])[] {
   const libraries = turn.rules.dynamicAdmission;
-  if (libraries === undefined || turn.state.config.disableAdmissionPlugins === undefined) return [];
+  const { disableAdmissionPlugins, skipsPolicyStatus } = turn.state.config;
+  if (libraries === undefined || disableAdmissionPlugins === undefined || skipsPolicyStatus === true) return [];
   const list = (resource: string) => {
     const cache = turn.cacheOf(resource);
     return cache === undefined ? [] : mapEntries(cache.objects).map(([, object]) => object);

@@ -73,6 +73,8 @@ export interface ApiServerConfig {
   readonly defaultObjects?: { readonly authority: string };
   /** The default plugins give VolumeAttributesClasses a finalizer. Their controller has to run, to remove it. */
   readonly protectsAttributesClasses?: boolean;
+  /** Policies get no status, as in a cluster without a controller manager. */
+  readonly skipsPolicyStatus?: boolean;
 }
 
 // ---- The watch cache

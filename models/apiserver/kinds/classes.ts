@@ -24,7 +24,8 @@ function validateStorageClass(storage: StorageClass, errors: Errors): void {
   validateProvisioner(place.at("provisioner"), place.at("parameters"));
   if (storage.reclaimPolicy) validateOneOf(storage.reclaimPolicy, ["Delete", "Retain"], "reclaimPolicy", errors);
   validateOneOf(storage.volumeBindingMode, ["Immediate", "WaitForFirstConsumer"], "volumeBindingMode", errors);
-  const terms = new Set<string>();
+  // Upstream compares each term with an empty one as well.
+  const terms = new Set([""]);
   for (const term of place.at("allowedTopologies").items) {
     const expressions = term.at("matchLabelExpressions");
     expressions.unique("key");

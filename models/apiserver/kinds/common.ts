@@ -62,23 +62,38 @@ export function validateLabelSelector(selector: LabelSelector | undefined, field
   });
 }
 
-/** An operator decides whether a requirement has values (meta/v1/validation ValidateLabelSelectorRequirement). */
-function validateRequirement(requirement: LabelSelectorRequirement, field: string, errors: Errors): void {
-  const values = requirement.values ?? [];
-  switch (requirement.operator) {
+/** An operator decides whether a requirement has values. False: the operator is unknown. */
+export function validateOperatorValues(
+  { operator, values }: Pick<LabelSelectorRequirement, "operator" | "values">,
+  field: string,
+  errors: Errors,
+): boolean {
+  const hasValues = (values ?? []).length > 0;
+  switch (operator) {
     case "In":
     case "NotIn":
-      if (values.length === 0)
-        errors.push(required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
-      break;
+      if (!hasValues) errors.push(required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+      return true;
     case "Exists":
     case "DoesNotExist":
-      if (values.length > 0)
+      if (hasValues)
         errors.push(forbidden(`${field}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-      break;
+      return true;
     default:
-      errors.push(invalid(`${field}.operator`, requirement.operator ?? "", "not a valid selector operator"));
+      return false;
   }
+}
+
+/** meta/v1/validation, ValidateLabelSelectorRequirement. */
+export function validateRequirement(
+  requirement: LabelSelectorRequirement,
+  field: string,
+  errors: Errors,
+  allowsAnyOperator = false,
+): void {
+  const values = requirement.values ?? [];
+  if (!validateOperatorValues(requirement, field, errors) && !allowsAnyOperator)
+    errors.push(invalid(`${field}.operator`, requirement.operator ?? "", "not a valid selector operator"));
   invalidAll(errors, `${field}.key`, requirement.key ?? "", qualifiedName(requirement.key ?? ""));
   values.forEach((value, index) => {
     invalidAll(errors, `${field}.values[${index}]`, value, labelValue(value));

@@ -9,7 +9,11 @@ import { type Place, top } from "./place.ts";
 /** A headless service also has a family, and an address of a load balancer has a mode (initIPFamilies, SetDefaults_Service). */
 export function withSentDefaults(service: Service): Service {
   const { type, clusterIP, selector } = service.spec;
-  if (type === "ExternalName") return service;
+  if (type === "ExternalName") {
+    // Upstream drops a valid policy whenever it reads such a service (service/storage, defaultOnRead).
+    const { internalTrafficPolicy: policy, ...spec } = service.spec;
+    return policy === "Cluster" || policy === "Local" ? { ...service, spec } : service;
+  }
   // Without a selector, a headless service may have endpoints of both families.
   const policy =
     service.spec.ipFamilyPolicy ??

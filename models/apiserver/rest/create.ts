@@ -27,7 +27,7 @@ import { QUOTAS, quotasFor } from "./quota.ts";
 import { askWebhook, reviewed } from "./reviews.ts";
 import { decodedObject, isSent, sizeRefusal, stamped, withSentErrors } from "./sent.ts";
 import { failed, neededBy, revert, take } from "./services.ts";
-import { inNamespace, isStatus, warningsOf } from "./update.ts";
+import { inNamespace, isStatus, malformedVersion, warningsOf } from "./update.ts";
 import { toStorage } from "./versions.ts";
 import { attempt, beginWrite } from "./write.ts";
 
@@ -69,6 +69,9 @@ function targetFlaw({ target }: Partial<Binding>): string | null {
 /** An apply or an update has found no object of its name, and so creates one. */
 export function createInstead(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next | null {
   const instead = flight.request as PatchRequest | UpdateRequest;
+  const { resourceVersion } = object.metadata;
+  if (isSent(instead) && resourceVersion && !/^\d+$/.test(resourceVersion))
+    return refusal(malformedVersion(resourceVersion));
   turn.note(note.applyCreates);
   // All options of the request stay, such as its version and its user.
   const { type: _, patch: __, force: ___, ...options } = instead as PatchRequest;
@@ -95,7 +98,7 @@ function isPlaced({ resource, namespace }: CreateRequest): boolean {
 function createFlaw(request: CreateRequest): Status | null {
   const { object, namespace } = request;
   const given = object.metadata.namespace;
-  if (isPlaced(request) && given !== undefined && given !== "" && given !== namespace)
+  if (isPlaced(request) && given && given !== namespace)
     return badRequest("the namespace of the provided object does not match the namespace sent on the request");
   return isSent(request) || !object.metadata.resourceVersion ? null : versionSet();
 }

@@ -270,10 +270,13 @@ function versionConflictOf(
     return invalid(resource, resource.split(".")[0]!, name, [{ ...flaw, message }]);
   }
   if (version === existing.metadata.resourceVersion) return null;
-  if (isSent(request) && !/^\d+$/.test(version))
-    return failure("", 500, `strconv.ParseUint: parsing ${JSON.stringify(version)}: invalid syntax`);
+  if (isSent(request) && !/^\d+$/.test(version)) return malformedVersion(version);
   turn.note(note.versionConflict);
   return conflict(resource, name);
+}
+
+export function malformedVersion(version: string): Status {
+  return failure("", 500, `strconv.ParseUint: parsing ${JSON.stringify(version)}: invalid syntax`);
 }
 
 /** An update changes no status, and an update of the status nothing else (rest/update.go, BeforeUpdate). */

@@ -123,3 +123,44 @@ describe("odd requests", () => {
     expect(warning).toMatch(/^299 - "unknown field .*seatrial: this NetworkPolicy is stored/);
   });
 });
+
+describe("as kube-apiserver 1.36.3 does", () => {
+  const review = (selector: object) => ({ spec: { user: "a", resourceAttributes: selector } });
+  const REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+
+  test.each([
+    [
+      "/apis/storage.k8s.io/v1/storageclasses",
+      { metadata: { name: "a" }, provisioner: "a", allowedTopologies: [{}] },
+      "allowedTopologies[0].matchLabelExpressions: Duplicate value",
+    ],
+    [REVIEWS, review({ fieldSelector: { requirements: [{ operator: "Gt" }] } }), "requirements[0].key: Required"],
+    [REVIEWS, review({ labelSelector: { requirements: [{ key: "a", operator: "In" }] } }), "values: Required"],
+  ])("a create in %s is refused", (path, body, message) => {
+    expect(api.ask("POST", path, body)).toMatchObject({
+      code: 422,
+      body: { message: expect.stringContaining(message) },
+    });
+  });
+
+  test("an access review may have an operator that the server does not know", () => {
+    const selector = { requirements: [{ key: "a", operator: "Gt" }] };
+    expect(api.ask("POST", REVIEWS, review({ fieldSelector: selector, labelSelector: selector })).code).toBe(201);
+  });
+
+  test("an APIService gets no other generateName than its name", () => {
+    const path = "/apis/apiregistration.k8s.io/v1/apiservices";
+    const spec = { group: "example.org", version: "v1", groupPriorityMinimum: 1, versionPriority: 1 };
+    expect(api.ask("POST", path, { metadata: { name: "v1.example.org" }, spec }).code).toBe(201);
+    expect(api.ask("merge", `${path}/v1.example.org`, { metadata: { generateName: "a" } }).code).toBe(422);
+  });
+
+  test("a Service may have a null namespace but no malformed version, and loses its policy with its address", () => {
+    const service = (metadata: object) => ({ metadata: { name: "s", ...metadata }, spec: { clusterIP: "None" } });
+    expect(api.ask("PUT", `${CORE}/services/s`, service({ resourceVersion: "-a" })).code).toBe(500);
+    expect(api.ask("POST", `${CORE}/services`, service({ namespace: null })).code).toBe(201);
+    const spec = { type: "ExternalName", externalName: "a.example.com", clusterIP: null };
+    const { code, body } = api.ask("merge", `${CORE}/services/s`, { spec });
+    expect([code, body.spec.internalTrafficPolicy]).toEqual([200, undefined]);
+  });
+});

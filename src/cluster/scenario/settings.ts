@@ -92,6 +92,10 @@ const apiServer = {
     Schema.Boolean,
     "The default plugins give VolumeAttributesClasses the finalizer that the controller `volumeattributesclass-protection` removes. Left out: they do not.",
   ),
+  skipsPolicyStatus: optional(
+    Schema.Boolean,
+    "ValidatingAdmissionPolicies get no status, as in a cluster without a controller manager. Left out: they get one.",
+  ),
   defaultObjects: optional(
     Schema.Struct({ authority: withDefault(Schema.String, "", "The certificate of the cluster's authority, in PEM.") }),
     "The API servers create the built-in roles, the Service `kubernetes` and the like. Left out: they do not.",

@@ -3,7 +3,7 @@ import type { ResourceName } from "../../../machinery/api.ts";
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { KubeObject } from "../../../machinery/kinds/index.ts";
 import { resourceNamed } from "../../../machinery/resources.ts";
-import { type KindRules, kindStrategy, specChanged } from "../../kinds/base.ts";
+import { type KindRules, kindStrategy, specChanged, withMetaForStatus } from "../../kinds/base.ts";
 import { filled, mapped, mappedList } from "../../kinds/fill.ts";
 import { top } from "../../kinds/place.ts";
 import type { Strategy } from "../../strategy.ts";
@@ -79,6 +79,7 @@ function policyRules(phase: Phase, expressions: Expressions): KindRules<Policy> 
       ),
     }),
     validate: (policy, errors) => validatePolicy(phase, policy, top(policy, errors).at("spec"), expressions),
+    updateStatus: withMetaForStatus,
     validateStatus: (policy, _old, errors) => validatePolicyStatus(top(policy, errors).at("status")),
     warnings: ({ spec }) => (spec.auditAnnotations?.length ? [`seatrial: spec.auditAnnotations ${NO_AUDIT}`] : []),
   };

@@ -1,5 +1,6 @@
 /** The registration of an aggregated API (kube-aggregator pkg/apis/apiregistration, pkg/registry/apiservice). */
 import { base64Length } from "../../../machinery/base64.ts";
+import { deepEqual } from "../../../machinery/equality.ts";
 import type { Condition, KubeObject } from "../../../machinery/kinds/index.ts";
 import type { KindRules } from "../base.ts";
 import { type Errors, invalid, invalidAll, notSupported, required } from "../fields.ts";
@@ -24,10 +25,15 @@ interface ApiService extends KubeObject {
 function validate({ metadata, spec }: ApiService, errors: Errors): void {
   const { group = "", version = "", service, caBundle = "", insecureSkipTLSVerify = false } = spec;
   const name = `${version}.${group}`;
-  if (metadata.name !== name)
-    errors.push(
-      invalid("metadata.name", metadata.name, `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`),
-    );
+  for (const field of metadata.generateName ? (["generateName", "name"] as const) : (["name"] as const))
+    if (metadata[field] !== name)
+      errors.push(
+        invalid(
+          `metadata.${field}`,
+          metadata[field],
+          `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`,
+        ),
+      );
   if (group !== "") invalidAll(errors, "spec.group", group, dnsSubdomain(group));
   else if (version !== "v1")
     errors.push(required("spec.group", "only v1 may have an empty group and it better be legacy kube"));
@@ -79,6 +85,11 @@ export const API_SERVICE: KindRules<ApiService> = {
     return { ...object, status: { conditions: [{ ...available, lastTransitionTime: now }] } };
   },
   validate,
+  // An update that changes only the metadata is checked too.
+  validateUpdate(object, old, errors) {
+    if (deepEqual(object.spec, old.spec) && object.metadata.generateName !== old.metadata.generateName)
+      validate(object, errors);
+  },
   updateStatus: (object, { metadata }) => {
     const { resourceVersion, managedFields } = object.metadata;
     return {

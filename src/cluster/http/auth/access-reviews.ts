@@ -1,8 +1,9 @@
 /** Answers what a user may do (kubernetes pkg/registry/authorization, pkg/apis/authorization/validation). */
 import { decideAccess, rulesOf } from "../../../../models/apiserver/authorization/authorizer.ts";
 import { type Access, ALL_RULES } from "../../../../models/apiserver/authorization/rules.ts";
+import { validateOperatorValues, validateRequirement } from "../../../../models/apiserver/kinds/common.ts";
 import { type Errors, invalid, required } from "../../../../models/apiserver/kinds/fields.ts";
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject, LabelSelectorRequirement } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest, invalid as invalidObject } from "../../../../models/machinery/status.ts";
 import { MASTERS_GROUP } from "../../../../models/machinery/users.ts";
 import { StatusError } from "../status-errors.ts";
@@ -10,7 +11,7 @@ import type { Caller } from "./context.ts";
 
 interface SelectorAttributes {
   readonly rawSelector?: string;
-  readonly requirements?: readonly unknown[];
+  readonly requirements?: readonly LabelSelectorRequirement[];
 }
 
 interface ResourceAttributes {
@@ -88,6 +89,15 @@ function validateSelector(selector: SelectorAttributes | undefined, path: string
     errors.push(invalid(`${path}.rawSelector`, rawSelector, "may not specified at the same time as requirements"));
   if (rawSelector === "" && requirements.length === 0)
     errors.push(required(`${path}.requirements`, `when ${path} is specified, requirements or rawSelector is required`));
+  // Newer clients may know more operators.
+  for (const [i, requirement] of requirements.entries()) {
+    const at = `${path}.requirements[${i}]`;
+    if (path.endsWith("labelSelector")) validateRequirement(requirement ?? {}, at, errors, true);
+    else {
+      if (!requirement?.key) errors.push(required(`${at}.key`, "must be specified"));
+      validateOperatorValues(requirement ?? {}, at, errors);
+    }
+  }
 }
 
 /**
