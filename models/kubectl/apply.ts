@@ -4,6 +4,7 @@ import type { Json, KubeObject } from "../machinery/kinds/index.ts";
 import { annotationOf, withMeta } from "../machinery/meta.ts";
 import { KNOWN_RESOURCES, resourceOfKind } from "../machinery/resources.ts";
 import { failureOf, isAlreadyExists, isConflict, isNotFound, objectOf } from "../machinery/status.ts";
+import { impersonating } from "../machinery/users.ts";
 import { LAST_APPLIED_ANNOTATION as LAST_APPLIED } from "../machinery/well-known.ts";
 import { note } from "./notes.ts";
 import { ask, type CommandRules, DONE, finished, isTransient, type Outcome } from "./outcome.ts";
@@ -111,7 +112,7 @@ function createObject(command: Create, index: number, refused: Status | null): O
   const object = command.objects[index];
   if (object === undefined) return ended(refused);
   const request = { ...createRequest(inNamespace(object)), dryRun: command.dryRun ?? false };
-  return ask(request, { kind: "object", index, at: "creating", refused });
+  return ask(impersonating(command.as, request), { kind: "object", index, at: "creating", refused });
 }
 
 function ended(refused: Status | null): Outcome {

@@ -7,6 +7,7 @@ import { withMeta } from "../machinery/meta.ts";
 import { resourceOfKind } from "../machinery/resources.ts";
 import { failureOf, isConflict, isNotFound, objectOf } from "../machinery/status.ts";
 import { timeOf } from "../machinery/time.ts";
+import { impersonating } from "../machinery/users.ts";
 import { RESTARTED_AT_ANNOTATION } from "../machinery/well-known.ts";
 import { inNamespace } from "./apply.ts";
 import { cordonRequest } from "./drain.ts";
@@ -47,7 +48,10 @@ function singleRequest(command: Single, { wall }: KubectlTurn): ApiRequest {
       return strategic(command, { metadata: { annotations: command.values } });
     case "patch": {
       const { resource, namespace, name, patch, type, subresource = "", dryRun = false } = command;
-      return { ...patchRequest(resource, namespace, name, patch, { type, subresource }), dryRun };
+      return impersonating(command.as, {
+        ...patchRequest(resource, namespace, name, patch, { type, subresource }),
+        dryRun,
+      });
     }
     default:
       return unreachable(command);

@@ -14,8 +14,13 @@ export interface ObjectName {
 export type Command =
   /** Creates each object, or patches it to match its manifest (`kubectl apply`). */
   | { readonly kind: "apply"; readonly objects: readonly KubeObject[] }
-  /** `dryRun`: the server only checks each object. */
-  | { readonly kind: "create"; readonly objects: readonly KubeObject[]; readonly dryRun?: boolean }
+  /** `dryRun`: the server only checks each object. `as`: the user to impersonate. */
+  | {
+      readonly kind: "create";
+      readonly objects: readonly KubeObject[];
+      readonly dryRun?: boolean;
+      readonly as?: string;
+    }
   /** Replaces the object, whatever its version (`kubectl replace`). */
   | { readonly kind: "replace"; readonly object: KubeObject }
   | ({ readonly kind: "scale"; readonly replicas: number } & ObjectName)
@@ -49,8 +54,9 @@ export type Command =
       readonly kind: "patch";
       readonly type: "merge" | "strategic";
       readonly patch: Json;
-      readonly subresource?: "status" | "scale";
+      readonly subresource?: "status" | "scale" | "resize" | "approval";
       readonly dryRun?: boolean;
+      readonly as?: string;
     } & ObjectName)
   /** Lists objects in pages of `chunkSize`; 0: in one piece. An empty `namespace` means all. */
   | {

@@ -55,14 +55,25 @@ function groupsOf(username: UserName): readonly string[] {
   return account === null ? [] : accountGroups(account.namespace);
 }
 
-type Delegated = ApiRequest & { readonly onBehalfOf?: UserInfo };
+type Delegated = ApiRequest & { readonly onBehalfOf?: UserInfo; readonly isImpersonated?: true };
 
 /** A request that the HTTP layer makes for a user whom it has authenticated and authorised. Admission sees that user. */
 export function onBehalfOf(user: UserInfo, request: ApiRequest): ApiRequest {
   return { ...request, onBehalfOf: user } as Delegated;
 }
 
-/** The user for whom the HTTP layer makes a request. Undefined: the sender makes it for itself. */
+/** A request of `kubectl --as`, which the API server still has to authorise. Without a user, it stays as it is. */
+export function impersonating(username: UserName | undefined, request: ApiRequest): ApiRequest {
+  if (username === undefined) return request;
+  return { ...onBehalfOf(userNamed(username), request), isImpersonated: true } as Delegated;
+}
+
+/** The user that `kubectl --as` has named, or undefined. */
+export function impersonatedUserOf(request: Delegated): UserInfo | undefined {
+  return request.isImpersonated ? request.onBehalfOf : undefined;
+}
+
+/** The user for whom the HTTP layer or kubectl makes a request. Undefined: the sender makes it for itself. */
 export function delegatedUserOf(request: ApiRequest): UserInfo | undefined {
   const original: Delegated = request.verb === "create" ? (request.instead ?? request) : request;
   return original.onBehalfOf;

@@ -31,6 +31,7 @@ import {
 } from "./create.ts";
 import { budgetTaken, deletePod, evictionBudgetsRead, evictionPodRead, podNotDeleted } from "./eviction.ts";
 import { filterRefusal } from "./filters.ts";
+import { impersonationRefusal } from "./impersonation.ts";
 import { lookedUp, lookUp } from "./lookups.ts";
 import { getAnswered, pageAnswered } from "./read.ts";
 import { reviewAnswered } from "./reviews.ts";
@@ -76,7 +77,9 @@ export function beginFlight(
   if (isWriting(request.verb)) turn.state.writesInFlight++;
   turn.wakeBy(flight.deadline);
   cacheFor(turn, request.resource);
-  if (!lookUp(turn, flight)) proceed(turn, flight, begin(turn, flight));
+  const unauthorised = impersonationRefusal(turn, flight);
+  if (unauthorised !== null) proceed(turn, flight, refusal(unauthorised));
+  else if (!lookUp(turn, flight)) proceed(turn, flight, begin(turn, flight));
 }
 
 function begin(turn: ServerTurn, flight: FlightDraft): Next | null {

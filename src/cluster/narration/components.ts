@@ -195,7 +195,17 @@ function keyIn({ apiVersion, kind, metadata }: KubeObject): string {
 }
 
 /** The command line for a kubectl command. */
-export function commandText({ command }: KubectlTypes["request"]): { readonly what: string; readonly about: string[] } {
+export function commandText({ command }: KubectlTypes["request"]): CommandText {
+  const text = textWithoutUser(command);
+  return "as" in command ? { ...text, what: `${text.what} --as=${command.as}` } : text;
+}
+
+interface CommandText {
+  readonly what: string;
+  readonly about: string[];
+}
+
+function textWithoutUser(command: KubectlTypes["request"]["command"]): CommandText {
   if (command.kind === "create" && command.dryRun && command.objects.length > 1)
     return { what: `kubectl create --dry-run=server, for ${command.objects.length} objects`, about: [] };
   if (command.kind === "apply" || command.kind === "create") {

@@ -15,6 +15,12 @@ const named = {
   name: described(Schema.String, "The name of the object. `web-*` means the first one whose name begins with `web-`."),
 };
 const onNode = { ...common, node: described(Schema.String, "The name of the node, such as node-1.") };
+const as = Schema.optionalKey(
+  described(
+    Schema.NonEmptyString,
+    "The user to impersonate. RBAC then decides the request; only the default admission plugins prevent an escalation.",
+  ),
+);
 const TaintEffect = Schema.Literals(["NoSchedule", "PreferNoSchedule", "NoExecute"]);
 
 const values = described(
@@ -40,6 +46,7 @@ export const OperationSchema = Schema.Union([
       ...common,
       ...manifestFields,
       dryRun: Schema.optionalKey(described(Schema.Boolean, "Whether the server only checks the objects.")),
+      as,
     },
     "kubectl create",
   ),
@@ -109,8 +116,9 @@ export const OperationSchema = Schema.Union([
       ...named,
       type: withDefault(Schema.Literals(["merge", "strategic"]), "strategic"),
       patch: ManifestSchema,
-      subresource: Schema.optionalKey(Schema.Literals(["status", "scale"])),
+      subresource: Schema.optionalKey(Schema.Literals(["status", "scale", "resize", "approval"])),
       dryRun: Schema.optionalKey(described(Schema.Boolean, "Whether the server only checks the patch.")),
+      as,
     },
     "kubectl patch",
   ),

@@ -40,6 +40,7 @@ export function commandOf(operation: ClusterOperation): Command {
         kind: "create",
         objects: operation.objects.map(asKubeObject),
         ...(operation.dryRun && { dryRun: true }),
+        ...(operation.as && { as: operation.as }),
       };
     case "replace":
       return { kind: "replace", object: asKubeObject(operation.object) };
@@ -68,8 +69,8 @@ export function commandOf(operation: ClusterOperation): Command {
     case "annotate":
       return { kind: operation.kind, ...nameOf(operation), values: operation.values };
     case "patch": {
-      const { type, patch, subresource, dryRun } = operation;
-      const options = { ...(subresource && { subresource }), ...(dryRun && { dryRun }) };
+      const { type, patch, subresource, dryRun, as } = operation;
+      const options = { ...(subresource && { subresource }), ...(dryRun && { dryRun }), ...(as && { as }) };
       return { kind: "patch", ...nameOf(operation), type, patch: patch as Json, ...options };
     }
     case "get": {

@@ -14,7 +14,7 @@ import { bypassesDisk } from "../etcd/disk-bypass.ts";
 import { quorumLost } from "../etcd/raft-members.ts";
 import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
 import { redactingReplacer } from "../scenario/secrets.ts";
-import { API_SERVER } from "./api-server-machine.ts";
+import { API_SERVER, API_SERVER_WITH_CEL } from "./api-server-machine.ts";
 import { digestMessage, digestState, messageDetail, messageGroup } from "./digest.ts";
 import { MEMBER } from "./member-machine.ts";
 import { ProcessConfigs } from "./process-configs.ts";
@@ -41,13 +41,16 @@ const MACHINES = {
   trafficClient,
 } satisfies Record<Kind, unknown> as unknown as Record<Kind, Machine<ClusterTypes>>;
 
+const MACHINES_WITH_CEL = { ...MACHINES, apiServer: API_SERVER_WITH_CEL as unknown as Machine<ClusterTypes> };
+
 /** The processes of a cluster, and their properties for the simulator. */
 export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
   const topology = topologyOf(spec);
   const configs = new ProcessConfigs(spec, topology);
   const processes: ProcessSpec<ClusterTypes>[] = [];
+  const machines = spec.config.apiServer.disableAdmissionPlugins === undefined ? MACHINES : MACHINES_WITH_CEL;
   const add = (host: string, id: string, config: ClusterTypes["config"]) =>
-    processes.push({ id, host, machine: MACHINES[config.kind], config });
+    processes.push({ id, host, machine: machines[config.kind], config });
   for (const [i, id] of topology.members.entries()) add(topology.memberHosts[i]!, id, configs.member(id));
   for (const [i, id] of topology.apiServers.entries()) add(topology.masters[i]!, id, configs.apiServer(id, i));
   for (const [i, id] of topology.managers.entries()) add(topology.masters[i]!, id, configs.controllerManager(id, i));

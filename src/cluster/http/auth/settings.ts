@@ -1,4 +1,4 @@
-import type { ClusterOptions } from "../../system/system.ts";
+import type { SystemSchema } from "../../scenario/schema.ts";
 
 /** What the API servers and the controllers of a cluster tell their clients. */
 interface ClusterSecrets {
@@ -12,7 +12,10 @@ interface ClusterSecrets {
  * Turns on all that belongs to service accounts and their roles: the default admission plugins, the built-in roles and
  * the other default objects, and the controllers of accounts, tokens and roles. Settings that the system has are kept.
  */
-export function withServiceAccounts<Options extends ClusterOptions>(system: Options, secrets: ClusterSecrets): Options {
+export function withServiceAccounts<Options extends typeof SystemSchema.Encoded>(
+  system: Options,
+  secrets: ClusterSecrets,
+): Options {
   const { config } = system;
   const { authority } = secrets;
   const apiServer = { disableAdmissionPlugins: [], defaultObjects: { authority }, ...config?.apiServer };
