@@ -3,6 +3,7 @@ import { type Policies, refuserOf } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting } from "../cluster/objects.ts";
+import { isJudgedRefusal } from "./admission/index.ts";
 import { type Admission, admissionListenersOf } from "./admissions.ts";
 import { versionsSince } from "./history.ts";
 import { isRefusedByPodSecurity } from "./pod-security-is-enforced.ts";
@@ -12,7 +13,7 @@ export const admissionRefusesWhenDue: ClusterProperty = {
   id: "apiserver/admission-refuses-when-due",
   kind: "always",
   summary:
-    "A new object is forbidden if its namespace is being deleted, or a limit range or a missing priority class refuses it; and otherwise only by a quota or by Pod Security.",
+    "A new object is forbidden if its namespace is being deleted, or a limit range or a missing priority class refuses it; and otherwise only by a quota, or by a check that has a property of its own.",
   source: "kubernetes reference, Admission Control: NamespaceLifecycle, LimitRanger, Priority, ResourceQuota",
   monitor(context) {
     const calls = callLedgerOf(context);
@@ -45,7 +46,7 @@ export const admissionRefusesWhenDue: ClusterProperty = {
 /** A kubelet may create only some objects, and a pod that states its priority must agree with its class. */
 function isForbiddenByPolicy({ call, request, response }: Admission): boolean {
   if (response.kind !== "status" || response.status.code !== 403 || call.user.startsWith("system:node:")) return false;
-  if (isRefusedByPodSecurity(response)) return false;
+  if (isRefusedByPodSecurity(response) || isJudgedRefusal(response.status.message)) return false;
   const spec = request.resource === "pods" ? (request.object as Pod).spec : undefined;
   return spec?.priority === undefined && spec?.preemptionPolicy === undefined;
 }

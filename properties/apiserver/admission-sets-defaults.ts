@@ -51,6 +51,8 @@ function podDifference({ priorityClasses }: Policies, due: Pod, stored: Pod): st
     (priority !== (own?.value ?? 0) || preemptionPolicy !== (own?.preemptionPolicy ?? "PreemptLowerPriority"))
   )
     return `the priority ${priority} with ${preemptionPolicy}, which is not that of its class`;
+  // A runtime class merges its own tolerations into these.
+  if ("runtimeClassName" in due.spec) return null;
   const { tolerations = [] } = due.spec;
   const added = [NOT_READY_TAINT, UNREACHABLE_TAINT]
     .filter(

@@ -1,6 +1,7 @@
 import type { ApiResponse, CreateRequest, PatchRequest } from "../../models/machinery/api.ts";
+import { runsPlugins } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
-import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { namespaceOf, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
@@ -11,6 +12,8 @@ import { differenceOf } from "./kinds/judge.ts";
 import type { KindRules, Value } from "./kinds/shape.ts";
 
 const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
+/** These plugins change new pods, and have properties of their own. */
+const POD_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PodTopologyLabels"];
 const RULES = new Map(KINDS.map((rules) => [resourceOfRules(rules).name, rules]));
 
 /**
@@ -44,7 +47,7 @@ export const dryRunsFollowTheRules: ClusterProperty = {
         if ((request.verb !== "create" && request.verb !== "patch") || !request.dryRun) return;
         if (context.processes.find(({ id }) => id === call.from)?.config.kind !== "kubectl") return;
         const rules = RULES.get(request.resource)!;
-        if ((rules.definition !== undefined && !defined.has(call)) || isChangedByOthers(calls.ledger, request)) return;
+        if ((rules.definition !== undefined && !defined.has(call)) || isChangedByOthers(context, request)) return;
         const reasons = verdictsOf(calls.ledger, rules, call, request).map(
           (due) => due && whyWrong(rules, due, response, request.verb === "create"),
         );
@@ -58,13 +61,17 @@ export const dryRunsFollowTheRules: ClusterProperty = {
   },
 };
 
-/** Webhooks may change any object, and limit ranges a new pod. */
+/** Webhooks may change any object, limit ranges and some plugins a new pod, and a default class a new Ingress. */
 function isChangedByOthers(
-  ledger: ClusterLedger,
+  context: ClusterContext,
   { verb, resource, namespace }: CreateRequest | PatchRequest,
 ): boolean {
+  const { ledger } = callLedgerOf(context);
+  if (hasWebhooks(ledger)) return true;
+  if (verb !== "create") return false;
+  if (resource === "ingresses.networking.k8s.io") return ledger.lastRevision("ingressclasses.networking.k8s.io") > 0;
   const hasRange = () => [...ledger.lastChanges("limitranges").keys()].some((key) => namespaceOf(key) === namespace);
-  return hasWebhooks(ledger) || (verb === "create" && resource === "pods" && hasRange());
+  return resource === "pods" && (hasRange() || POD_PLUGINS.some((name) => runsPlugins(context, name)));
 }
 
 /** The verdicts of which one must fit. A patch may have met any version since it was sent. */
@@ -76,7 +83,7 @@ function verdictsOf(
 ): readonly (Verdict | null)[] {
   if (request.verb === "create") return request.subresource === "" ? [verdictOfCreate(rules, request.object)] : [];
   const { type, subresource, resource, patch } = request;
-  if (type !== "merge" || subresource === "scale") return [];
+  if (type !== "merge" || (subresource !== "" && subresource !== "status")) return [];
   const key = resourceOfRules(rules).namespaced ? keyOfRequest(request) : request.name;
   return (versionsSince(ledger, resource, key, sentAt) ?? []).flatMap(({ object }) =>
     object === null ? [] : [verdictOfPatch(rules, object, patch, subresource === "status")],

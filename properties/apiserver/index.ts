@@ -1,4 +1,5 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { admissionProperties } from "./admission/index.ts";
 import { admissionRefusesWhenDue } from "./admission-refuses-when-due.ts";
 import { admissionSetsDefaults } from "./admission-sets-defaults.ts";
 import { bindingsAreChecked } from "./bindings-are-checked.ts";
@@ -73,5 +74,6 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   fullRangesAreFull,
   definitionsOutliveTheirObjects,
   definitionsSettle,
+  ...admissionProperties,
   ...apiServerSituations,
 ];

@@ -1,8 +1,9 @@
 import type { ApiResponse } from "../../models/machinery/api.ts";
 import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { POD_SECURITY_ENFORCE_LABEL } from "../../models/machinery/well-known.ts";
+import { runsPlugins } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
-import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf } from "../cluster/containers.ts";
 import { admissionListenersOf } from "./admissions.ts";
 import { versionsSince } from "./history.ts";
@@ -22,7 +23,12 @@ export const podSecurityIsEnforced: ClusterProperty = {
     const calls = callLedgerOf(context);
     admissionListenersOf(context).push(({ call, request, response, knownFrom }) => {
       const isRefused = isRefusedByPodSecurity(response);
-      if (request.resource !== "pods" || (response.kind !== "object" && !isRefused) || !isEnabled(context)) return;
+      if (
+        request.resource !== "pods" ||
+        (response.kind !== "object" && !isRefused) ||
+        !runsPlugins(context, "PodSecurity")
+      )
+        return;
       const namespaces = versionsSince(calls.ledger, "namespaces", request.namespace, knownFrom);
       if (namespaces === null) return;
       const met = strictestMet(request.object as Pod);
@@ -38,12 +44,6 @@ export const podSecurityIsEnforced: ClusterProperty = {
 
 export function isRefusedByPodSecurity(response: ApiResponse): boolean {
   return response.kind === "status" && response.status.message.includes("violates PodSecurity");
-}
-
-function isEnabled({ processes }: ClusterContext): boolean {
-  return processes.some(
-    ({ config }) => config.kind === "apiServer" && config.disableAdmissionPlugins?.includes("PodSecurity") === false,
-  );
 }
 
 function enforcedBy(namespace: KubeObject | null): number {

@@ -13,10 +13,19 @@ import type {
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
 import { BETA_STORAGE_CLASS_ANNOTATION, DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../models/machinery/well-known.ts";
+import type { ClusterContext } from "./cluster-property.ts";
 import { containersOf } from "./containers.ts";
 import type { ClusterLedger } from "./ledger.ts";
 import { requestOf } from "./objects.ts";
 import { isInScope, limitOf, milliOf, usageOf } from "./quota-usage.ts";
+
+/** Whether the API servers run the default admission plugins, and these among them. */
+export function runsPlugins({ processes }: ClusterContext, ...plugins: readonly string[]): boolean {
+  return processes.some(
+    ({ config }) =>
+      config.kind === "apiServer" && config.disableAdmissionPlugins?.some((name) => plugins.includes(name)) === false,
+  );
+}
 
 /** The objects that decide about the new objects of one namespace. */
 export interface Policies {
@@ -88,13 +97,17 @@ export function withDefaults(policies: Policies, object: KubeObject): KubeObject
   if (object.kind !== "PersistentVolumeClaim") return object;
   if ((claim.spec.storageClassName ?? claim.metadata.annotations?.[BETA_STORAGE_CLASS_ANNOTATION]) !== undefined)
     return object;
-  // The newest default class counts, and of two equally old ones the first by name.
-  const made = ({ metadata }: StorageClass) => metadata.creationTimestamp ?? "";
-  const [chosen] = policies.storageClasses
-    .filter(({ metadata }) => metadata.annotations?.[DEFAULT_STORAGE_CLASS_ANNOTATION] === "true")
-    .sort((a, b) => ((made(a) === made(b) ? a.metadata.name < b.metadata.name : made(a) > made(b)) ? -1 : 1));
+  const chosen = newestDefaultOf(policies.storageClasses, DEFAULT_STORAGE_CLASS_ANNOTATION);
   if (chosen === undefined) return object;
   return { ...claim, spec: { ...claim.spec, storageClassName: chosen.metadata.name } } as PersistentVolumeClaim;
+}
+
+/** The newest of the classes that an annotation marks as default, and of two equally old ones the first by name. */
+export function newestDefaultOf(classes: readonly KubeObject[], annotation: string): KubeObject | undefined {
+  const made = ({ metadata }: KubeObject) => metadata.creationTimestamp ?? "";
+  return classes
+    .filter(({ metadata }) => metadata.annotations?.[annotation] === "true")
+    .sort((a, b) => ((made(a) === made(b) ? a.metadata.name < b.metadata.name : made(a) > made(b)) ? -1 : 1))[0];
 }
 
 function podWithDefaults({ ranges, priorityClasses }: Policies, pod: Pod): Pod {

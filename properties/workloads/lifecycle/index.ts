@@ -1,5 +1,6 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { attachmentsFollowPods } from "./attachments-follow-pods.ts";
+import { attributesClassesAreProtected } from "./attributes-classes-are-protected.ts";
 import { claimsGetTheBestVolume } from "./claims-get-the-best-volume.ts";
 import { collectionFollowsPolicy } from "./collection-follows-policy.ts";
 import { evictionTaintsFollowReadiness } from "./eviction-taints-follow-readiness.ts";
@@ -30,6 +31,7 @@ export const lifecycleProperties: readonly ClusterProperty[] = [
   claimsGetTheBestVolume,
   volumesAreReclaimedByPolicy,
   attachmentsFollowPods,
+  attributesClassesAreProtected,
   leasesAreRespected,
   operatorStepsAreJustified,
 ];

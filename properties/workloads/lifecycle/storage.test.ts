@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { attachmentOf } from "../../../models/machinery/attachments.ts";
 import { type Loose, objectOf, podOf, withMeta } from "../../cluster/testing.ts";
 import { attachmentsFollowPods } from "./attachments-follow-pods.ts";
+import { attributesClassesAreProtected } from "./attributes-classes-are-protected.ts";
 import { claimsGetTheBestVolume } from "./claims-get-the-best-volume.ts";
 import { deleting, nodeOf, TermStory } from "./testing.ts";
 import { volumesAreReclaimedByPolicy } from "./volumes-are-reclaimed-by-policy.ts";
@@ -110,5 +111,34 @@ describe("attachments-follow-pods", () => {
     expect(story(nodeOf("a", "True"), user, attachment).after(3).violated).toBeNull();
     expect(story(nodeOf("a", "True"), user).after(3).violated).toMatch(/^has not attached volume of-2Gi to a/);
     expect(story(nodeOf("a", "True"), user, attachment).remove(user).after(3).violated).toMatch(/^has not detached/);
+  });
+});
+
+describe("attributes-classes-are-protected", () => {
+  const PROTECTION = "kubernetes.io/vac-protection";
+  const gold = objectOf("VolumeAttributesClass", "gold", {}, "storage.k8s.io/v1");
+  const going = deleting(gold, PROTECTION);
+  const user = objectOf("PersistentVolumeClaim", "data", { status: { currentVolumeAttributesClassName: "gold" } });
+  const story = (...objects: readonly Loose[]) =>
+    new TermStory(attributesClassesAreProtected, "volumeattributesclass-protection").put(...objects);
+
+  test("only a deleted class that nothing names is released", () => {
+    expect(story(going).asks("update", deleting(gold)).violated).toBeNull();
+    expect(story(user, going).asks("update", deleting(gold)).violated).toMatch(
+      /PersistentVolumeClaim default\/data names it/,
+    );
+    expect(story(gold).asks("update", gold).violated).toMatch(/which is not being deleted/);
+  });
+
+  test("violated when a class stays unprotected, or protected without a user", () => {
+    expect(story(user, going).after(5).violated).toBeNull();
+    expect(story(user, going).remove(user).after(5).violated).toMatch(/^has not released/);
+    expect(story(gold).after(5).violated).toMatch(/^has not protected/);
+  });
+
+  test("violated when a server that protects classes stores one without the finalizer", () => {
+    const run = story();
+    Object.assign(run.drill.process("api-1").config, { disableAdmissionPlugins: [], protectsAttributesClasses: true });
+    expect(run.put(gold).drill.violated).toBe("the new VolumeAttributesClass gold has no protection");
   });
 });

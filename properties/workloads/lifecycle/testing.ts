@@ -13,6 +13,7 @@ const WATCHED = [
   "serviceaccounts",
   CLUSTER_ROLES,
   "volumeattachments.storage.k8s.io",
+  "volumeattributesclasses.storage.k8s.io",
   "databases.example.com",
 ];
 const NOT_FOUND = { kind: "status", status: { status: "Failure", reason: "NotFound" } };

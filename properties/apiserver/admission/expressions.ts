@@ -1,0 +1,90 @@
+/** The expressions in CEL that generated runs use, each with its meaning (cel-spec, Language Definition). */
+import type { Value } from "../kinds/shape.ts";
+
+/** Null: the expression has no value, because its evaluation fails. */
+export type Truth = boolean | null;
+
+/** What a policy sees of a ConfigMap: the data of the object, of its old version and of its parameters. */
+export interface Seen {
+  readonly data: Value;
+  /** Null: the object is new. */
+  readonly old: Value;
+  /** Null: there are none. */
+  readonly params: Value;
+}
+
+/** Fails if an operand is missing. */
+function given(operands: readonly Value[], holds: (...values: Value[]) => Truth): Truth {
+  return operands.includes(undefined) ? null : holds(...operands);
+}
+
+const int = (text: string | undefined) => (/^\d+$/.test(text ?? "") ? Number(text) : undefined);
+const atMost = (left: Value, right: Value) => given([left, right], () => left <= right);
+const equal = (left: Value, right: Value) => given([left, right], () => left === right);
+
+/** A true side decides, even if the other one fails. */
+function or(left: Truth, right: Truth): Truth {
+  return left === true || right === true ? true : left === null || right === null ? null : false;
+}
+
+type Meanings<Input> = ReadonlyMap<string, (input: Input) => Truth>;
+
+/** These read nothing that a mutation writes. */
+export const CONDITIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth>([
+  ["object.data.tier == 'gold'", ({ data }) => equal(data.tier, "gold")],
+  ["!has(object.data.tier) || object.data.tier == 'gold'", ({ data }) => (data.tier ?? "gold") === "gold"],
+  ["int(object.data.copies) <= 3", ({ data }) => atMost(int(data.copies), 3)],
+  [
+    "int(object.data.copies) <= 3 || object.data.tier == 'gold'",
+    ({ data }) => or(atMost(int(data.copies), 3), equal(data.tier, "gold")),
+  ],
+  [
+    "oldObject == null || object.data.tier == oldObject.data.tier",
+    ({ data, old }) => old === null || equal(data.tier, old.tier),
+  ],
+]);
+
+/** Only a policy with parameters can have this one. */
+export const WITHIN_PARAMETER = "int(object.data.copies) <= int(params.data.most)";
+
+export const VALIDATIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth>([
+  ...CONDITIONS,
+  ["'team' in object.data", ({ data }) => "team" in data],
+  [WITHIN_PARAMETER, ({ data, params }) => atMost(int(data.copies), int(params?.most))],
+]);
+
+/** A mutation sets one key of the data. Each has a key of its own, so their order does not matter. */
+interface Mutation {
+  readonly type: "applyConfiguration" | "jsonPatch";
+  readonly key: string;
+  /** Undefined: the expression fails. */
+  readonly textOf: (seen: Seen) => string | undefined;
+}
+
+/** Only a policy with parameters can have this one. */
+export const COPY_PARAMETER = "Object{data: {'limit': params.data.most}}";
+
+export const MUTATIONS: ReadonlyMap<string, Mutation> = new Map<string, Mutation>([
+  ["Object{data: {'team': 'platform'}}", { type: "applyConfiguration", key: "team", textOf: () => "platform" }],
+  [
+    "[JSONPatch{op: 'add', path: '/data/rank', value: object.data.tier}]",
+    { type: "jsonPatch", key: "rank", textOf: ({ data }) => data.tier },
+  ],
+  [COPY_PARAMETER, { type: "applyConfiguration", key: "limit", textOf: ({ params }) => params?.most }],
+]);
+
+/** The rules of an object with the integers `floor`, `ceiling` and `stride`. Those with `oldSelf` are for updates. */
+export const RULES: Meanings<{ readonly self: Value; readonly oldSelf: Value }> = new Map<
+  string,
+  (input: Value) => Truth
+>([
+  ["self.floor <= self.ceiling", ({ self }) => atMost(self.floor, self.ceiling)],
+  ["!has(self.floor) || self.floor <= 3", ({ self }) => (self.floor ?? 0) <= 3],
+  [
+    "self.ceiling % self.stride == 0",
+    ({ self }) =>
+      given([self.ceiling, self.stride], (ceiling, stride) => (stride === 0 ? null : ceiling % stride === 0)),
+  ],
+  ["self.stride == 2 || self.floor <= 3", ({ self }) => or(equal(self.stride, 2), atMost(self.floor, 3))],
+  ["oldSelf.ceiling <= self.ceiling", ({ self, oldSelf }) => atMost(oldSelf.ceiling, self.ceiling)],
+]);

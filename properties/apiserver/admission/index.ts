@@ -1,0 +1,38 @@
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { certificatesNeedPermission } from "./certificates-need-permission.ts";
+import { claimsGrowOnlyIfAllowed } from "./claims-grow-only-if-allowed.ts";
+import { ingressesGetTheDefaultClass } from "./ingresses-get-the-default-class.ts";
+import { mutatingPoliciesAreApplied } from "./mutating-policies-are-applied.ts";
+import { parametersNeedReadAccess } from "./parameters-need-read-access.ts";
+import { ESCALATION, permissionsDoNotEscalate } from "./permissions-do-not-escalate.ts";
+import { ACCOUNTS, podsFollowTheirAccounts } from "./pods-follow-their-accounts.ts";
+import { podsFollowTheirRuntimeClasses, RUNTIME_CLASSES } from "./pods-follow-their-runtime-classes.ts";
+import { podsGetTheirTopology } from "./pods-get-their-topology.ts";
+import { preemptionPoliciesFollowClasses } from "./preemption-policies-follow-classes.ts";
+import { AUTHORIZATION, requestsAreAuthorized } from "./requests-are-authorized.ts";
+import { resizesFitTheirNodes } from "./resizes-fit-their-nodes.ts";
+import { validatingPoliciesAreEnforced } from "./validating-policies-are-enforced.ts";
+import { validationRulesAreEnforced } from "./validation-rules-are-enforced.ts";
+
+/** What RBAC, admission policies, rules in CEL and the default plugins must refuse or change, and what not. */
+export const admissionProperties: readonly ClusterProperty[] = [
+  requestsAreAuthorized,
+  permissionsDoNotEscalate,
+  parametersNeedReadAccess,
+  mutatingPoliciesAreApplied,
+  validatingPoliciesAreEnforced,
+  validationRulesAreEnforced,
+  podsFollowTheirAccounts,
+  podsFollowTheirRuntimeClasses,
+  podsGetTheirTopology,
+  preemptionPoliciesFollowClasses,
+  resizesFitTheirNodes,
+  claimsGrowOnlyIfAllowed,
+  ingressesGetTheDefaultClass,
+  certificatesNeedPermission,
+];
+
+/** Whether one of these properties judges the refusal of a new object in a namespace that has this message. */
+export function isJudgedRefusal(message: string): boolean {
+  return [AUTHORIZATION, ESCALATION, ACCOUNTS, RUNTIME_CLASSES].some(({ refusal }) => refusal!.test(message));
+}

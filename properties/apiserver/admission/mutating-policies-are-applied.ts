@@ -1,0 +1,28 @@
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { same } from "../../cluster/objects.ts";
+import { mutated, POLICY_PLUGINS } from "./policies.ts";
+import { type Check, monitorOf } from "./writes.ts";
+
+const MUTATING_POLICIES: Check = {
+  plugins: POLICY_PLUGINS,
+  resources: ["configmaps"],
+  refusal: /^policy ['"].*denied request/,
+  flawOf(write, known) {
+    const outcome = mutated(write, known);
+    return outcome && (outcome.denials[0] ?? null);
+  },
+  differenceOf(write, known) {
+    const [due, given] = [mutated(write, known)!.data, write.admitted.data ?? {}];
+    return same(due, given) ? null : `its data are ${JSON.stringify(given)}, where ${JSON.stringify(due)} are due`;
+  },
+};
+
+/** It knows policies for ConfigMaps with the expressions of generated runs, whose order does not matter. */
+export const mutatingPoliciesAreApplied: ClusterProperty = {
+  id: "apiserver/admission/mutating-policies-are-applied",
+  kind: "always",
+  summary:
+    "A write gets exactly the mutations of the bound policies that match it. A policy that cannot be evaluated denies it, unless it ignores failures.",
+  source: "kubernetes reference, Mutating Admission Policy; apiserver admission/plugin/policy/mutating",
+  monitor: monitorOf(MUTATING_POLICIES),
+};

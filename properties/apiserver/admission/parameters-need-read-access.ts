@@ -1,0 +1,32 @@
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { lackOf } from "./rbac.ts";
+import { monitorOf, registered } from "./writes.ts";
+
+const PHASES = ["validating", "mutating"];
+
+/** It knows new policies and bindings whose parameters are ConfigMaps, and bindings whose policy has none or is missing. */
+export const parametersNeedReadAccess: ClusterProperty = {
+  id: "apiserver/admission/parameters-need-read-access",
+  kind: "always",
+  summary: "A user may name parameters in a new admission policy or binding exactly if they may read them.",
+  source: "kubernetes pkg/registry/admissionregistration/*/authz.go",
+  monitor: monitorOf({
+    plugins: [],
+    resources: PHASES.flatMap((phase) =>
+      [`${phase}admissionpolicies`, `${phase}admissionpolicybindings`].map(registered),
+    ),
+    verb: "create",
+    refusal: /permission on (all objects of the referenced paramKind|the object referenced by paramRef)/,
+    flawOf({ request, user, asked }, known) {
+      const { paramKind, paramRef, policyName } = asked.spec;
+      if (paramKind === undefined && paramRef === undefined) return null;
+      const kind =
+        paramKind ?? known.get(request.resource.replace("policybindings", "policies"), policyName)?.spec.paramKind;
+      if (kind !== undefined && (kind.apiVersion !== "v1" || kind.kind !== "ConfigMap")) return undefined;
+      // A policy that comes later may have parameters of any kind.
+      const objects = kind === undefined ? { group: "*", resource: "*" } : { group: "", resource: "configmaps" };
+      const { name, namespace = "" } = paramRef ?? { name: "*" };
+      return lackOf(known, user, namespace, name ? { ...objects, verb: "get", name } : { ...objects, verb: "list" });
+    },
+  }),
+};

@@ -1,0 +1,74 @@
+import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { same } from "../../cluster/objects.ts";
+import { milliOf } from "../../cluster/quota-usage.ts";
+import type { Value } from "../kinds/shape.ts";
+import { absenceOf, type Check, type Known, monitorOf } from "./writes.ts";
+
+const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
+
+export const RUNTIME_CLASSES: Check = {
+  plugins: ["RuntimeClass"],
+  resources: ["pods"],
+  verb: "create",
+  refusal: /pod rejected: |conflict: runtimeClass/,
+  flawOf(write, known) {
+    const { runtimeClassName, overhead = {}, nodeSelector = {} } = write.asked.spec;
+    const chosen = classOf(runtimeClassName, known);
+    if (chosen === undefined) return absenceOf(`its runtime class ${runtimeClassName}`, write, known);
+    if (Object.keys(overhead).length > 0 && !same(amountsOf(overhead), amountsOf(chosen.overhead?.podFixed)))
+      return "it states another overhead than its runtime class";
+    const ofClass = chosen.scheduling?.nodeSelector ?? {};
+    const key = Object.keys(nodeSelector).find((key) => key in ofClass && ofClass[key] !== nodeSelector[key]);
+    return key === undefined ? null : `its node selector contradicts its runtime class in ${key}`;
+  },
+  differenceOf({ asked, admitted: { spec } }, known) {
+    const { overhead, scheduling = {} } = classOf(asked.spec.runtimeClassName, known);
+    if (!same(amountsOf(spec.overhead), amountsOf(overhead?.podFixed)))
+      return "it lacks the overhead of its runtime class";
+    if (!same(spec.nodeSelector ?? {}, { ...asked.spec.nodeSelector, ...scheduling.nodeSelector }))
+      return "its node selector is not its own together with that of its runtime class";
+    const due = [...(asked.spec.tolerations ?? []), ...(scheduling.tolerations ?? [])];
+    const given = spec.tolerations ?? [];
+    const taint = taintsNear([...due, ...given]).find((one) => tolerates(due, one) !== tolerates(given, one));
+    return taint === undefined
+      ? null
+      : `it ${tolerates(due, taint) ? "does not tolerate" : "tolerates"} ${JSON.stringify(taint)}`;
+  },
+};
+
+export const podsFollowTheirRuntimeClasses: ClusterProperty = {
+  id: "apiserver/admission/pods-follow-their-runtime-classes",
+  kind: "always",
+  summary:
+    "A new pod is refused exactly if its runtime class is missing, or it contradicts the class's overhead or node selector. It gets both, and tolerates what it or its class tolerates.",
+  source: "kubernetes concepts, Runtime Class; Pod Overhead; plugin/pkg/admission/runtimeclass",
+  monitor: monitorOf(RUNTIME_CLASSES),
+};
+
+/** A pod that names no class has an empty one. */
+function classOf(name: string | undefined, known: Known): Value {
+  return name === undefined ? {} : known.get("runtimeclasses.node.k8s.io", name);
+}
+
+function amountsOf(list: Readonly<Record<string, string>> = {}): object {
+  return Object.fromEntries(Object.entries(list).map(([name, quantity]) => [name, milliOf(quantity)]));
+}
+
+/** Taints that tell these tolerations apart. Another plugin adds tolerations for those of lost nodes. */
+function taintsNear(tolerations: readonly Value[]): readonly Value[] {
+  return tolerations
+    .filter(({ key }) => key !== NOT_READY_TAINT && key !== UNREACHABLE_TAINT)
+    .flatMap(({ key, value = "" }) =>
+      EFFECTS.flatMap((effect) => [value, `${value}-other`].map((value) => ({ key: key || "any", value, effect }))),
+    );
+}
+
+function tolerates(tolerations: readonly Value[], taint: Value): boolean {
+  return tolerations.some(
+    ({ key, operator, value = "", effect }) =>
+      (!key || key === taint.key) &&
+      (!effect || effect === taint.effect) &&
+      (operator === "Exists" || value === taint.value),
+  );
+}

@@ -1,0 +1,22 @@
+import { REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { monitorOf } from "./writes.ts";
+
+/** It does not judge the labels that a pod gets with its binding. */
+export const podsGetTheirTopology: ClusterProperty = {
+  id: "apiserver/admission/pods-get-their-topology",
+  kind: "always",
+  summary: "A pod that is created on a node gets that node's zone and region as labels, in place of its own.",
+  source: "kubernetes reference, Admission Control: PodTopologyLabels",
+  monitor: monitorOf({
+    plugins: ["PodTopologyLabels"],
+    resources: ["pods"],
+    verb: "create",
+    differenceOf({ asked, admitted }, known) {
+      const ofNode = known.get("nodes", asked.spec.nodeName ?? "")?.metadata.labels ?? {};
+      const dueOf = (label: string) => ofNode[label] ?? asked.metadata.labels?.[label];
+      const label = [ZONE_LABEL, REGION_LABEL].find((label) => admitted.metadata.labels?.[label] !== dueOf(label));
+      return label === undefined ? null : `its label ${label} is not ${dueOf(label) ?? "absent"}`;
+    },
+  }),
+};

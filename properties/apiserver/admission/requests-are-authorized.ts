@@ -1,0 +1,29 @@
+import { resourceNamed } from "../../../models/machinery/resources.ts";
+import { impersonatedUserOf } from "../../../models/machinery/users.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { lackOf } from "./rbac.ts";
+import { type Check, monitorOf } from "./writes.ts";
+
+export const AUTHORIZATION: Check = {
+  refusal: /User "[^"]*" cannot \w+ resource/,
+  flawOf({ request, user }, known) {
+    // Roles say nothing about kubectl's own user, and not everything about a node.
+    if (impersonatedUserOf(request) === undefined || user.groups.includes("system:nodes")) return undefined;
+    const { verb, subresource, name } = request;
+    const { group, namespaced } = resourceNamed(request.resource);
+    const resource = request.resource.replace(/\..*/, "") + (subresource && `/${subresource}`);
+    // The name of a new object is not known when its request is authorised.
+    if (verb === "create") return lackOf(known, user, namespaced ? request.namespace : "", { verb, group, resource });
+    const namespace = namespaced ? request.namespace : request.resource === "namespaces" ? name : "";
+    return lackOf(known, user, namespace, { verb, group, resource, name });
+  },
+};
+
+export const requestsAreAuthorized: ClusterProperty = {
+  id: "apiserver/admission/requests-are-authorized",
+  kind: "always",
+  summary:
+    "A request of `kubectl --as` is forbidden exactly if no role that is bound to its user, in its namespace or in the cluster, allows it.",
+  source: "kubernetes reference, Using RBAC Authorization; pkg/apis/rbac/v1/evaluation_helpers.go",
+  monitor: monitorOf(AUTHORIZATION),
+};

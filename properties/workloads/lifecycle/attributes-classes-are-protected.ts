@@ -1,0 +1,70 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { ATTRIBUTES_CLASSES, ATTRIBUTES_PROTECTION_FINALIZER } from "../../../models/machinery/well-known.ts";
+import { runsPlugins } from "../../cluster/admission.ts";
+import type { ClusterContext, ClusterProperty } from "../../cluster/cluster-property.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
+import { isDeleting, keyOf } from "../../cluster/objects.ts";
+import { expectInTime } from "./duties.ts";
+import { eachTerm, type Term } from "./terms.ts";
+import { hasFinalizer, versionOf } from "./views.ts";
+
+const CONTROLLER = "volumeattributesclass-protection";
+const USERS = ["persistentvolumes", "persistentvolumeclaims"];
+
+/** A volume or a claim. */
+interface User extends KubeObject {
+  readonly spec?: { readonly volumeAttributesClassName?: string };
+  readonly status?: {
+    readonly currentVolumeAttributesClassName?: string;
+    readonly modifyVolumeStatus?: { readonly targetVolumeAttributesClassName?: string };
+  };
+}
+
+const isProtected = (one: KubeObject) => hasFinalizer(one, ATTRIBUTES_PROTECTION_FINALIZER);
+
+/** The controller decides by its informers, so a class may go just after a claim has begun to name it. */
+export const attributesClassesAreProtected: ClusterProperty = {
+  id: "workloads/lifecycle/attributes-classes-are-protected",
+  kind: "always",
+  summary:
+    "A VolumeAttributesClass gets its finalizer, and loses it exactly when it is being deleted and no volume or claim names it.",
+  source: "kubernetes pkg/controller/volume/vacprotection; plugin/pkg/admission/storage/storageobjectinuseprotection",
+  monitor(context) {
+    clusterLedgerOf(context).on(ATTRIBUTES_CLASSES, ({ key, before, after, revision }) => {
+      if (before === null && after !== null && !isProtected(after) && protectsNewClasses(context))
+        context.violate(`the new VolumeAttributesClass ${key} has no protection`, { revision });
+    });
+    return eachTerm(watch)(context);
+  },
+};
+
+function protectsNewClasses(context: ClusterContext): boolean {
+  const isOn = context.processes.some(({ config }) => config.kind === "apiServer" && config.protectsAttributesClasses);
+  return isOn && runsPlugins(context, "StorageObjectInUseProtection");
+}
+
+function watch(term: Term): void {
+  const userOf = (name: string) =>
+    USERS.flatMap((resource) => term.views.all<User>(resource)).find(({ spec, status }) =>
+      [
+        spec?.volumeAttributesClassName,
+        status?.currentVolumeAttributesClassName,
+        status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
+      ].includes(name),
+    );
+  term.judge(CONTROLLER, (request) => {
+    if (request.verb !== "update" || isProtected(request.object)) return null;
+    const releases = `releases VolumeAttributesClass ${request.name}`;
+    if (!isDeleting(request.object)) return `${releases}, which is not being deleted`;
+    const user = userOf(request.name);
+    return user === undefined ? null : `${releases}, although ${user.kind} ${keyOf(user)} names it`;
+  });
+  expectInTime(term, CONTROLLER, [ATTRIBUTES_CLASSES, ...USERS], function* () {
+    for (const one of term.views.all(ATTRIBUTES_CLASSES)) {
+      const [{ name }, version] = [one.metadata, versionOf(one)];
+      if (!isDeleting(one) && !isProtected(one)) yield { what: `protected VolumeAttributesClass ${name}`, version };
+      if (isDeleting(one) && isProtected(one) && userOf(name) === undefined)
+        yield { what: `released VolumeAttributesClass ${name}, which nothing names`, version };
+    }
+  });
+}
