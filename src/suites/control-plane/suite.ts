@@ -2,6 +2,7 @@ import * as Schema from "effect/Schema";
 import { controlPlaneProperties } from "../../../properties/control-plane.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
+import { withApiRuns } from "../kubernetes/api-runs.ts";
 import { withCronJobsInFaultPhase } from "../kubernetes/features/batch/cron-phases.ts";
 import { clusterScenario } from "../kubernetes/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-base.ts";
@@ -25,6 +26,8 @@ export const controlPlaneSuite: ClusterSuite = {
   properties: controlPlaneProperties,
   ...CLUSTER_SUITE_BASE,
   arbitrary: (profile, given) =>
-    given === undefined ? clusterScenario(profile).map(withCronJobsInFaultPhase) : clusterScenario(profile, given),
+    given === undefined
+      ? withApiRuns(clusterScenario(profile).map(withCronJobsInFaultPhase), profile)
+      : clusterScenario(profile, given),
   excuse: (world) => lostProcessExemption(world.processes),
 };

@@ -12,6 +12,7 @@ import { type Area, emphasisedAreas } from "./areas.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
+import type { FeatureTable } from "./features/feature.ts";
 import { OPERATION_KINDS, SESSIONS, startReplicas } from "./operations.ts";
 import { overlay } from "./overlay.ts";
 import { quietSettings, REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
@@ -50,6 +51,8 @@ export interface GeneratorConfig {
   readonly workloadsMax?: number;
   /** The areas that a run with generated workloads emphasises. Left out: none. */
   readonly areas?: Arbitrary<readonly Area[]>;
+  /** The only features of a run, which emphasises them all. Left out: those of all suites with a cluster. */
+  readonly features?: FeatureTable;
 }
 
 /**
@@ -63,7 +66,7 @@ export function clusterScenario(
   config: GeneratorConfig = DEFAULT_CONFIG,
 ): Arbitrary<ClusterScenario> {
   const own = given === undefined ? null : planUserObjects(given);
-  return fc.noBias(swarm(profile, own, config)).chain((drawn) => scenarioIn(drawn, profile, own));
+  return fc.noBias(swarm(profile, own, config)).chain((drawn) => scenarioIn(drawn, profile, own, config.features));
 }
 
 /** Mostly small, because every process costs events. The suite `store` tests failures of members. */
@@ -157,7 +160,10 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
           episodes: episodesOf(areas, rest.episodes),
           size: sizeOf(areas, rest.size),
         })
-        .map((drawn) => ({ ...rest, ...drawn, emphasised: areas.flatMap(({ features }) => Object.keys(features)) })),
+        .map((drawn) => {
+          const tables = config.features === undefined ? areas.map(({ features }) => features) : [config.features];
+          return { ...rest, ...drawn, emphasised: tables.flatMap(Object.keys) };
+        }),
     );
 }
 
@@ -208,9 +214,14 @@ function systemOf({ size, pace, episodes, isQuiet }: Swarm, own: UserObjects | n
 /** Nodes that are large enough for the user's own pods. */
 const LARGE_NODE = { cpu: "64", memory: "256Gi", pods: 250 };
 
-function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Arbitrary<ClusterScenario> {
+function scenarioIn(
+  drawn: Swarm,
+  profile: Profile,
+  own: UserObjects | null,
+  features?: FeatureTable,
+): Arbitrary<ClusterScenario> {
   const base = { suite: "control-plane", system: systemOf(drawn, own) };
   const episodeIn = (context: ClusterEpisodeContext) => clusterEpisodeArbitrary(drawn.episodes, context);
   const generate = own === null ? withFeaturesAndChaos : withFaultsAndOperations;
-  return generate(base, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
+  return generate(base, drawn, episodeIn, profile, features) as Arbitrary<ClusterScenario>;
 }

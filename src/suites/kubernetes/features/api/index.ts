@@ -1,0 +1,23 @@
+import type { FeatureTable } from "../feature.ts";
+import { perturbed } from "../lifecycle/actions.ts";
+import { attributesClasses, growingClaims, ingressClasses, PROTECTION_WORK } from "./classes.ts";
+import { authorization, certificates, escalation, parameterAccess } from "./permissions.ts";
+import { placedPods, preemptionPolicies, runtimeClasses, serviceAccounts } from "./pods.ts";
+import { admissionPolicies, validationRules } from "./policies.ts";
+
+/** The features of runs without workloads, in which all default admission plugins are on. */
+export const API_FEATURES: FeatureTable = {
+  authorization: { weight: 2, forCluster: authorization },
+  escalation: { weight: 2, forCluster: escalation },
+  parameterAccess: { forCluster: parameterAccess },
+  certificates: { forCluster: certificates },
+  admissionPolicies: { weight: 2, forCluster: admissionPolicies },
+  validationRules: { weight: 2, forCluster: validationRules },
+  serviceAccounts: { weight: 2, forCluster: serviceAccounts },
+  runtimeClasses: { weight: 2, forCluster: runtimeClasses },
+  preemptionPolicies: { forCluster: preemptionPolicies },
+  placedPods: { forCluster: placedPods },
+  growingClaims: { forCluster: growingClaims },
+  ingressClasses: { forCluster: ingressClasses },
+  ...perturbed(PROTECTION_WORK, { attributesClasses: { weight: 2, forCluster: attributesClasses } }),
+};
