@@ -71,6 +71,18 @@ test("a gap hides a terminating pod from a program, and a stale server shows it 
   expect(run(fault("staleApiServer"), restart)).toEqual(["cleaner/sees-no-past", ["staleApiServer", "kill"]]);
 });
 
+test("a fault does not count if the change that it waits for never comes", () => {
+  const gap = {
+    kind: "watchGap",
+    atMs: 5000,
+    durationMs: 10_000,
+    resource: "pods",
+    when: "terminating",
+    name: "other",
+  };
+  expect(run([gap])).toEqual(["holds", []]);
+});
+
 test("generated runs have both faults, and can be simplified", () => {
   const drawn = Array.from({ length: 16 }, (_, run) =>
     sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, run),

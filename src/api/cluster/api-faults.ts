@@ -1,8 +1,10 @@
 import * as Schema from "effect/Schema";
+import type { ApiServerState } from "../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
-import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
+import { progressOf } from "../../cluster/api-faults/machine.ts";
 import { API_FAULTS } from "../../cluster/api-faults/schema.ts";
 import { resolveResource } from "../../cluster/kubectl/resources.ts";
 import { CommandError } from "../../cluster/kubectl/types.ts";
@@ -36,12 +38,27 @@ export function performApiFault(world: World<ClusterTypes>, operation: ApiFaultO
   try {
     const named =
       fault.resource === undefined ? fault : { ...fault, resource: resolveResource(view, fault.resource).name };
-    commandApiServers(world, { name: `${fault.kind}-${index}`, fault: named, lastsUs: Math.round(durationMs * 1000) });
-    world.countFault(fault.kind);
+    const [name, lastsUs] = [`${fault.kind}-${index}`, Math.round(durationMs * 1000)];
+    commandApiServers(world, { name, fault: named, lastsUs });
+    if (fault.when === undefined) world.countFault(fault.kind);
+    else countOnceBegun(world, name, fault.kind, world.now + lastsUs);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     world.tell(() => `fault ${fault.kind} finds no target`);
   }
+}
+
+const POLL_US = 250_000;
+
+/** Counts a fault that waits for the change of an object only if that change comes. */
+function countOnceBegun(world: World<ClusterTypes>, name: string, kind: string, untilUs: Micros): void {
+  const hasBegun = world.processes.some(
+    ({ config, state }) =>
+      config.kind === "apiServer" && state !== null && progressOf(state as ApiServerState, name)?.object != null,
+  );
+  if (hasBegun) world.countFault(kind);
+  else if (world.now >= untilUs) world.tell(() => `fault ${kind} finds no target`);
+  else world.schedule(Math.min(untilUs, world.now + POLL_US), () => countOnceBegun(world, name, kind, untilUs));
 }
 
 /** The programs start after this time. */
