@@ -87,7 +87,7 @@ describe("simpler configurations", () => {
     const seen = new Set<string>();
     for (let simpler = [...simplerScenarios(scenario)]; simpler.length > 0; simpler = [...simplerScenarios(scenario)]) {
       for (const { kubelet, controllers } of simpler.map(({ system }) => system.config)) {
-        const graceUs = controllers["node-lifecycle"]?.nodeMonitorGraceUs ?? 50_000_000;
+        const graceUs = Number(controllers["node-lifecycle"]?.["nodeMonitorGraceUs"] ?? 50_000_000);
         expect(kubelet.leaseRenewMs * 1000).toBeLessThan(graceUs);
       }
       scenario = simpler.at(-1)!;
