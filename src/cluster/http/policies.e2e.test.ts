@@ -220,3 +220,9 @@ test.each([
 ] as const)("a %s policy with %j is refused", (phase, spec, message) => {
   expect(bind(phase, "p", "pods", spec).body).toMatchObject({ code: 422, message: expect.stringContaining(message) });
 });
+
+test("a dry run of deleting a collection says that no policy has seen it", () => {
+  const { code, headers } = api.ask("DELETE", `${DEFAULT}/configmaps?dryRun=All`);
+  expect(code).toBe(200);
+  expect(String(headers["warning"])).toContain("admission does not see a dry run");
+});

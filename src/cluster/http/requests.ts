@@ -233,7 +233,9 @@ function toApiRequest(
       if (name !== "") return { ...call({ verb: "delete", ...at, options, dryRun: dryRun || isDry }), cascades };
       // Nothing is deleted, and the answer is what would be.
       if (dryRun || isDry)
-        return call({ verb: "list", ...at, ...selection, resourceVersion: "", resourceVersionMatch: "", ...ALL });
+        return call({ verb: "list", ...at, ...selection, resourceVersion: "", resourceVersionMatch: "", ...ALL }, [
+          "seatrial: admission does not see a dry run of deleting a collection, and might refuse the real request",
+        ]);
       return call({ verb: "deletecollection", resource: resource.name, namespace, ...selection, options });
     }
   }
