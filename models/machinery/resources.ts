@@ -1,4 +1,5 @@
 import type { ResourceName } from "./api.ts";
+import type { KubeObject } from "./kinds/index.ts";
 
 /** A resource of the API: its names, and its place in the store. */
 export interface ResourceInfo {
@@ -177,6 +178,20 @@ export function resourceOfKind(apiVersion: string, kind: string): ResourceInfo {
   const known = BY_KIND.get(kind);
   if (known !== undefined && known.apiVersion === apiVersion) return known;
   return { ...resourceNamed(regularResource(apiVersion, kind, true).name), kind, apiVersion };
+}
+
+/** The resource of an object. If its definition is among `others`, that says the plural, which need not be regular. */
+export function resourceAmong({ apiVersion, kind }: KubeObject, others: readonly KubeObject[]): ResourceName {
+  const { name: guess, group } = resourceOfKind(apiVersion, kind);
+  if (!group.includes(".")) return guess;
+  const defined = others.flatMap((other) => {
+    const { spec } = other as {
+      readonly spec?: { readonly group?: string; readonly names?: { readonly kind?: string } };
+    };
+    const isItsOwn = other.kind === "CustomResourceDefinition" && spec?.group === group && spec.names?.kind === kind;
+    return isItsOwn ? other.metadata.name : [];
+  });
+  return defined.includes(guess) ? guess : (defined[0] ?? guess);
 }
 
 /** `apps/v1` has the group `apps`; that of `v1` is empty (apimachinery schema.ParseGroupVersion). */

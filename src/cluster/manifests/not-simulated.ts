@@ -48,6 +48,7 @@ const NO_CONTROLLER = "no controller acts on it";
 export const IGNORED_FIELDS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   PodSpec: {
     runtimeClassName: "its overhead and its node selector are ignored",
+    resourceClaims: "pods start without their claims and devices",
     schedulingGroup: "each pod is scheduled on its own",
   },
   Lifecycle: { stopSignal: "containers get SIGTERM" },

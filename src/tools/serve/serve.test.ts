@@ -120,6 +120,19 @@ test("watches begin, and hear of Events, while the cluster is idle", () => {
   }
 });
 
+test("custom resources in the manifests get the plural and the scope of their definition", () => {
+  const schema = { openAPIV3Schema: { type: "object" } };
+  const versions = [{ name: "v1", served: true, storage: true, schema }];
+  const spec = { group: "example.com", scope: "Cluster", names: { kind: "Gateway", plural: "gateways" }, versions };
+  const type = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition" };
+  const definition = { ...type, metadata: { name: "gateways.example.com" }, spec };
+  const gateway = { apiVersion: "example.com/v1", kind: "Gateway", metadata: { name: "a", namespace: "default" } };
+  const { cluster } = new TestCluster({ nodes: 0 }, "ahead", [definition, gateway]);
+  cluster.pass(cluster.world.now + 100_000);
+  const stored = cluster.objects("gateways.example.com").map(({ metadata }) => [metadata.name, metadata.namespace]);
+  expect(stored).toEqual([["a", undefined]]);
+});
+
 test("a controller whose pods are refused says so in one Event", () => {
   const served = new TestCluster({ nodes: 1 });
   const template = { ...web.spec.template, spec: { ...web.spec.template.spec, priorityClassName: "absent" } };

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
-import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { resourceAmong } from "../../../models/machinery/resources.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
 import { NOT_READY_TAINT } from "../../../models/machinery/well-known.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
@@ -40,7 +40,7 @@ export function startServedCluster(
   const unique = new Map([...surroundings, ...objects].map((object) => [identityOf(object), object]));
   cluster.hasEvents = true;
   for (const definition of controlCrds()) createObject(cluster, definition);
-  const refusals = inOrder([...unique.values()]).flatMap((object) => createObject(cluster, object));
+  const refusals = inOrder([...unique.values()]).flatMap((object) => createObject(cluster, object, objects));
   return Object.assign(cluster, { refusals });
 }
 
@@ -65,11 +65,14 @@ function inOrder(objects: readonly KubeObject[]): readonly KubeObject[] {
   return inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
 }
 
-/** Creates an object. Returns why the API refuses it, if it does. */
-function createObject(cluster: ServedCluster, object: KubeObject): readonly string[] {
-  const { name: resource } = resourceOfKind(object.apiVersion, object.kind);
+/** Creates an object, whose definition may be among `others`. Returns why the API refuses it, if it does. */
+function createObject(
+  cluster: ServedCluster,
+  object: KubeObject,
+  others: readonly KubeObject[] = [],
+): readonly string[] {
   const at = {
-    resource,
+    resource: resourceAmong(object, others),
     namespace: object.metadata.namespace ?? "",
     name: "",
     subresource: "",
