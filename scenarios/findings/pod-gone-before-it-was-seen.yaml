@@ -41,15 +41,20 @@ edits:
         if (expected?.creations > 0) {
           const made = [...(expected.made ?? []), keyOf(written)];
           turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, keyOf(owner), { ...expected, made }) };
-          turn.enqueue(keyOf(owner));
+          turn.enqueue((owner.kind === "ReplicationController" ? "cache:" : "") + keyOf(owner));
         }
-  # No retry brings a ReplicationController back when its cache is up to date.
+  # A ReplicationController does not wait for its cache, so a key of its own does. More syncs would hide other bugs.
   - file: models/controllers/replicaset/sync.ts
-    find: |2
-        if (stale !== null && of === REPLICA_SETS) {
-    replace: |2
-        if (stale !== null && of !== REPLICA_SETS) turn.enqueueAfter(key, 1_000_000);
-        if (stale !== null && of === REPLICA_SETS) {
+    find: |
+      of = REPLICA_SETS): ReplicaSetOutcome {
+    replace: |
+      of = REPLICA_SETS): ReplicaSetOutcome {
+        if (key.startsWith("cache:")) {
+          const [{ expectations }, set] = [turn.state, key.slice("cache:".length)];
+          if (awaitOwnWrites(turn, set) !== null) return { kind: "after", us: 1_000_000 };
+          if (turn.state.expectations !== expectations) turn.enqueue(set);
+          return DONE;
+        }
   # The list of those pods outlives the other changes of an expectation.
   - file: models/machinery/client/expectations.ts
     find: "creations: old.creations - count,"
