@@ -7,13 +7,13 @@ const labels = { app: "web" };
 const set = objectOf("ReplicaSet", "web", { spec: { selector: { matchLabels: labels } } });
 const spec = { scaleTargetRef: { kind: "ReplicaSet", name: "web" } };
 
-/** The autoscaler scales down every six seconds, each time this long after a pod has become ready. */
-function scaledDown(times: number, readySeconds: number): ClusterDrill {
+/** The autoscaler scales down every six seconds, each time this long after the readiness of a pod has changed. */
+function scaledDown(times: number, readySeconds: number, ready = "True"): ClusterDrill {
   const drill = new ClusterDrill(writesCease).after(100).put(set);
   drill.put(objectOf("HorizontalPodAutoscaler", "web", { spec }));
   for (let i = 0; i < times; i++) {
     const lastTransitionTime = timeOf(drill.after(6).now - readySeconds * 1_000_000);
-    const conditions = [{ type: "Ready", status: "True", lastTransitionTime }];
+    const conditions = [{ type: "Ready", status: ready, lastTransitionTime }];
     drill.put(podOf("a", { owner: set, labels, status: { conditions } }));
     const status = { currentReplicas: 2, desiredReplicas: 1, lastScaleTime: timeOf(drill.now) };
     drill.put(objectOf("HorizontalPodAutoscaler", "web", { spec, status }));
@@ -27,4 +27,9 @@ test("a workload is exempt while its autoscaler keeps removing pods that warm up
   expect(scaledDown(3, 1).after(61).exemptions).toEqual([]);
   expect(scaledDown(2, 1).pending).toMatch(/was written/);
   expect(scaledDown(3, 20).pending).toMatch(/was written/);
+});
+
+test("and while it keeps removing pods that fail their probes for longer than the window of the metrics", () => {
+  expect(scaledDown(3, 20, "False").pending).toBeNull();
+  expect(scaledDown(2, 20, "False").pending).toMatch(/was written/);
 });

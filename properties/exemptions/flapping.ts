@@ -4,7 +4,7 @@ import type { Deployment, HorizontalPodAutoscaler, KubeObject, Pod } from "../..
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf } from "../cluster/desired.ts";
 import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
-import { conditionOf, joinKey, keyOf, microsOf, same, selects } from "../cluster/objects.ts";
+import { conditionOf, isReady, joinKey, keyOf, microsOf, phaseOf, same, selects } from "../cluster/objects.ts";
 
 /** An autoscaler that has not scaled down for this long has come to rest. */
 const RECENT_US: Micros = 60_000_000;
@@ -16,6 +16,7 @@ const REPETITIONS = 3;
  * Finds the workloads whose autoscaler flaps. A pod that has just become ready takes its share of the load, but its CPU
  * is not counted yet (replica_calculator.go, groupPods). With a stabilization window that is shorter than this warm-up,
  * the autoscaler removes the pod, and adds another one when the load is back (concepts, Horizontal Pod Autoscaling).
+ * The same happens if each new pod fails its probes for a while, because a pod that is not ready gets no load.
  */
 export class Flapping {
   readonly #context: ClusterContext;
@@ -52,13 +53,14 @@ export class Flapping {
     return streak !== undefined && this.#context.now() - streak.atUs <= RECENT_US ? streak.count : 0;
   }
 
-  /** Whether the readiness of a pod of the target had changed within one window of the metrics before this time. */
+  /** Whether a pod of the target runs but is not ready, or its readiness had changed within one window of the metrics. */
   #warmsUp({ metadata, spec }: Deployment, wall: Micros): boolean {
     const config = this.#context.processes.find(({ config }) => config.kind === "controllerManager")?.config;
     const settings = config?.kind === "controllerManager" ? config.settings?.["horizontal-pod-autoscaler"] : undefined;
     const { metricWindowUs } = { ...AUTOSCALER_DEFAULTS, ...settings };
     return [...this.#ledger.all<Pod>("pods").values()].some(({ object: pod }) => {
       if (pod.metadata.namespace !== metadata.namespace || !selects(spec.selector, pod.metadata.labels)) return false;
+      if (phaseOf(pod) === "Running" && !isReady(pod)) return true;
       const changed = conditionOf(pod.status?.conditions, "Ready")?.lastTransitionTime;
       return changed !== undefined && wall < microsOf(changed) + metricWindowUs;
     });
