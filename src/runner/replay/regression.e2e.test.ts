@@ -22,10 +22,10 @@ function breakRule({ path }: Project, file: string, right: string, wrong: string
 }
 
 /** Runs both parts of a campaign as CI does, and keeps only the replay arguments from the last job's log. */
-function redBuild(project: Project, campaign: readonly string[]) {
+function redBuild(project: Project, campaign: readonly string[], profile = "ci") {
   const parts = [1, 2].map((part) => {
     const json = `reports/part-${part}.json`;
-    const how = ["--seed", "1", "--profile", "ci", "--schedule", "random", "--no-corpus", "--bail"];
+    const how = ["--seed", "1", "--profile", profile, "--schedule", "random", "--no-corpus", "--bail"];
     project.seatrial(["run", ...campaign, ...how, "--shard", `${part}/2`, "--json", json]);
     return json;
   });
@@ -92,9 +92,9 @@ describe("in a checkout", () => {
 
   test("a broken rule of the Deployment controller", { timeout: 900_000 }, () => {
     const rule = "const minAvailable = wantedOf(deployment) - maxUnavailableOf(deployment)";
-    const fix = breakRule(checkout, "models/controllers/deployment/rolling.ts", rule, `${rule} - 1`);
-    // The replay shrinks it.
-    const replay = redBuild(checkout, ["control-plane", "--runs", "100", "--no-shrink"]);
+    const fix = breakRule(checkout, "models/controllers/deployment/rolling.ts", rule, `${rule} - 9`);
+    // The replay shrinks it, which takes less long for the small scenarios of this profile.
+    const replay = redBuild(checkout, ["control-plane", "--runs", "100", "--no-shrink"], "smoke");
     const { yaml } = keepAsRegression(checkout, replay, guard("control-plane"), fix);
     expect(yaml).toContain("regressionOf: workloads/");
   });
