@@ -41,6 +41,14 @@ describe("a generated scenario", () => {
     }
   });
 
+  test("has time to converge after all its locks were held one after another", () => {
+    for (const { workload, phases } of scenarios) {
+      const holdingMs = workload.reduce((sum, one) => sum + (one.kind === "lock" ? one.holdMs : 0), 0);
+      expect(phases.settleMs).toBeGreaterThanOrEqual(Math.max(60_000, holdingMs + 30_000));
+    }
+    expect(share(({ phases }) => phases.settleMs > 60_000)).toBeGreaterThan(0);
+  });
+
   test("keeps within its profile, and lists its actions in the order of their times", () => {
     for (const { workload, faults, phases } of scenarios) {
       expect(phases.chaosMs).toBeGreaterThanOrEqual(3000);

@@ -142,7 +142,20 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
     ...scenario,
     workload: workloadOf(scenario.workload, drawn),
     faults: scenario.faults.map((fault) => withClients(fault, scope.clients)),
+    phases: { ...scenario.phases, settleMs: settleMsFor(scenario.phases.settleMs, scenario.workload) },
   }));
+}
+
+/**
+ * A session does one thing at a time, and contenders for a lock take turns. So after the heal, new calls may wait for all
+ * locks and leases to be held one after another. Half of the usual limit is left after that.
+ */
+function settleMsFor(usualMs: number, workload: readonly StoreOperation[]): number {
+  const holdingMs = workload.reduce(
+    (sum, one) => sum + ("holdMs" in one ? one.holdMs : "keepMs" in one ? one.keepMs : 0),
+    0,
+  );
+  return Math.max(usualMs, usualMs / 2 + holdingMs);
 }
 
 function workloadOf(drawn: readonly StoreOperation[], { system, chaosMs }: Swarm): StoreOperation[] {
