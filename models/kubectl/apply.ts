@@ -2,7 +2,7 @@ import type { ApiResponse, Status } from "../machinery/api.ts";
 import { createRequest, getRequest, patchRequest } from "../machinery/client/requests.ts";
 import type { Json, KubeObject } from "../machinery/kinds/index.ts";
 import { annotationOf, withMeta } from "../machinery/meta.ts";
-import { KNOWN_RESOURCES, resourceOfKind } from "../machinery/resources.ts";
+import { KNOWN_RESOURCES, resourceAmong, resourceOfKind } from "../machinery/resources.ts";
 import { failureOf, isAlreadyExists, isConflict, isNotFound, objectOf } from "../machinery/status.ts";
 import { impersonating } from "../machinery/users.ts";
 import { LAST_APPLIED_ANNOTATION as LAST_APPLIED } from "../machinery/well-known.ts";
@@ -65,7 +65,9 @@ export const create: CommandRules<Create> = {
 function afterReading(command: Apply, stage: ObjectStage, response: ApiResponse, turn: KubectlTurn): Outcome {
   const { index, refused } = stage;
   const manifest = inNamespace(command.objects[index]!);
-  if (isNotFound(response)) return ask(createRequest(withLastApplied(manifest)), { ...stage, at: "creating" });
+  const resource = resourceAmong(manifest, command.objects);
+  if (isNotFound(response))
+    return ask({ ...createRequest(withLastApplied(manifest)), resource }, { ...stage, at: "creating" });
   const current = objectOf<KubeObject>(response);
   if (current === null) return finished(response);
   const patch = applyPatch(manifest, current);
@@ -75,7 +77,7 @@ function afterReading(command: Apply, stage: ObjectStage, response: ApiResponse,
   }
   const { name, namespace = "" } = manifest.metadata;
   const type = isKnown(manifest) ? "strategic" : "merge";
-  const request = patchRequest(resourceOf(manifest), namespace, name, patch, { type });
+  const request = patchRequest(resource, namespace, name, patch, { type });
   return ask(request, { ...stage, at: "patching" });
 }
 
@@ -105,13 +107,15 @@ function readObject(command: Apply, index: number, refused: Status | null): Outc
   const object = command.objects[index];
   if (object === undefined) return ended(refused);
   const { name, namespace = "" } = inNamespace(object).metadata;
-  return ask(getRequest(resourceOf(object), namespace, name), { kind: "object", index, at: "reading", refused });
+  const resource = resourceAmong(object, command.objects);
+  return ask(getRequest(resource, namespace, name), { kind: "object", index, at: "reading", refused });
 }
 
 function createObject(command: Create, index: number, refused: Status | null): Outcome {
   const object = command.objects[index];
   if (object === undefined) return ended(refused);
-  const request = { ...createRequest(inNamespace(object)), dryRun: command.dryRun ?? false };
+  const resource = resourceAmong(object, command.objects);
+  const request = { ...createRequest(inNamespace(object)), resource, dryRun: command.dryRun ?? false };
   return ask(impersonating(command.as, request), { kind: "object", index, at: "creating", refused });
 }
 
@@ -126,10 +130,6 @@ function ended(refused: Status | null): Outcome {
 function unlessRetried(response: ApiResponse, at: string): Outcome | null {
   if (at === "creating" && isNotFound(response)) return { kind: "again", note: note.serverBusy };
   return isTransient(failureOf(response)!) ? finished(response) : null;
-}
-
-function resourceOf(object: KubeObject): string {
-  return resourceOfKind(object.apiVersion, object.kind).name;
 }
 
 /** Whether the object is of a built-in kind. Custom resources have no strategic merge. */

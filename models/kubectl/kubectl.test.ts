@@ -32,6 +32,17 @@ describe("apply", () => {
     expect(JSON.parse(annotationOf(webOf(desk)!, LAST_APPLIED)!).spec.replicas).toBe(3);
   });
 
+  test.each(["apply", "create"] as const)("%s takes the plural from a definition among its objects", (kind) => {
+    const type = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition" };
+    const spec = { group: "example.com", names: { kind: "Gateway" } };
+    const definition = { ...type, metadata: { name: "gateways.example.com" }, spec };
+    const gateway = { apiVersion: "example.com/v1", kind: "Gateway", metadata: { name: "a" } };
+    const desk = new Desk();
+    desk.ask({ kind, objects: [definition, gateway] });
+    expect(desk.requestTexts().at(-1)).toBe("create gateways.example.com");
+    expect(desk.requestTexts().join()).not.toContain("gatewaies");
+  });
+
   test("changes only what differs, and sends no patch if nothing does", () => {
     const desk = new Desk();
     desk.ask({ kind: "apply", objects: [deployment(3)] });
