@@ -6,7 +6,7 @@ import { RULES } from "./expressions.ts";
 import { monitorOf, type Write } from "./writes.ts";
 
 /** The custom resource to which generated runs give rules, on its spec and its status. */
-export const GAUGES = "gauges.example.com";
+const GAUGES = "gauges.example.com";
 
 /** It knows the rules of generated runs. `upstream/custom-resources` compares others with a real server. */
 export const validationRulesAreEnforced: ClusterProperty = {
