@@ -7,6 +7,8 @@ const FOLDERS = "{src,models,properties,scenarios,test,upstream,bench}";
 const END_TO_END = `${FOLDERS}/**/*.e2e.test.ts`;
 
 const isCounting = process.argv.includes("--coverage") || process.env["SEATRIAL_TEST_COVERAGE"] === "1";
+/** The projects inherit the setting below, and vitest prefers that of a project to its command line. */
+const hasWorkersOption = process.argv.some((word) => /^--max-?workers\b/i.test(word));
 
 export default defineConfig({
   // Examples import seatrial by its name.
@@ -14,9 +16,11 @@ export default defineConfig({
   test: {
     reporters: ["default", new SkipReporter(process.env["SEATRIAL_TEST_STRICT"] === "1")],
     testTimeout: 60_000,
+    // The end-to-end tests remove some dozens of projects that have installed the package.
+    teardownTimeout: 120_000,
     provide: { isCounting },
     // By default, one processor is left to others: with two, only one would work.
-    maxWorkers: "100%",
+    ...(!hasWorkersOption && { maxWorkers: "100%" }),
     projects: [
       {
         extends: true,
