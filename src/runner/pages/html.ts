@@ -6,6 +6,7 @@ import type { HistoriesResult } from "../../harness/histories.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
+import { BUILT_IN_NAMES } from "../../loader/suites.ts";
 import type { StoryLine } from "../../narration/story.ts";
 import { escapeXml } from "../../reporters/junit.ts";
 import { type CheckData, describeProperties, type PageData } from "../../web/data.ts";
@@ -40,7 +41,7 @@ export interface RunSource {
 const APP = `${PROJECT_ROOT}/src/web/app`;
 
 /**
- * One file that holds a scenario and the whole simulator. It runs the scenario when it is opened, without a network.
+ * One file that holds a scenario, its suite and the simulator. It runs the scenario when it is opened, without a network.
  * Programs, and suites that import modules of Node, cannot do that: their page holds the run. So does the page of a
  * suite whose source may hold a Secret.
  */
@@ -51,7 +52,7 @@ export async function renderRunPage(
   const own = await userFilesOf(modules, scenario);
   const needsRecording =
     programProcessesOf(suite, scenario).length > 0 || own.some(({ mayHoldSecret }) => mayHoldSecret);
-  const simulator = needsRecording ? null : await simulatorWith(modules, bug);
+  const simulator = needsRecording ? null : await simulatorWith(suite.name, modules, bug);
   const run =
     simulator === null
       ? recordedRun(suite, await record(), own)
@@ -83,10 +84,14 @@ function recordedRun({ properties }: AnySuite, recorded: PackedRecording, own: r
 }
 
 /** The simulator with the user's own modules; null: they import what no browser has. */
-async function simulatorWith(modules: readonly string[], bug: PatchedBug | null): Promise<SimulatorBundle | null> {
+async function simulatorWith(
+  suite: string,
+  modules: readonly string[],
+  bug: PatchedBug | null,
+): Promise<SimulatorBundle | null> {
   if (modules.length > 0 && (await importNode(modules))) return null;
   try {
-    return await bundleSimulator(simulating(modules), bug === null ? [] : [bug.patch]);
+    return await bundleSimulator(simulating(suite, modules), bug === null ? [] : [bug.patch]);
   } catch (error) {
     if (modules.length === 0) throw error;
     return null;
@@ -194,14 +199,18 @@ const ONLY_SHOWN = `
   import { startRunPage } from "${APP}/main.tsx";
   startRunPage([], ${DATA});`;
 
-/** Starts the page with all suites, those of the user first. The same script serves every page. */
-function simulating(modules: readonly string[]): string {
+/** Starts the page with the suites of the user, or else the built-in one. The same script serves every page of a suite. */
+function simulating(suite: string, modules: readonly string[]): string {
+  const exported = `${suite.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())}Suite`;
+  const builtIn = BUILT_IN_NAMES.includes(suite)
+    ? `import { ${exported} as builtIn } from "${PROJECT_ROOT}/src/suites/${suite}/suite.ts";`
+    : "const builtIn = [];";
   const own = modules.map((module, i) => `import * as own${i} from ${JSON.stringify(resolve(module))};`);
   return `
     ${own.join("\n")}
     import { takeSimulations } from "${PROJECT_ROOT}/src/api/registry.ts";
-    import { SUITES } from "${PROJECT_ROOT}/src/suites/index.ts";
+    ${builtIn}
     import { startRunPage } from "${APP}/main.tsx";
     const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeSimulations()];
-    startRunPage([...own, ...SUITES], ${DATA}, ${PROBES_GLOBAL});`;
+    startRunPage(own.concat(builtIn), ${DATA}, ${PROBES_GLOBAL});`;
 }

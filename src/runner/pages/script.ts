@@ -97,6 +97,7 @@ function edited(patches: readonly Patch[]): Plugin {
   return {
     name: "edits",
     setup(bundler) {
+      if (sources.size === 0) return;
       bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const contents = sources.get(path);
         return contents === undefined ? undefined : { contents, loader: "ts" };
@@ -129,7 +130,8 @@ const NEEDS_NODE = `module.exports = new Proxy({}, {
 const withoutNode: Plugin = {
   name: "without-node",
   setup(bundler) {
-    bundler.onResolve({ filter: /^(\.|file:)/ }, ({ path, resolveDir }) => {
+    // Each import that passes the filter costs a message from esbuild's process, and there are thousands.
+    bundler.onResolve({ filter: /^(\.|file:).*(sandbox\/|cluster\/|\/files)/ }, ({ path, resolveDir }) => {
       const file = relative(PROJECT_ROOT, path.startsWith("file:") ? fileURLToPath(path) : resolve(resolveDir, path));
       return /^(dist\/)?src\/(sandbox\/|api\/cluster\/|cluster\/manifests\/files)/.test(file)
         ? { path, namespace: NEEDS_NODE_NAMESPACE }
