@@ -21,24 +21,41 @@ export function withoutDefaults(suite: AnySuite, scenario: Scenario): Fields {
   const root = JSON.parse(JSON.stringify(scenario)) as Fields;
   const whole = decodedText(suite, root);
   if (whole === null) return root;
-  // Each list is tried with one element at a time, so that the cost grows with the size of the scenario, not its
-  // square.
+  // Each list is tried with one element at a time, in the smallest scenario that fits the schema, so that the cost
+  // grows with the size of the scenario, not its square.
   const lists = { faults: root["faults"] as Fields[], workload: root["workload"] as Fields[] };
   const frame: Fields = { ...root, faults: [], workload: [] };
-  prune(suite, frame);
+  pruneDefaults(suite, frame, frame);
+  const smallest = structuredClone(frame);
+  prune(smallest, () => validate(suite.schema, smallest).kind === "fits");
   const short: Fields = { ...frame };
   for (const [name, elements] of Object.entries(lists)) {
-    for (const element of elements) prune(suite, { ...frame, [name]: [element] }, element);
+    for (const element of elements) pruneDefaults(suite, { ...smallest, [name]: [element] }, element);
     if (elements.length > 0) short[name] = elements;
   }
   return decodedText(suite, short) === whole ? short : (JSON.parse(JSON.stringify(scenario)) as Fields);
 }
 
 /** Removes from `part` every field without which `root` still decodes to the same value. */
-function prune(suite: AnySuite, root: Fields, part: unknown = root, expected = decodedText(suite, root)): void {
-  if (expected === null || typeof part !== "object" || part === null) return;
+function pruneDefaults(suite: AnySuite, root: Fields, part: Fields): void {
+  const expected = decodedText(suite, root);
+  if (expected === null) return;
+  prune(part, () => {
+    const checked = validate(suite.schema, root);
+    // Sorting the keys takes most of the time, and does not change the length.
+    return (
+      checked.kind === "fits" &&
+      JSON.stringify(checked.value).length === expected.length &&
+      canonical(checked.value) === expected
+    );
+  });
+}
+
+/** Removes one field after the other, at any depth, and puts it back unless the result is acceptable. */
+function prune(part: unknown, isAcceptable: () => boolean): void {
+  if (typeof part !== "object" || part === null) return;
   if (Array.isArray(part)) {
-    for (const element of part) prune(suite, root, element, expected);
+    for (const element of part) prune(element, isAcceptable);
     return;
   }
   // No schema fills in the fields of a Kubernetes object.
@@ -47,9 +64,9 @@ function prune(suite: AnySuite, root: Fields, part: unknown = root, expected = d
   // A field that is put back stands last. Every needed field is, so they keep their order.
   for (const [key, value] of Object.entries(fields)) {
     delete fields[key];
-    if (decodedText(suite, root) === expected) continue;
+    if (isAcceptable()) continue;
     fields[key] = value;
-    prune(suite, root, value, expected);
+    prune(value, isAcceptable);
   }
 }
 
