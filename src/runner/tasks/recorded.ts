@@ -1,6 +1,6 @@
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { isProgramConfig } from "../../sandbox/node/machine.ts";
+import { isProgramConfig } from "../../sandbox/node/program-config.ts";
 import { type PackedRecording, type ProcessSnapshot, packRecording, recordRun } from "../../web/recording.ts";
 import { redactorFor } from "./redaction.ts";
 

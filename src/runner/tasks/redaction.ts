@@ -5,7 +5,7 @@ import { type RunResult, runScenario, type Violation } from "../../harness/run.t
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { Redactor } from "../../narration/redactor.ts";
-import { isProgramConfig } from "../../sandbox/node/machine.ts";
+import { isProgramConfig } from "../../sandbox/node/program-config.ts";
 import type { PageData } from "../../web/data.ts";
 
 /**

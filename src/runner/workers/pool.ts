@@ -5,7 +5,6 @@ import type { MessagePort } from "node:worker_threads";
 import { Piscina } from "piscina";
 import type { BatchResult } from "../../harness/campaign.ts";
 import type { FileHits } from "../../sandbox/node/counters.ts";
-import { coverSources } from "../../sandbox/node/coverage.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
 import type { PatchedBug, PatchedFinding } from "../tasks/judge.ts";
@@ -109,6 +108,7 @@ export class WorkerPool implements TaskRunner {
   async close(): Promise<void> {
     await this.#piscina.destroy();
     const { NODE_V8_COVERAGE: coverage } = process.env;
-    if (coverage !== undefined && coverage !== "") coverSources(coverage, process.pid);
+    if (coverage === undefined || coverage === "") return;
+    (await import("../../sandbox/node/coverage.ts")).coverSources(coverage, process.pid);
   }
 }

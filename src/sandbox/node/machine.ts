@@ -18,6 +18,8 @@ import { captureCallSites, describeFrames, locateStackLine } from "./stack-frame
 import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
+export { isProgramConfig } from "./program-config.ts";
+
 export type { HttpAnswer, HttpRequest };
 
 /** The observable state of a program. */
@@ -76,11 +78,6 @@ export function firstUnsupportedCallOrStall(config: ProgramConfig): UnsupportedC
 
 /** The key of the part of a state that JSON does not show. */
 const HIDDEN = Symbol("hidden");
-
-/** Whether a process runs a program, and so needs Node. */
-export function isProgramConfig(config: unknown): config is ProgramConfig {
-  return typeof config === "object" && config !== null && "program" in config && "root" in config;
-}
 
 /** The types of an ordinary program. Its state holds a realm, and so it is no plain data: only the view is. */
 export interface ProgramTypes {
