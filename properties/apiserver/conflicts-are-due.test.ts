@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { deleteRequest, updateRequest } from "../../models/machinery/client/requests.ts";
 import { conflict, notFound, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { impersonating } from "../../models/machinery/users.ts";
+import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
 import { conflictsAreDue } from "./conflicts-are-due.ts";
 import { at, podA } from "./testing.ts";
 
@@ -18,4 +19,16 @@ test("an answer fits some version during the request", () => {
     deleteRequest("pods", "default", "a", { preconditions: { resourceVersion } });
   expect(answered(deletion("3"), null)).toBeNull();
   expect(answered(deletion("2"), null)).toMatch(/with Success/);
+});
+
+test("a user's update of a binding may be refused because its role is not found", () => {
+  const binding = objectOf("RoleBinding", "a", { roleRef: { name: "reader" } }, "rbac.authorization.k8s.io/v1");
+  const missing = (user: string | undefined, name: string) => {
+    const run = new ClusterDrill(conflictsAreDue).put(binding);
+    const request = impersonating(user, updateRequest(binding));
+    return run.answer(run.call("kubectl", request), statusResponse(notFound(request.resource, name))).violated;
+  };
+  expect(missing("ann", "reader")).toBeNull();
+  expect(missing("ann", "a")).toMatch(/with NotFound/);
+  expect(missing(undefined, "reader")).toMatch(/with NotFound/);
 });

@@ -1,6 +1,8 @@
 import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { ObjectMeta } from "../../models/machinery/kinds/index.ts";
+import type { RoleBinding } from "../../models/machinery/rbac.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
+import { delegatedUserOf } from "../../models/machinery/users.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
@@ -37,8 +39,16 @@ function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response:
   if (isExplainedBy === null) return null;
   const isPlaced = resourceNamed(request.resource).namespaced;
   const key = keyOfRequest(isPlaced ? request : { ...request, namespace: "" });
-  if (versionsSince(ledger, request.resource, key, sentAt)?.some(isExplainedBy) !== false) return null;
+  const fits = (version: Version) => isExplainedBy(version) || isAboutItsRole(request, response, version);
+  if (versionsSince(ledger, request.resource, key, sentAt)?.some(fits) !== false) return null;
   return `with ${reason}, which fits no version of the object since revision ${sentAt}`;
+}
+
+/** A user's update of a binding is not found if the role is not (pkg/registry/rbac/rolebinding/policybased, Update). */
+function isAboutItsRole(request: ApiRequest, response: ApiResponse, { object }: Version): boolean {
+  const role = (object as RoleBinding | null)?.roleRef?.name;
+  if (role === undefined || request.verb === "delete" || delegatedUserOf(request) === undefined) return false;
+  return response.kind === "status" && response.status.reason === "NotFound" && response.status.details?.name === role;
 }
 
 /** The versions of the object that explain an answer. Null: the answer is about something else. */
