@@ -15,6 +15,7 @@ scenario: scenarios/control-plane/adopted-pod-gone-before-it-was-seen.yaml
 # After a broken watch, the deletion is reported with the last version that the cache had, which is an orphan.
 # replica_set.go, deletePod, ignores orphans, so the deletion is never observed. The expectation expires after five
 # minutes, but nothing queues the set before its next event or resync. The fix tells every set that expects the pod to go.
+# Reproduced for a ReplicaSet and a ReplicationController. The real DaemonSet controller was not run with these steps.
 edits:
   - file: models/controllers/shared/pod-events.ts
     find: 'import type { InformerEvent } from "../../machinery/client/types.ts";'

@@ -8,7 +8,8 @@ properties: [workloads/endpoints-objects-follow-pods, workloads/writes-cease]
 scenario: scenarios/control-plane/endpoints-written-late.yaml
 # Of the events of Endpoints, only a deletion queues their Service (NewEndpointController). staleEndpointsTracker knows
 # only updates that were answered, so after any other a cached version that looks right ends the sync. While the
-# tracker does know of one, each event of a pod is a failed sync that doubles the back-off.
+# tracker does know of one, each event of a pod is a failed sync that doubles the back-off. The 16th failure in a row
+# drops the Service from the queue.
 edits:
   - file: models/controllers/endpoints/index.ts
     find: return type === "added" && labelOf(

@@ -12,6 +12,7 @@ properties:
 scenario: scenarios/control-plane/slice-gone-before-its-creation-is-answered.yaml
 # The tracker forgets a slice only on the event of its deletion (HandleDeletion). That event may come before the answer
 # to the write, and a relist may skip it. StaleSlices then fails each sync, until the Service is seen to be gone.
+# The real mirroring controller was run with both causes. For the EndpointSlice controller, the relist was only read.
 edits:
   - file: models/controllers/endpointslice/tracker.ts
     find: |2
@@ -39,7 +40,7 @@ edits:
     replace: |2
           turn.enqueueAfter(key, turn.config.sliceChangeDelayUs);
           return next(turn, { ...task, create: create.slice(1) });
-  # The mirroring controller has the same tracker (endpointslicemirroring_controller.go, syncEndpoints); only read there.
+  # The mirroring controller has the same tracker (endpointslicemirroring_controller.go, syncEndpoints).
   - file: models/controllers/endpoints/mirroring.ts
     find: 'mapDelete } from "../../kernel/index.ts";'
     replace: 'mapDelete, mapGet, mapSet } from "../../kernel/index.ts";'

@@ -15,6 +15,7 @@ scenario: scenarios/control-plane/pod-gone-before-it-was-seen.yaml
 # After a broken watch, the new list lacks the pod or has it with its deletionTimestamp, so its creation is never
 # observed. The expectation expires after five minutes, but nothing queues the set before its next event or resync
 # (controller_utils.go, ExpectationsTimeout). The fix stops expecting pods that are gone from an up-to-date cache.
+# Reproduced for all three kinds with a list that lacks the pod. A list that has it terminating was only read.
 edits:
   - file: models/controllers/shared/writes.ts
     find: 'import { retry } from "./answers.ts";'
