@@ -2,7 +2,7 @@ id: endpoints-ignore-their-own-update
 title: A Service keeps stale Endpoints if an update of them is carried out late, or reaches their controller's cache late
 reference: unreported for a late update; kubernetes#127429, closed as stale, is about a cache that lags
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane]
 properties: [workloads/endpoints-objects-follow-pods, workloads/writes-cease]
 scenario: scenarios/control-plane/endpoints-written-late.yaml
