@@ -61,9 +61,9 @@ export function byPlacements(
   };
 }
 
-/** A pod that the sync has adopted counts even while the cache shows it as an orphan. */
+/** An orphan in the cache counts if the sync has adopted it, or has seen it as its own. */
 function podsAt(sync: Sync<DaemonSet>, { view }: Moment): readonly Pod[] {
-  const claimed = new Set(membersIn(sync, "pods").map(uidOf));
+  const claimed = new Set(sync.moments.flatMap((one) => membersIn(sync, "pods", one.view).map(uidOf)));
   const adopted = view.orphansFor<Pod>("pods", sync.owner).filter((pod) => claimed.has(uidOf(pod)));
   return [...view.membersOf<Pod>("pods", sync.owner), ...adopted];
 }

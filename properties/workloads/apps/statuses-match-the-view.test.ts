@@ -59,3 +59,19 @@ test("ReplicaFailure says which request has failed", () => {
   expect(written("FailedCreate")).toBeNull();
   expect(written("FailedDelete")).toMatch(/FailedDelete instead of FailedCreate/);
 });
+
+test("a DaemonSet's new pod still counts if it is orphaned later in the same sync", () => {
+  const pod = webPod("DaemonSet", 0, 2, { ready: false });
+  const orphan = { ...pod, metadata: { ...pod.metadata, ownerReferences: [] } };
+  const old = webRevision("DaemonSet", 1);
+  const counts = { desiredNumberScheduled: 2, currentNumberScheduled: 1, updatedNumberScheduled: 1 };
+  const written = (seenFirst: Loose) =>
+    new SyncStory(statusesMatchTheView, web("DaemonSet"), [old, webRevision("DaemonSet", 2), node(0)])
+      .creates(pod)
+      .sees(seenFirst)
+      .deletes(old)
+      .sees(orphan, node(1))
+      .updates(web("DaemonSet", {}, { status: { ...counts, numberUnavailable: 2 } })).violated;
+  expect(written(pod)).toBeNull();
+  expect(written(orphan)).not.toBeNull();
+});
