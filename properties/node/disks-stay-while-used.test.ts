@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { attachmentOf } from "../../models/machinery/attachments.ts";
+import { attachmentOf, NO_ATTACHER } from "../../models/machinery/attachments.ts";
 import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { TermStory } from "../workloads/lifecycle/testing.ts";
 import { disksStayWhileUsed } from "./disks-stay-while-used.ts";
@@ -46,4 +46,9 @@ test("holds when a container starts only after the controller has asked for the 
   };
   expect(detaches(false)).toBeNull();
   expect(detaches(true)).toMatch(/where pod db uses it/);
+});
+
+test("holds for a volume that no driver attaches", () => {
+  const share = withMeta(attachmentOf("disk", "node-1", NO_ATTACHER), { uid: "attachment" });
+  expect(drill().put(share).remove(share).violated).toBeNull();
 });

@@ -1,5 +1,5 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import { ATTACHMENTS, type VolumeAttachment } from "../../models/machinery/attachments.ts";
+import { ATTACHMENTS, NO_ATTACHER, type VolumeAttachment } from "../../models/machinery/attachments.ts";
 import type { Node, PersistentVolume, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -63,7 +63,9 @@ export const disksStayWhileUsed: ClusterProperty = {
       // The driver begins when the deletion is marked.
       if (before === null || before.metadata.deletionTimestamp !== undefined) return;
       if (after !== null && after.metadata.deletionTimestamp === undefined) return;
-      const { nodeName, source } = before.spec;
+      const { nodeName, source, attacher } = before.spec;
+      // Kubernetes neither attaches nor detaches such a volume, so its kubelet does not report it before using it.
+      if (attacher === NO_ATTACHER) return;
       const node = ledger.get<Node>("nodes", nodeName)?.object;
       const since = unhealthyAt.get(nodeName);
       if (node === undefined || !mustBeAsked(node) || (since !== undefined && atUs - since < KNOWN_US)) return;
