@@ -49,6 +49,7 @@ test.each([
     {},
     /^same-final-objects: there are \d of configmaps default\/a-0\*/,
   ],
+  ["dropped-error", 'failedWrite at "update widgets.example.com/status', {}, /^same-final-objects: .* has status/],
   ["panic", "lostAnswer", {}, "no-panic: operator-1: Uncaught Error: Timeout"],
   [
     "forbidden",
@@ -141,8 +142,10 @@ test("a correct operator holds, and the totals say which points were tried", () 
   });
   const { sums, violations, unknown, faults } = runBatch(suite, campaignOf(suite), [...runs, 8]);
   expect([...violations, ...unknown, ...faults]).toEqual([]);
-  expect(describeTried(sums.faultPoints!)).toMatch(/^3 of 21 tried \(crashAfterWrite 1 of 5, .*conflict 1 of 2/);
-  expect(describeUntried(sums.faultPoints!)).toMatch(/^not tried: 18 of 21 fault points/);
+  expect(describeTried(sums.faultPoints!)).toMatch(
+    /^3 of 23 tried \(crashAfterWrite 1 of 5, .*failedWrite 1 of 5, .*conflict 1 of 2/,
+  );
+  expect(describeUntried(sums.faultPoints!)).toMatch(/^not tried: 20 of 23 fault points/);
 });
 
 test("an operator that fails without faults is undecided, unless only a generated edit fails", () => {

@@ -109,7 +109,9 @@ function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undef
     of(mayBeRepeated ? -1 : changesExistence(write) ? 0 : 2, { kind: "laggingCache", ...trigger, durationMs: LAG_MS }),
     ...(mayBeRepeated && next !== undefined ? [retryWithLaggingCache(stage, write, next)] : []),
     of(2, { kind: "lostAnswer", ...trigger }),
-    of(2, { kind: write.isConditional ? "conflict" : "failedWrite", ...trigger }),
+    // An operator that drops the error of its last write gets no event that makes it try again.
+    of(next === undefined ? -1 : changesExistence(write) ? 0 : 2, { kind: "failedWrite", ...trigger }),
+    ...(write.isConditional ? [of(2, { kind: "conflict", ...trigger })] : []),
     ...(isPauseHarmful ? [of(3, { kind: "pausedLeader", ...trigger, durationMs }, durationMs + WORK_MS)] : []),
   ];
 }

@@ -92,10 +92,11 @@ async function reconcile(widget: Json): Promise<void> {
       await create(widget, "configmaps", i, { data: { index: String(i) } });
   for (const { metadata, data } of parts)
     if (Number(data.index) >= widget.spec.replicas) await call("DELETE", `configmaps/${metadata.name}`, undefined, 404);
+  if (BUG === "dropped-error" && parts.length < widget.spec.replicas) return;
   if (widget.status?.observedGeneration === generation && BUG !== "restless") return;
   const reconciles = BUG === "restless" ? (widget.status?.reconciles ?? 0) + 1 : undefined;
   const status = { observedGeneration: generation, updatedAt: new Date().toISOString(), reconciles };
-  await call("PUT", `widgets/${name}/status`, { ...widget, status });
+  await call("PUT", `widgets/${name}/status`, { ...widget, status }, BUG === "dropped-error" ? 500 : 0);
   if (BUG === "restless") await sleep(3000);
 }
 
