@@ -164,3 +164,11 @@ test("an operator that fails without faults is undecided, unless only a generate
   ]);
   expect(verdictOf(suiteWith("none", { resources: undefined as never }))).toMatch("add a valid custom resource");
 });
+
+test("a command that the cluster refuses is named", () => {
+  const large = { create: { ...widget, metadata: { name: "b" }, status: { text: "x".repeat(270_000) } } };
+  const suite = suiteWith("none", { resources: { w: [create, large] } });
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
+    expect.stringMatching(/^in step 2 of "w", the user's command is refused: .*"b"/),
+  ]);
+});

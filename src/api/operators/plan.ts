@@ -5,7 +5,7 @@ import type { FaultPlan, Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { NEEDED_KIND, pointsOf, type RankedPoint } from "./points.ts";
 import { randomFaults } from "./random.ts";
-import { REFERENCE_SEED, type Reference, type References } from "./references.ts";
+import { REFERENCE_SEED, type Reference, type References, refusalIn } from "./references.ts";
 import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
 import type { Scenario } from "./scenario.ts";
 import { type Stage, stagesOf } from "./stages.ts";
@@ -155,6 +155,10 @@ class Plan {
     }
     const active = working.filter(({ reference }) => reference.idleness === null);
     this.stages.push(...active.filter(({ scenario }) => this.#isNew(`stage ${keyOf(scenario)}`)));
+    for (const { label, reference } of active) {
+      const refusal = refusalIn(reference.answers.slice(-1));
+      if (refusal !== null && this.#isNew(refusal)) this.remarks.add(`${label}, ${refusal}`);
+    }
     const obstacle = failure ?? last.reference.idleness;
     if (obstacle === null || areOwn || last.reference.hasDefect) this.#addFaultFree(last);
     else {

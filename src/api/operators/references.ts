@@ -218,16 +218,26 @@ function failureIn({ errors, activeUs }: Recorder, endUs: number): string | null
   return error === undefined ? null : `the operator keeps failing: ${error.text}`;
 }
 
+/** Describes the first of the user's commands that has failed; null if none has. */
+export function refusalIn(answers: Reference["answers"]): string | null {
+  const message = answers.find((answer) => answer?.kind === "failed")?.status.message;
+  // Webhooks quote whole pod templates.
+  return message === undefined
+    ? null
+    : `the user's command is refused: ${message.replace(/: [[{].{200,}[\]}]:/, ": …:")}`;
+}
+
 function idlenessIn(
   { writes, errors }: Recorder,
   steps: readonly ClusterOperation[],
   answers: Reference["answers"],
 ): string | null {
-  // What it writes as it starts is no answer to a resource that comes later.
-  const fromMs = steps.find(({ kind }) => kind === "apply" || kind === "create")?.atMs ?? 0;
+  // What it writes as it starts is no answer to a resource or an edit that comes later.
+  const creation = steps.find(({ kind }) => kind === "apply" || kind === "create");
+  const fromMs = (creation ?? steps.find(({ kind }) => kind === "patch"))?.atMs ?? 0;
   if (writes.some(({ atUs }) => atUs >= fromMs * 1000)) return null;
-  const refusal = answers.find((answer) => answer?.kind === "failed");
-  if (refusal !== undefined) return `the user's command is refused: ${refusal.status.message}`;
+  const refusal = refusalIn(answers);
+  if (refusal !== null) return refusal;
   const error = [...errors.values()].sort((a, b) => a.atUs - b.atUs).at(-1);
   return `the operator changes no object${error === undefined ? "" : `; its last error is: ${error.text}`}`;
 }

@@ -60,7 +60,8 @@ export function resourceWorkloads(
     const listed = Object.entries(given).map(([name, steps]) => ({ name, steps: operationsOf(name, steps, start) }));
     return listed.length === 0 ? null : { listed, generated: null, remarks: [] };
   }
-  const all = withoutOtherVersions([...subjectsIn(objects), ...sampled]);
+  const existing = subjectsIn(objects).map((subject) => ({ ...subject, existsAtStart: true }));
+  const all = withoutOtherVersions([...existing, ...sampled]);
   if (all.length === 0) return null;
   const refusals = new Map(all.map((subject) => [subject, refusalOf(subject)]));
   const subjects = all.filter((subject) => refusals.get(subject) === null);
@@ -93,9 +94,11 @@ interface Action {
 }
 
 function workloadOf(subject: Subject, all: readonly Subject[], actions: readonly Action[]): ResourceWorkload {
+  // Applying an object again would undo the defaults that a webhook has put into its lists.
+  const missing = [...referencesOf(subject, all), subject].filter(({ existsAtStart }) => !existsAtStart);
   return {
     name: `${labelOf(subject)}: ${["create", ...actions.map(({ text }) => text)].join(", ")}`,
-    steps: [...[...referencesOf(subject, all), subject].map(creation), ...actions.flatMap(({ steps }) => steps)],
+    steps: [...missing.map(creation), ...actions.flatMap(({ steps }) => steps)],
   };
 }
 

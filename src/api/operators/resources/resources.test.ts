@@ -60,6 +60,11 @@ describe("workloads from samples", () => {
     expect(names.filter((name) => /engine|port|replicas to [^34]/.test(name))).toEqual([]);
   });
 
+  test("a resource that exists from the start is not applied again", () => {
+    const { listed } = resourceWorkloads(undefined, [...DEFINITIONS, STORE])!;
+    expect(listed[0]!.steps).toMatchObject([{ kind: "delete" }, { kind: "apply" }]);
+  });
+
   test("a sample comes after the one that it names, and an invalid one is named", () => {
     const samples = [resource("Backup", "daily", { store: "main" }), STORE, resource("Store", "big", { replicas: 9 })];
     const { listed, remarks } = resourceWorkloads(undefined, DEFINITIONS, samples)!;

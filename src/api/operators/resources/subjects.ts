@@ -13,6 +13,8 @@ import { strategyWithRules } from "../../../cluster/http/validation-rules.ts";
 export interface Subject {
   readonly object: KubeObject;
   readonly definition: Definition;
+  /** Whether the cluster begins with it. */
+  readonly existsAtStart?: boolean;
 }
 
 /** The object with its definition and in its scope, or null if `objects` do not define its kind. */
