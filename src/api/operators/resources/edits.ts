@@ -5,7 +5,7 @@ import type { Json } from "../../../../models/machinery/kinds/index.ts";
 type Path = readonly (string | number)[];
 
 /** The kinds of edit. Those that make an operator create and delete most come first. */
-export const EDIT_KINDS = ["scale", "grow", "toggle", "choose", "remove", "add", "tune"] as const;
+export const EDIT_KINDS = ["scale", "grow", "upgrade", "toggle", "choose", "remove", "add", "tune"] as const;
 
 export interface Edit {
   readonly kind: (typeof EDIT_KINDS)[number];
@@ -19,6 +19,8 @@ const COUNT = /replicas$|^(size|nodes|instances|members|shards|workers|servers|c
 const IDENTIFIER = /(^p|P)ort$|(^id|Id|ID|User|Group|[mM]ode|[vV]ersion|[gG]eneration)$/;
 const SWITCH = /^(enabled?|disabled?)$/i;
 const QUANTITY = /^(\d+)(m|[kKMGT]i?)$/;
+const IMAGE = /(^i|I)mage(Name)?$/;
+const VERSION = /^(tag|imageTag|version)$/;
 /** Parts that operators hand on to pods. Values from the schema alone would make pods that cannot run. */
 const HANDED_ON =
   /affinity|securityContext|toleration|nodeSelector|topologySpread|^(env|envFrom|ports|volumes|volumeMounts|selector|accessModes|volumeMode|metadata|override)$|probe$|(?<!claim)template$|ontainers$|(^host|^share)[A-Z]|Ref$/i;
@@ -29,7 +31,7 @@ const ABSENT_DEPTH_MAX = 2;
 
 /** All edits of a spec, by the order of their kinds. They still have to be checked against the whole schema. */
 export function editsOf(spec: Json | undefined, schema: Schema): readonly Edit[] {
-  const edits = [...editsBelow(spec ?? {}, schema, [], 0)];
+  const edits = [...editsBelow(spec ?? {}, schema, [], 0), ...upgradesBelow(spec, [])];
   return EDIT_KINDS.flatMap((kind) => edits.filter((edit) => edit.kind === kind));
 }
 
@@ -77,6 +79,28 @@ function* editsOfField(given: Json | undefined, schema: Schema, path: Path, isIn
     if (!IDENTIFIER.test(name)) yield andBack("tune", value + 1);
   } else if (typeof value === "string") yield* growthOf(value, path);
   else if (value === undefined && schema.type === "object" && schema.properties !== undefined) yield andBack("add", {});
+}
+
+/** The next release of each image and version, also in pod templates. Many operators refuse the way back. */
+function* upgradesBelow(value: Json | undefined, path: Path): Generator<Edit> {
+  if (Array.isArray(value)) for (const [i, item] of value.entries()) yield* upgradesBelow(item, [...path, i]);
+  else if (isObject(value)) {
+    for (const [name, inner] of Object.entries(value))
+      if (!/labels$|annotations$|selector$/i.test(name)) yield* upgradesBelow(inner, [...path, name]);
+  } else if (typeof value === "string" && !value.includes("@")) {
+    const name = String(path.at(-1));
+    const pattern = IMAGE.test(name)
+      ? /(:v?(?:\d+\.)*)(\d+)(?=[^/]*$)/
+      : VERSION.test(name)
+        ? /^(v?(?:\d+\.)*)(\d+)/
+        : null;
+    if (pattern?.test(value))
+      yield {
+        kind: "upgrade",
+        path,
+        values: [value.replace(pattern, (_, start, last) => start + (BigInt(last) + 1n))],
+      };
+  }
 }
 
 /** Volumes cannot shrink, so a quantity stays large. A request may not exceed its limit, so only storage grows there. */

@@ -33,7 +33,7 @@ export interface ResourceWorkloads {
 }
 
 /** How many edits of one resource get a listed workload. */
-const LISTED_EDITS_MAX = 4;
+const LISTED_EDITS_MAX = 5;
 const GENERATED_ACTIONS_MAX = 3;
 
 /**

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { sampleArbitrary } from "../../../harness/fast-check.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import { editsOf } from "./edits.ts";
 import { resourceWorkloads } from "./index.ts";
 
 function definition(kind: string, plural: string, properties: object) {
@@ -63,6 +64,14 @@ describe("workloads from samples", () => {
   test("a resource that exists from the start is not applied again", () => {
     const { listed } = resourceWorkloads(undefined, [...DEFINITIONS, STORE])!;
     expect(listed[0]!.steps).toMatchObject([{ kind: "delete" }, { kind: "apply" }]);
+  });
+
+  test.each([
+    [{ image: "example.com:5000/db:1.2.9-alpine3" }, ["example.com:5000/db:1.2.10-alpine3"]],
+    [{ template: { spec: { containers: [{ image: "web:v2" }] } }, version: "8.0" }, ["web:v3", "8.1"]],
+    [{ image: "example.com:5000/db", initImage: "db@sha256:12", apiVersion: "v1", labels: { version: "1" } }, []],
+  ])("images and versions are upgraded: %j", (spec, expected) => {
+    expect(editsOf(spec, {}).flatMap(({ values }) => values)).toEqual(expected);
   });
 
   test("a sample comes after the one that it names, and an invalid one is named", () => {
