@@ -15,11 +15,20 @@ export type PreparedProgram = ProgramBundle | GoProgram;
  * @throws Error that says why it cannot run
  */
 export function prepareProgram(entry: string | URL, go?: GoOptions, within?: string): PreparedProgram {
-  const path = resolve(typeof entry === "string" ? entry : fileURLToPath(entry));
+  const path = pathOf(entry);
   if (isGoProgram(path)) return prepareGoProgram(path, go);
   const bundle = bundleProgram(entry, within);
   if (go !== undefined) throw new Error(`go: is about a Go package, and ${path} is a program for Node`);
   return bundle;
+}
+
+/** Needs no build. */
+export function languageOf(entry: string | URL): "go" | "node" {
+  return isGoProgram(pathOf(entry)) ? "go" : "node";
+}
+
+function pathOf(entry: string | URL): string {
+  return resolve(typeof entry === "string" ? entry : fileURLToPath(entry));
 }
 
 export function isGo(program: PreparedProgram): program is GoProgram {

@@ -19,7 +19,7 @@ import type { Profile, Suite } from "../../harness/suite.ts";
 import { CALENDAR_START_MS } from "../../sandbox/calendar.ts";
 import type { HttpRequest } from "../../sandbox/node/machine.ts";
 import { checkPlatform } from "../../sandbox/node/self-test.ts";
-import { isGo, prepareProgram } from "../../sandbox/programs.ts";
+import { languageOf, prepareProgram } from "../../sandbox/programs.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 import type { World } from "../../simulator/world.ts";
@@ -33,7 +33,7 @@ import { guardProperties } from "../sandbox-limits.ts";
 import { type ApiFaultOperation, ApiFaultOperationSchema, isApiFault, performApiFault } from "./api-faults.ts";
 import type { ContainerTypes } from "./container.ts";
 import { operatorScenario } from "./generate.ts";
-import { type InstallationOptions, installOperator, RULES } from "./installation/index.ts";
+import { type Installation, type InstallationOptions, installOperator, RULES } from "./installation/index.ts";
 import { installedSystem } from "./installed-system.ts";
 import { OperatorNarrator } from "./narrator.ts";
 import { ignoredBySimulation, remarksOnObjects, remarksOnWebhooks } from "./not-simulated.ts";
@@ -101,8 +101,16 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
   return clusterParts(name, simulation).suite;
 }
 
-/** The suite of a simulation with a cluster, and what a suite with other scenarios and properties needs of it. */
-export function clusterParts(name: string, simulation: ClusterSimulation) {
+/**
+ * The suite of a simulation with a cluster, and what a suite with other scenarios and properties needs of it.
+ *
+ * @param check throws for mistakes in further options. It runs before the build, which may take minutes
+ */
+export function clusterParts(
+  name: string,
+  simulation: ClusterSimulation,
+  check?: (installation: Installation) => void,
+) {
   const { cluster, program, nodes = 1, request, look, faults, chaosMs = 30_000, settleMs = 120_000 } = simulation;
   const id = toKebabCase(name);
   const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
@@ -111,10 +119,11 @@ export function clusterParts(name: string, simulation: ClusterSimulation) {
   const { manifests = [], objects = [], ...options } = cluster;
   const spec = specOf(options);
   if (program !== undefined) checkPlatform();
+  const language = program === undefined ? null : languageOf(program);
+  const installation = installOperator(name, { objects, manifests: [manifests].flat() }, simulation, language);
+  check?.(installation);
   const bundle = program === undefined ? null : prepareProgram(program, simulation.go);
   const bundles = bundle === null ? [] : [bundle];
-  const language = bundle === null ? null : isGo(bundle) ? "go" : "node";
-  const installation = installOperator(name, { objects, manifests: [manifests].flat() }, simulation, language);
   const { objects: own, samples, account } = installation;
   /** The properties as the suite needs them. */
   const adapt = (given: readonly Property<OperatorTypes>[]): readonly Property<OperatorTypes>[] => {

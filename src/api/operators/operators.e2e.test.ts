@@ -172,3 +172,12 @@ test("a command that the cluster refuses is named", () => {
     expect.stringMatching(/^in step 2 of "w", the user's command is refused: .*"b"/),
   ]);
 });
+
+test.each([
+  [{ cluster: { manifests: "missing.yaml" } }, "missing.yaml"],
+  [{ resources: { w: [remove] } }, "is no custom resource"],
+  [{ skip: ["panic"] }, "skip[0]"],
+])("a mistake shows before the program is built: %j", (options, message) => {
+  // The build would refuse `go` for this program.
+  expect(() => suiteWith("none", { go: {}, ...options })).toThrow(message);
+});

@@ -29,7 +29,11 @@ const NO_RESOURCES =
  */
 export function suiteWithCluster(name: string, simulation: ClusterSimulation): AnySuite {
   const { program, properties, resources, ignore, skip, request } = simulation;
-  const parts = clusterParts(name, simulation);
+  const parts = clusterParts(name, simulation, ({ objects, samples, namespace }) => {
+    namesWithout(skip ?? []);
+    parseIgnore(ignore ?? []);
+    if (resources !== undefined) resourceWorkloads(resources, objects, samples, namespace);
+  });
   const isAsked = properties === undefined || (resources ?? ignore ?? skip) !== undefined;
   if (isAsked && request !== undefined)
     throw new Error("request: does not go with the built-in properties, because a lost request changes the outcome");
@@ -45,7 +49,6 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   const references = new References(parts, ignored, settleMs);
   const workloadsOf = (objects?: readonly unknown[]) =>
     resourceWorkloads(resources, objects, installation.samples, installation.namespace);
-  // Mistakes in `resources` show at once.
   const ownWorkloads = workloadsOf(installation.objects);
   const isDefinition = (object: unknown) => (object as KubeObject).kind === "CustomResourceDefinition";
   const lacksResources = !ownWorkloads?.listed.length && installation.objects?.some(isDefinition) === true;
