@@ -181,3 +181,9 @@ test.each([
   // The build would refuse `go` for this program.
   expect(() => suiteWith("none", { go: {}, ...options })).toThrow(message);
 });
+
+test("a request that is forbidden even without faults says how to get past it", () => {
+  const objects = [{ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "nobody" } }];
+  const suite = suiteWith("none", { cluster: { manifests, objects }, serviceAccount: "nobody" });
+  expect(verdictOf(suite)).toMatch(/^no-forbidden-request: .* even without faults.*`skip/);
+});

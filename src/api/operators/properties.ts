@@ -30,6 +30,8 @@ type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source"> & {
 };
 
 const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
+const ALWAYS_FORBIDDEN =
+  'even without faults. Runs end here until a role allows it, or you set `skip: ["no-forbidden-request"]`';
 const POLL_US: Micros = 1_000_000;
 
 /** The monitors run in this order, and the first violation counts: causes come before their effects. */
@@ -60,9 +62,13 @@ export const BUILT_IN = {
   "no-forbidden-request": {
     kind: "always",
     source: "an operator's roles allow all its requests, also those after a fault",
-    monitor: ({ recorder }, { violate }) => ({
+    monitor: ({ recorder, first }, { violate }) => ({
       concerns: { messages: ["data"] },
-      onSend: () => recorder.forbidden !== null && violate(recorder.forbidden),
+      onSend() {
+        const { forbidden } = recorder;
+        if (forbidden !== null)
+          violate(forbidden === first[0]!.forbidden ? `${forbidden}, ${ALWAYS_FORBIDDEN}` : forbidden);
+      },
     }),
   },
   "comes-to-rest": {

@@ -41,6 +41,8 @@ export interface Reference {
   readonly idleness: string | null;
   /** Whether it had a panic or a forbidden request. */
   readonly hasDefect: boolean;
+  /** The first request that its roles did not allow, or null. */
+  readonly forbidden: string | null;
   readonly leaseSeconds: number | null;
   readonly lacksNodes: boolean;
 }
@@ -197,6 +199,7 @@ export class References {
       failure: gap ?? (isCutShort ? SLOW_PODS : explained(failureIn(recorder, virtualUs))),
       idleness: explained(idlenessIn(recorder, steps, answers)),
       hasDefect: (recorder.panic ?? recorder.forbidden) !== null,
+      forbidden: recorder.forbidden,
       leaseSeconds: recorder.leaseSeconds,
       lacksNodes: recorder.lacksNodes,
     };
