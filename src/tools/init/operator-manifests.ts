@@ -18,6 +18,9 @@ interface Manifest {
 }
 
 const DEFINITION = "CustomResourceDefinition";
+const OF_TESTS = /(^|[/_-])(e2e|tests?)\//;
+/** As kubebuilder has written it. */
+const EMPTY_SPEC = /\nspec:(\s*#.*(\n|$))*\s*$/;
 
 export function findOperatorManifests(project: Project): OperatorManifests {
   const manifests = [...project.files, ...examplesOf(project)]
@@ -45,7 +48,8 @@ export function findOperatorManifests(project: Project): OperatorManifests {
     .filter((one) => one.kinds.length === 1 && !installed.includes(one) && !/\{\{|\$\{/.test(one.text))
     .filter(({ kinds }) => defined.includes(kinds[0]!))
     .sort((a, b) => a.text.length - b.text.length);
-  return { installation: [place], samples: samplesAmong(candidates) };
+  const forUsers = candidates.filter(({ path, text }) => !OF_TESTS.test(path) && !EMPTY_SPEC.test(text));
+  return { installation: [place], samples: samplesAmong(forUsers.length > 0 ? forUsers : candidates) };
 }
 
 /** Samples refer to each other by name, so all come from one folder: that with the most kinds. */

@@ -33,8 +33,10 @@ test.each([
     {
       "deploy/crds/widget.yaml": "kind: CustomResourceDefinition\nspec:\n  names:\n    kind: Widget\n",
       "deploy/operator.yaml": "kind: Deployment",
-      "examples/large.yaml": "kind: Widget\nspec: {}",
-      "examples/small.yaml": "kind: Widget",
+      "examples/large.yaml": "kind: Widget\nspec: {a: 1, b: 2}",
+      "examples/small.yaml": "kind: Widget\nspec: {a: 1}",
+      "examples/stub.yaml": "kind: Widget\nspec:\n # x\n",
+      "e2e-tests/widget.yaml": "kind: Widget",
     },
     ["deploy", "examples/small.yaml"],
   ],
@@ -50,11 +52,16 @@ test.each([
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const [path, text] of Object.entries({
     "go.mod": "require k8s.io/client-go v0.36.0",
-    "main.go": "package main",
+    "agent/main.go": "package main\nctrl.NewManager(",
+    "cmd/controller/main.go": "package main\nctrl.NewManager(",
     ...files,
   })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);
   }
-  expect(detectOperator(root)).toMatchObject({ program: ".", manifests, hasSamples: manifests.length > 0 });
+  expect(detectOperator(root)).toMatchObject({
+    program: "cmd/controller",
+    manifests,
+    hasSamples: manifests.length > 0,
+  });
 });

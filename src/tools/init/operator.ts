@@ -7,6 +7,9 @@ import { findOperatorManifests } from "./operator-manifests.ts";
 import { Project } from "./project.ts";
 import { comment, indent, quote, urlFrom } from "./text.ts";
 
+/** Agents and sidecars start managers, too. */
+const USUAL_MAIN = /^(\.|cmd)$|(manager|controller|operator)$/;
+
 export interface DetectedOperator {
   readonly name: string;
   /** The folder of the main package, relative to the project. */
@@ -39,7 +42,9 @@ export function detectOperator(root: string, given?: string): DetectedOperator |
     ...new Set(sources.filter(({ text }) => pattern.test(text)).map(({ folder }) => folder)),
   ];
   const mains = foldersWith(/^package main\b/m);
-  const starting = foldersWith(/\b(NewManager|manager\.New)\(/).filter((folder) => mains.includes(folder));
+  const starting = foldersWith(/\b(NewManager|manager\.New)\(/)
+    .filter((folder) => mains.includes(folder))
+    .sort((a, b) => Number(USUAL_MAIN.test(b)) - Number(USUAL_MAIN.test(a)));
   const named = given && (relative(root, resolve(root, given.endsWith(".go") ? dirname(given) : given)) || ".");
   const [program, ...others] = named
     ? mains.filter((folder) => folder === named)
