@@ -1,6 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { describe, expect, test } from "vitest";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { installOperator } from "./index.ts";
 
 const CONFIG = new URL("../../../../examples/go/operator/config", import.meta.url);
@@ -28,6 +31,18 @@ describe.runIf(canRender)("a kubebuilder config folder", () => {
     expect(certificate.checkHost("vaults-webhook-service.vaults-system.svc")).toBeDefined();
     expect(JSON.stringify(objects)).toContain(`"caBundle":"${btoa(authority)}"`);
     expect(JSON.stringify(objects)).not.toContain("PRIVATE KEY");
+  });
+
+  test("has its samples even if their kustomization is broken", () => {
+    const config = mkdtempSync(join(tmpdir(), "seatrial-config-"));
+    onTestFinished(() => rmSync(config, { recursive: true }));
+    cpSync(CONFIG, config, { recursive: true });
+    writeFileSync(join(config, "samples/kustomization.yaml"), "resources: [missing.yaml]");
+    writeFileSync(join(config, "samples/wrong.yaml"), "kind: [");
+    expect(installOperator("vaults", { objects: [], manifests: [config] }, {}, "go")).toMatchObject({
+      samples: [{ kind: "Vault" }],
+      remarks: [expect.stringMatching("read file by file"), expect.stringMatching("left out: .*wrong.yaml")],
+    });
   });
 
   test("the option deployment names a Deployment, or none", () => {

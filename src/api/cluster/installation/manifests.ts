@@ -3,7 +3,12 @@ import { withoutMeta } from "../../../../models/machinery/meta.ts";
 import { rulesWithCel } from "../../../cluster/http/admission-rules.ts";
 import { displayPath, readManifestPaths } from "../../../cluster/manifests/files.ts";
 import { JSON_CHARACTERS_MAX, type ManifestFile } from "../../../cluster/manifests/index.ts";
-import { type KubebuilderConfig, kubebuilderConfigAt } from "../../../cluster/manifests/rendering/kubebuilder.ts";
+import {
+  type KubebuilderConfig,
+  kubebuilderConfigAt,
+  sampleFilesIn,
+} from "../../../cluster/manifests/rendering/kubebuilder.ts";
+import { kustomizationIn } from "../../../cluster/manifests/rendering/kustomize.ts";
 import { readUserManifests } from "../../../cluster/scenario/user-manifests.ts";
 
 export const RULES = rulesWithCel(true);
@@ -33,19 +38,27 @@ export function readSimulationManifests(
     ),
   ];
   const objects = files.length === 0 ? undefined : objectsIn(files, `the cluster of ${JSON.stringify(name)}:\n`);
-  const samples = [...new Set(projects.flatMap((project) => project?.samples ?? []))].flatMap((path) => {
-    try {
-      // A sample that was copied from a cluster has owners that do not exist here, and would be collected at once.
-      return objectsIn(filesAt(path), "").map((sample) => withoutMeta(sample, "ownerReferences"));
-    } catch (error) {
-      remarks.push(`samples are left out: ${(error as Error).message.split("\n")[0]}`);
-      return [];
-    }
-  });
+  const samples = [...new Set(projects.flatMap((project) => project?.samples ?? []))].flatMap((path) =>
+    samplesAt(path, remarks),
+  );
   return { objects, samples, isKubebuilder: projects.some((project) => project !== null), remarks };
 }
 
 const BYTES_MAX = JSON_CHARACTERS_MAX * 2;
+
+/** Few projects ever build the kustomization of their samples. If it is broken, each file counts by itself. */
+function samplesAt(path: string, remarks: string[]): readonly KubeObject[] {
+  try {
+    // A sample that was copied from a cluster has owners that do not exist here, and would be collected at once.
+    return objectsIn(filesAt(path), "").map((sample) => withoutMeta(sample, "ownerReferences"));
+  } catch (error) {
+    const files = kustomizationIn(path) === null ? [] : sampleFilesIn(path);
+    remarks.push(
+      `samples are ${files.length > 0 ? "read file by file" : "left out"}: ${(error as Error).message.split("\n")[0]}`,
+    );
+    return files.flatMap((file) => samplesAt(file, remarks));
+  }
+}
 
 /** The first installation that the API server would accept. If there is none, the first, so that its mistakes are named. */
 function filesOfProject({ installations, definitions }: KubebuilderConfig, remarks: string[]): readonly ManifestFile[] {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { kustomizationIn } from "./kustomize.ts";
+import { KUSTOMIZATION_FILES, kustomizationIn } from "./kustomize.ts";
 
 /** The parts of a `config` folder as kubebuilder and the Operator SDK lay it out. */
 export interface KubebuilderConfig {
@@ -33,14 +33,20 @@ export function kubebuilderConfigAt(name: string | URL): KubebuilderConfig | nul
   );
   if (config === undefined) return null;
   const [definitions, samples] = [join(config, "crd"), join(config, "samples")];
-  const filesOfSamples = () =>
-    (existsSync(samples) ? readdirSync(samples) : []).filter((file) => /\.(ya?ml|json)$/.test(file)).sort();
   const rendered = [samples, join(samples, "base")].find(isKustomization);
   return {
     installations: isKustomization(path)
       ? [path]
       : INSTALLATIONS.map((one) => join(config, one)).filter(isKustomization),
     definitions: existsSync(definitions) ? definitions : null,
-    samples: rendered !== undefined ? [rendered] : filesOfSamples().map((file) => join(samples, file)),
+    samples: rendered !== undefined ? [rendered] : sampleFilesIn(samples),
   };
+}
+
+/** The manifests directly in a folder, which need not exist. */
+export function sampleFilesIn(folder: string): readonly string[] {
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((file) => /\.(ya?ml|json)$/.test(file) && !KUSTOMIZATION_FILES.includes(file))
+    .sort()
+    .map((file) => join(folder, file));
 }
