@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { normalizeMessage } from "../../harness/cause.ts";
 import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";
 import { parseIgnore } from "./ignore.ts";
 import { type Content, contentOf, idOf, startsRollout } from "./objects.ts";
@@ -34,6 +35,13 @@ test("a field that all references agree on must be the same", () => {
     `${RESOURCE} a has spec.disks[data].size 1, but 2 without faults`,
   );
   expect(difference({ spec: { x: 1 } }, {}, {})).toMatch("spec.x 1, but unset");
+});
+
+test("runs that end in different phases have different causes", () => {
+  const causeOf = (phase: string) =>
+    normalizeMessage(difference({ status: { phase } }, { status: { phase: "started" } })!);
+  expect(causeOf("created")).not.toBe(causeOf("finished"));
+  expect(causeOf("waits for a")).toBe(causeOf("waits for b"));
 });
 
 test("a field that varies may have any value, but must be there", () => {

@@ -16,6 +16,8 @@ export interface Outcome {
 
 const DIFFERENCES_SHOWN = 3;
 const VALUE_LENGTH_MAX = 120;
+/** A string that nobody takes for another value without its quotes. */
+const WORD = /^"(?!(true|false|null|unset)")[A-Za-z]{1,40}"$/;
 const CONDITIONS = "status.conditions";
 
 /** How the final objects differ from those of all references; null if they do not. */
@@ -116,8 +118,14 @@ function differences(found: Content | undefined, expected: readonly (Content | u
   if (typeof found === "string" && (values.has(found) || values.size > 1 || (values.size === 1 && mayBeAbsent)))
     return [];
   if (typeof found === "string" || (values.size > 0 && trees.length === 0)) {
-    const wanted = values.size > 1 ? "a value" : describeValue(expected.find((one) => one !== undefined));
-    return [`${path} ${describeValue(found)}, but ${wanted} without faults`];
+    const wanted =
+      values.size > 1
+        ? "a value"
+        : describeValue(
+            expected.find((one) => one !== undefined),
+            path,
+          );
+    return [`${path} ${describeValue(found, path)}, but ${wanted} without faults`];
   }
   const childrenOf = (key: string) => expected.map((one) => (typeof one === "object" ? one.get(key) : undefined));
   const known = new Set(trees.flatMap((tree) => [...tree.keys()]));
@@ -130,7 +138,9 @@ function differences(found: Content | undefined, expected: readonly (Content | u
   );
 }
 
-function describeValue(content: Content | undefined): string {
+function describeValue(content: Content | undefined, path: string): string {
   if (content === undefined) return "unset";
+  // Reports group violations without regard to quoted text, and ending in another phase is another bug.
+  if (typeof content === "string" && path.startsWith("status.") && WORD.test(content)) return content.slice(1, -1);
   return typeof content === "string" ? truncate(content, VALUE_LENGTH_MAX) : `with ${joinNames([...content.keys()])}`;
 }
