@@ -4,6 +4,8 @@ package raft_test
 
 import (
 	"io"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -18,10 +20,14 @@ type member struct {
 	transport *raft.InmemTransport
 	applied   atomic.Int64
 	restores  atomic.Int64
+	// Held by a test to delay the writing of the member's own snapshots.
+	disk sync.Mutex
 }
 
-func (m *member) Apply(*raft.Log) any                 { return m.applied.Add(1) }
-func (m *member) Snapshot() (raft.FSMSnapshot, error) { return snapshot(m.applied.Load()), nil }
+func (m *member) Apply(*raft.Log) any { return m.applied.Add(1) }
+func (m *member) Snapshot() (raft.FSMSnapshot, error) {
+	return snapshot{m.applied.Load(), &m.disk}, nil
+}
 func (m *member) Restore(from io.ReadCloser) error {
 	content, err := io.ReadAll(from)
 	m.applied.Store(int64(len(content)))
@@ -29,11 +35,16 @@ func (m *member) Restore(from io.ReadCloser) error {
 	return err
 }
 
-type snapshot int64
+type snapshot struct {
+	commands int64
+	disk     *sync.Mutex
+}
 
 func (snapshot) Release() {}
 func (s snapshot) Persist(to raft.SnapshotSink) error {
-	_, err := to.Write(make([]byte, s))
+	s.disk.Lock()
+	defer s.disk.Unlock()
+	_, err := to.Write(make([]byte, s.commands))
 	return err
 }
 
@@ -83,16 +94,21 @@ func (c cluster) cutOff(m *member) {
 
 // leader waits for a leader other than `except`.
 func (c cluster) leader(except *member) *member {
-	for range 600 {
-		for _, m := range c.members {
-			if m != except && m.State() == raft.Leader {
-				return m
-			}
+	var found int
+	c.await(func() bool {
+		found = slices.IndexFunc(c.members, func(m *member) bool { return m != except && m.State() == raft.Leader })
+		return found >= 0
+	})
+	return c.members[found]
+}
+
+func (c cluster) await(holds func() bool) {
+	c.Helper()
+	for deadline := time.Now().Add(30 * time.Second); !holds(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			c.Fatal("timed out")
 		}
-		time.Sleep(50 * time.Millisecond)
 	}
-	c.Fatal("no leader")
-	return nil
 }
 
 // propose returns the future of the last command.
