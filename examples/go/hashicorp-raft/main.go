@@ -49,7 +49,7 @@ func main() {
 	}
 	snapshots := kv.Must(raft.NewFileSnapshotStore("data", 2, os.Stderr))
 	transport := kv.Must(raft.NewTCPTransport(":7000", addressOf(name), 3, time.Second, os.Stderr))
-	member := newMember(store)
+	member := newMember(store, snapshots)
 	node := kv.Must(raft.NewRaft(config, member, member, votes, snapshots, transport))
 	member.watch(node)
 

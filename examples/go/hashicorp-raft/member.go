@@ -22,11 +22,14 @@ type member struct {
 	node  *raft.Raft
 	table kv.Table
 	// A copy of the store, so that a status costs no transaction.
-	entries map[uint64]kv.Entry
+	entries   map[uint64]kv.Entry
+	snapshots raft.SnapshotStore
+	// The snapshot that the library last named, and the newest one at that time.
+	named, newest kv.Position
 }
 
-func newMember(store raft.LogStore) *member {
-	m := &member{LogStore: store, table: kv.NewTable(), entries: map[uint64]kv.Entry{}}
+func newMember(store raft.LogStore, snapshots raft.SnapshotStore) *member {
+	m := &member{LogStore: store, snapshots: snapshots, table: kv.NewTable(), entries: map[uint64]kv.Entry{}}
 	for index, last := kv.Must(store.FirstIndex()), kv.Must(store.LastIndex()); index <= last; index++ {
 		var entry raft.Log
 		// The store has a gap where a snapshot was installed.
@@ -137,11 +140,9 @@ func (m *member) update(change func()) {
 		return
 	}
 	status := kv.Status{FirstIndex: 1, Applied: m.table}
-	stats := m.node.Stats()
-	number := func(name string) uint64 { return kv.Must(strconv.ParseUint(stats[name], 10, 64)) }
 	// The store may keep entries below a snapshot, even stale ones. They are no part of the log.
-	if index := number("last_snapshot_index"); index > 0 {
-		status.Snapshot, status.FirstIndex = &kv.Position{Index: index, Term: number("last_snapshot_term")}, index+1
+	if newest := m.newestSnapshot(); newest.Index > 0 {
+		status.Snapshot, status.FirstIndex = &newest, newest.Index+1
 	}
 	for index := status.FirstIndex; m.entries[index].Term > 0; index++ {
 		status.Log = append(status.Log, m.entries[index])
@@ -151,6 +152,23 @@ func (m *member) update(change func()) {
 	status.Term, status.CommitIndex = m.node.CurrentTerm(), m.node.CommitIndex()
 	status.Role = roles[m.node.State()]
 	status.Print()
+}
+
+// newestSnapshot is the one that a restart would read. The library names the one that was completed last, which may be
+// a slow snapshot of its own behind a newer one from the leader.
+func (m *member) newestSnapshot() kv.Position {
+	stats := m.node.Stats()
+	number := func(name string) uint64 { return kv.Must(strconv.ParseUint(stats[name], 10, 64)) }
+	named := kv.Position{Index: number("last_snapshot_index"), Term: number("last_snapshot_term")}
+	if named != m.named {
+		m.named, m.newest = named, named
+		for _, stored := range kv.Must(m.snapshots.List()) {
+			if m.newest.Index < stored.Index && stored.Index <= number("applied_index") {
+				m.newest = kv.Position{Index: stored.Index, Term: stored.Term}
+			}
+		}
+	}
+	return m.newest
 }
 
 func membersOf(node *raft.Raft) (voters, learners []string) {
