@@ -129,7 +129,7 @@ export class Execution implements Tenant {
       if (stack !== null) reportUnsupported(config, { kind: "gap", name, host: config.id, stack });
     };
     const shippedFile = (path: string) => findShipped(files, projects.get(root)!, path, reportGap);
-    const kernel = new Kernel(config, { shippedFile, reportGap }, reading, disk);
+    const kernel = new Kernel(config, { shippedFile, reportGap, frames: () => this.#instance.frames() }, reading, disk);
     this.#counters = new Counters();
     this.#calls = { ...this.#counters.calls, ...processCalls(kernel), ...streamCalls(kernel), ...fileCalls(kernel) };
     return kernel;

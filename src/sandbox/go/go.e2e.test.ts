@@ -81,6 +81,15 @@ describe.skipIf(!HAS_GO)("a Go program", () => {
     expect(realmOfState(state()).status.hasCrashed).toBe(false);
   });
 
+  test("finds the factors of an RSA key at the first draw, and gets no primes otherwise", () => {
+    const [one, again, other] = [1, 1, 2].map(
+      (seed) => run("rsa", { seed, env: { GODEBUG: "cryptocustomrand=1" } }).printed,
+    );
+    expect(one).toEqual(["2 false", expect.stringMatching(/^\d{617}$/)]);
+    expect(again).toEqual(one);
+    expect(other).not.toEqual(one);
+  });
+
   test("sleeps in virtual time, and lists its timers", () => {
     const { printed, state, runFor } = start("sleep");
     expect(realmOfState(state()).durations).toEqual([{ ms: 1500 }]);

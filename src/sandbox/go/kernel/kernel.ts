@@ -8,11 +8,13 @@ import { createDisk, type DiskRecord } from "../../node/realm/disk.ts";
 import type { ProgramStatus, SupervisorMessage } from "../../node/realm/lifecycle.ts";
 import { assignAddresses, type Network } from "../../node/realm/sockets.ts";
 import { createTcp, type Segment } from "../../node/realm/tcp.ts";
+import type { GoFrame } from "../output/stack.ts";
 import { Clock } from "./clock.ts";
 import { createDevice, type Descriptor, Descriptors, NO_BYTES } from "./descriptors.ts";
 import { fail, SystemError, UV_ERRNO } from "./errors.ts";
 import { Files } from "./files.ts";
 import { Output } from "./output.ts";
+import { isDrawOfPrime, primeNear } from "./primes.ts";
 import { RequestSocket } from "./requests.ts";
 import { type Listener, Sockets } from "./sockets.ts";
 
@@ -22,6 +24,8 @@ type Message = Segment | SupervisorMessage | { readonly kind: "durable"; readonl
 export interface KernelHost {
   shippedFile(path: string): ShippedFile | undefined;
   reportGap(name: string): void;
+  /** The stack of the call that is being answered, innermost frame first. Not during package initializers. */
+  frames(): readonly GoFrame[];
 }
 
 const SIGTERM = 15;
@@ -117,7 +121,8 @@ export class Kernel {
     const key = this.#entropyKeys[this.clock.isLive ? "live" : "initial"];
     const bytes = Buffer.allocUnsafe(length + 3);
     for (let at = 0; at < length; at += 4) bytes.writeInt32LE(randomBits(key, this.#entropyWords++, 0), at);
-    return bytes.subarray(0, length);
+    const drawn = bytes.subarray(0, length);
+    return this.clock.isLive && isDrawOfPrime(length, this.host.frames) ? primeNear(drawn) : drawn;
   }
 
   /** Reports a gap, and lets the call fail. */
