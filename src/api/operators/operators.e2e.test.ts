@@ -182,8 +182,10 @@ test.each([
   expect(() => suiteWith("none", { go: {}, ...options })).toThrow(message);
 });
 
-test("a request that is forbidden even without faults says how to get past it", () => {
-  const objects = [{ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "nobody" } }];
-  const suite = suiteWith("none", { cluster: { manifests, objects }, serviceAccount: "nobody" });
-  expect(verdictOf(suite)).toMatch(/^no-forbidden-request: .* even without faults.*`skip/);
+test("a request that is forbidden even without faults hides no bug that needs a fault", () => {
+  const suite = suiteWith("crash", { env: { BUG: "crash", LISTS: "events" }, serviceAccount: "manager" });
+  expect(verdictOf(suite)).toMatch(/^no-forbidden-request: .* "events" .* even without faults$/);
+  const { scenario } = pointOf(suite, 'crashAfterWrite at "create secrets');
+  expect(verdictOf(suite, scenario)).toBe("same-final-objects: secrets default/a-private is missing");
+  expect(runScenario(suite, scenario).remarks).toContainEqual(expect.stringContaining('cannot list resource "events"'));
 });

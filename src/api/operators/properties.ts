@@ -30,8 +30,6 @@ type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source"> & {
 };
 
 const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
-const ALWAYS_FORBIDDEN =
-  'even without faults. Runs end here until a role allows it, or you set `skip: ["no-forbidden-request"]`';
 const POLL_US: Micros = 1_000_000;
 
 /** The monitors run in this order, and the first violation counts: causes come before their effects. */
@@ -62,14 +60,19 @@ export const BUILT_IN = {
   "no-forbidden-request": {
     kind: "always",
     source: "an operator's roles allow all its requests, also those after a fault",
-    monitor: ({ recorder, first }, { violate }) => ({
-      concerns: { messages: ["data"] },
-      onSend() {
-        const { forbidden } = recorder;
-        if (forbidden !== null)
-          violate(forbidden === first[0]!.forbidden ? `${forbidden}, ${ALWAYS_FORBIDDEN}` : forbidden);
-      },
-    }),
+    monitor({ scenario, recorder, first }, { violate }) {
+      const hasFaults = scenario.faults.length > 0 || !scenario.workload.every(isStep);
+      const always = first[0]!.forbidden;
+      const describe = (denial: string) => (always.has(denial) ? `${denial}, even without faults` : denial);
+      return {
+        concerns: { messages: ["data"] },
+        // The fault-free run reports its own denials. They would end every other run before its fault.
+        onSend() {
+          for (const denial of recorder.forbidden) if (!hasFaults || !always.has(denial)) violate(describe(denial));
+        },
+        remarks: () => (hasFaults ? [...always].map(describe) : []),
+      };
+    },
   },
   "comes-to-rest": {
     kind: "eventually",

@@ -77,7 +77,7 @@ export class Recorder {
   /** Null: the operator elects no leader. */
   leaseSeconds: number | null = null;
   panic: string | null = null;
-  forbidden: string | null = null;
+  readonly forbidden = new Set<string>();
   hasNodeFailed = false;
   readonly #world: World<OperatorTypes>;
   readonly #ignored: IgnoreRules;
@@ -296,7 +296,7 @@ export class Recorder {
       /(?:User|user) "[^"]*" (?:cannot |.*?is attempting to grant RBAC)[ -~]*?(?=","reason"|[^ -~]|$)/.exec(
         text.replaceAll('\\"', '"'),
       );
-    this.forbidden ??= denial?.[0] ?? null;
+    if (denial !== null) this.forbidden.add(denial[0]);
   }
 }
 

@@ -41,8 +41,8 @@ export interface Reference {
   readonly idleness: string | null;
   /** Whether it had a panic or a forbidden request. */
   readonly hasDefect: boolean;
-  /** The first request that its roles did not allow, or null. */
-  readonly forbidden: string | null;
+  /** The answers to the requests that its roles did not allow. */
+  readonly forbidden: ReadonlySet<string>;
   readonly leaseSeconds: number | null;
   readonly lacksNodes: boolean;
 }
@@ -198,7 +198,7 @@ export class References {
         recorder.writes.some(({ atUs, isVisible }) => isVisible && atUs > virtualUs - 2 * QUIET_US),
       failure: gap ?? (isCutShort ? SLOW_PODS : explained(failureIn(recorder, virtualUs))),
       idleness: explained(idlenessIn(recorder, steps, answers)),
-      hasDefect: (recorder.panic ?? recorder.forbidden) !== null,
+      hasDefect: recorder.panic !== null || recorder.forbidden.size > 0,
       forbidden: recorder.forbidden,
       leaseSeconds: recorder.leaseSeconds,
       lacksNodes: recorder.lacksNodes,

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { BUG, KUBERNETES_SERVICE_HOST } = process.env;
+const { BUG, LISTS, KUBERNETES_SERVICE_HOST } = process.env;
 const token = readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/token", "utf8");
 const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
 const FINALIZER = "example.com/cleanup";
@@ -72,6 +72,7 @@ async function create(widget: Json, resource: string, suffix: string | number, c
 
 async function reconcile(widget: Json): Promise<void> {
   const { name, uid, generation, deletionTimestamp, finalizers = [] } = widget.metadata;
+  if (LISTS) await call("GET", LISTS, undefined, 403);
   if (BUG !== "stale") {
     const fresh = await call("GET", `widgets/${name}`, undefined, 404);
     if (fresh?.metadata.uid !== uid || fresh.metadata.generation !== generation) return;
