@@ -32,6 +32,8 @@ export interface TrialContext extends Session {
 const FAILED_RUNS_MAX = 3;
 /** How many runs of a survivor are compared output by output. One comparison costs about five runs. */
 const COMPARED_RUNS_MAX = 5;
+/** No further comparison begins after this part of the time for a mutant. */
+const COMPARING_SHARE = 0.1;
 /** The least time for a task that loads modules or makes several runs. */
 const LONG_TASK_SECONDS = 300;
 
@@ -153,7 +155,9 @@ export class Trial {
   async #compare(changed: readonly BaselineRun[]): Promise<MutantOutcome> {
     const nameOf = ({ plan, run }: BaselineRun) => ({ suite: plan.suite, run });
     let best: Extract<MutantOutcome, { kind: "changed" }> | undefined;
-    for (const baseline of (changed.length > 0 ? changed : this.#tried).slice(0, COMPARED_RUNS_MAX)) {
+    const started = performance.now();
+    for (const [i, baseline] of (changed.length > 0 ? changed : this.#tried).slice(0, COMPARED_RUNS_MAX).entries()) {
+      if (i > 0 && secondsSince(started) >= COMPARING_SHARE * this.#context.options.seconds) break;
       const difference = await this.#context.worker.run("compareOutputs", this.#taskFor(baseline), this.#longSeconds);
       if (difference === null) continue;
       if (best === undefined || OUTPUTS.indexOf(difference.output) < OUTPUTS.indexOf(best.difference!.output))
