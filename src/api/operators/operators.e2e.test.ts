@@ -26,6 +26,17 @@ function suiteWith(bug: string, options: Partial<ClusterSimulation> = {}): AnySu
   });
 }
 
+function definitionOf(kind: string, openAPIV3Schema: object) {
+  const plural = `${kind.toLowerCase()}s`;
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }];
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.example.com` },
+    spec: { group: "example.com", scope: "Namespaced", names: { kind, plural }, versions },
+  };
+}
+
 function campaignOf(suite: AnySuite) {
   return { suite: suite.name, seed: 1, profile: suite.profiles["smoke"]!, runs: 30, shard: { index: 0, of: 1 } };
 }
@@ -80,6 +91,27 @@ test.each([
   expect(verdictOf(suite, pointOf(suite, point).scenario)).toMatch(explanation);
 });
 
+test("one cache misses objects that come and go, and an operator that waits for them is stuck", () => {
+  const verdictWith = (bug: string) => {
+    const suite = suiteWith(bug, { resources: { w: [create, remove, create] } });
+    return verdictOf(suite, pointOf(suite, "watchGap of only configmaps until the next command has removed").scenario);
+  };
+  expect(verdictWith("expectation")).toMatch("same-final-objects: configmaps default/a-0 is missing");
+  expect(verdictWith("none")).toBe("holds");
+});
+
+test("one cache misses an object that the user's next one needs", () => {
+  const cluster = { manifests, objects: [definitionOf("License", { type: "object" })] };
+  const license = { apiVersion: "example.com/v1", kind: "License", metadata: { name: "b" } };
+  const verdictWith = (BUG: string) => {
+    const resources = { w: [{ create: license }, create] };
+    const suite = suiteWith(BUG, { cluster, env: { BUG, NEEDS: "licenses" }, resources });
+    return verdictOf(suite, pointOf(suite, "watchGap of only licenses.example.com until after the next").scenario);
+  };
+  expect(verdictWith("gives-up")).toMatch("same-final-objects: configmaps default/a-0 is missing");
+  expect(verdictWith("none")).toBe("holds");
+});
+
 test("a scenario from a file needs no plan, and `ignore` leaves out what it names", () => {
   const planned = suiteWith("crash");
   const text = JSON.stringify(pointOf(planned, 'crashAfterWrite at "create secrets').scenario);
@@ -102,15 +134,8 @@ test("a generated name gets a retry while the cache lags, and the violation has 
 
 test("a definition may be too large for `kubectl apply`, and an object that is refused is named", () => {
   const description = "x".repeat(270_000);
-  const schema = { openAPIV3Schema: { type: "object", description } };
-  const versions = [{ name: "v1", served: true, storage: true, schema }];
   const objects = [
-    {
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: "gadgets.example.com" },
-      spec: { group: "example.com", scope: "Cluster", names: { kind: "Gadget", plural: "gadgets" }, versions },
-    },
+    definitionOf("Gadget", { type: "object", description }),
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "large" }, data: { description } },
   ];
   const suite = suiteWith("none", { cluster: { manifests, objects } });

@@ -3,6 +3,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { FaultPoint } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { describeWrite, type WriteFault } from "./faults.ts";
+import { isCustom, resourceOfId } from "./objects.ts";
 import type { RecordedWrite } from "./recorder.ts";
 import { REFERENCE_SEED } from "./references.ts";
 import { LEAD_MS, type Operation, type Scenario } from "./scenario.ts";
@@ -32,6 +33,8 @@ export const NEEDED_KIND = {
 const REPEATS_MAX = 8;
 const DOWN_MS = 1000;
 const LAG_MS = 3000;
+/** The time that an operator gets to act on a command while it lacks something else. */
+const REACTION_MS = 2000;
 /** The time that a new leader gets for its work. */
 const WORK_MS = 8000;
 
@@ -46,7 +49,7 @@ export function pointsOf(stages: readonly Stage[], ids: readonly ProcessId[]): r
     return [
       ...writes.flatMap((write, at) => atWrite(stage, write, writes[at + 1])),
       ...staleRestarts(stage, writes, later, ids),
-      ...(i === 0 ? [] : missedStates(stage, later[0], ids)),
+      ...(i === 0 ? [] : [...missedStates(stage, later[0], ids), ...missedObjects(stage, later)]),
     ];
   });
 }
@@ -171,8 +174,6 @@ function staleRestarts(
 /** The operator misses a step while it is down, or a state while its watches get no events. */
 function missedStates(stage: Stage, next: Stage | undefined, ids: readonly ProcessId[]): readonly RankedPoint[] {
   const { atMs, scenario, reference } = stage;
-  const gap = (untilMs: number) =>
-    ({ kind: "watchGap", atMs: atMs - LEAD_MS, durationMs: untilMs - atMs + LEAD_MS }) as const;
   const down = ids.map((target): Fault => ({ kind: "kill", atMs: atMs - LEAD_MS, target, downMs: 3000 }));
   const hasWebhooks = scenario.system.objects.some(({ kind }) => String(kind).endsWith("WebhookConfiguration"));
   // Its own webhooks would keep the user waiting until the operator is back.
@@ -181,11 +182,46 @@ function missedStates(stage: Stage, next: Stage | undefined, ids: readonly Proce
     ...(mayBeDown ? [point("before the user's command", 1, stage, stage, { faults: down })] : []),
     ...(next === undefined
       ? []
-      : [point("until after the next command", 1, stage, next, { workload: [gap(next.atMs + 2000)] })]),
+      : [
+          point("until after the next command", 1, stage, next, {
+            workload: [gapFrom(stage, next.atMs + REACTION_MS)],
+          }),
+        ]),
     ...reference.terminating.map((resource) =>
       point(`while one of the ${resource} terminates`, 0, stage, stage, {
-        workload: [{ ...gap(scenario.phases.chaosMs), resource, when: "terminating" }],
+        workload: [{ ...gapFrom(stage, scenario.phases.chaosMs), resource, when: "terminating" }],
       }),
     ),
   ];
+}
+
+/** One cache misses the objects that a step creates, while the other caches show the next command. */
+function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPoint[] {
+  const [next, afterNext = next] = later;
+  if (next === undefined) return [];
+  const { created, writes } = stage.reference;
+  const resources = [...new Set([...created].map(resourceOfId))].filter((one) => next.reference.watched.has(one));
+  const isOfOperator = (resource: string) => writes.some((one) => one.verb === "create" && one.resource === resource);
+  return resources.flatMap((resource) => {
+    const of = (what: string, rank: number, last: Stage, untilMs: number) =>
+      point(`of only ${resource} ${what}`, rank, stage, last, { workload: [{ ...gapFrom(stage, untilMs), resource }] });
+    if (isOfOperator(resource)) {
+      const gone = [...created].filter(
+        (id) => resourceOfId(id) === resource && next.reference.outcome.recentlyDeleted.has(id),
+      );
+      // An operator that makes generated names waits until it has seen its objects, and a later step shows that.
+      const rank = gone.some((id) => id.endsWith("*")) ? 0 : 2;
+      const untilMs = next.scenario.phases.chaosMs - LEAD_MS;
+      return gone.length === 0 ? [] : [of("until the next command has removed them", rank, afterNext!, untilMs)];
+    }
+    // The next object may name this one.
+    const isOther = (id: string) => resourceOfId(id) !== resource && isCustom(resourceOfId(id));
+    const isNeeded = next.scenario.workload.at(-1)!.kind === "apply" && [...next.reference.created].some(isOther);
+    return isCustom(resource) && isNeeded ? [of("until after the next command", 0, next, next.atMs + REACTION_MS)] : [];
+  });
+}
+
+/** The watches get no events from just before the step of a stage. */
+function gapFrom({ atMs }: Stage, untilMs: number) {
+  return { kind: "watchGap", atMs: atMs - LEAD_MS, durationMs: untilMs - atMs + LEAD_MS } as const;
 }

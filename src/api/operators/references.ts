@@ -31,6 +31,8 @@ export interface Reference {
   readonly writes: readonly RecordedWrite[];
   readonly created: ReadonlySet<string>;
   readonly terminating: readonly ResourceName[];
+  /** The resources of which the operator has a cache. */
+  readonly watched: ReadonlySet<ResourceName>;
   /** When nothing changed any more. */
   readonly restMs: number;
   /** Whether the operator was still changing objects at the time limit. */
@@ -192,6 +194,7 @@ export class References {
       writes: recorder.writes.filter(({ atUs }) => atUs >= lastMs * 1000),
       created: recorder.recent.created,
       terminating: [...recorder.recent.terminating].filter((resource) => recorder.watched.has(resource)),
+      watched: recorder.watched,
       restMs: Math.ceil(restUs / 1000),
       isRestless:
         verdict.kind === "violated" &&

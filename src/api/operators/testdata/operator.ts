@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { BUG, LISTS, KUBERNETES_SERVICE_HOST } = process.env;
+const { BUG, LISTS, NEEDS, KUBERNETES_SERVICE_HOST } = process.env;
 const token = readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/token", "utf8");
 const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
 const FINALIZER = "example.com/cleanup";
@@ -12,7 +12,7 @@ const FINALIZER = "example.com/cleanup";
 type Json = any;
 
 function urlOf(path: string): string {
-  const group = path.startsWith("widgets") ? "apis/example.com/v1" : "api/v1";
+  const group = /^(widgets|licenses)/.test(path) ? "apis/example.com/v1" : "api/v1";
   return `https://${KUBERNETES_SERVICE_HOST}/${group}/namespaces/default/${path}`;
 }
 
@@ -25,10 +25,13 @@ async function call(method: string, path: string, body?: object, tolerated?: num
 }
 
 const caches: Record<string, Map<string, Json>> = {};
+/** The names of the objects that it has created and not seen yet. */
+const expected = new Set<string>();
 let isDirty = true;
 let wake = () => {};
 
 function notify(): void {
+  for (const name of caches["configmaps"]?.keys() ?? []) expected.delete(name);
   isDirty = true;
   wake();
 }
@@ -67,6 +70,7 @@ async function create(widget: Json, resource: string, suffix: string | number, c
   const ownerReferences = [{ apiVersion: widget.apiVersion, kind: "Widget", name, uid, controller: true }];
   const metadata = { [naming]: `${name}-${suffix}`, labels: { widget: name }, ownerReferences };
   const created = await call("POST", resource, { metadata, ...content }, 409);
+  if (created !== null && BUG === "expectation" && resource === "configmaps") expected.add(metadata.name!);
   if (created === null && BUG === "forbidden") await call("GET", `${resource}/${metadata.name}`);
 }
 
@@ -84,6 +88,11 @@ async function reconcile(widget: Json): Promise<void> {
   }
   if (!finalizers.includes(FINALIZER)) return call("PUT", `widgets/${name}`, withFinalizers([FINALIZER]));
   if (BUG === "failing" || (BUG === "no-scaling" && generation > 1)) throw new Error("the license has expired");
+  if (expected.size > 0 || widget.status?.phase === "Failed") return;
+  if (NEEDS && caches[NEEDS]!.size === 0)
+    return BUG === "gives-up"
+      ? call("PUT", `widgets/${name}/status`, { ...widget, status: { phase: "Failed" } })
+      : null;
   if (childrenOf(widget, "secrets").length < (BUG === "crash" ? 1 : 2))
     for (const suffix of ["public", "private"])
       await create(widget, "secrets", suffix, { stringData: { key: randomBytes(8).toString("hex") } });
@@ -101,7 +110,7 @@ async function reconcile(widget: Json): Promise<void> {
   if (BUG === "restless") await sleep(3000);
 }
 
-const RESOURCES = ["widgets", "secrets", "configmaps"];
+const RESOURCES = ["widgets", "secrets", "configmaps", ...(NEEDS ? [NEEDS] : [])];
 for (const resource of RESOURCES) inform(resource);
 for (;;) {
   if (!isDirty) await new Promise<void>((resolve) => (wake = resolve));
