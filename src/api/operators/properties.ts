@@ -8,6 +8,7 @@ import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { joinNames } from "../../narration/text.ts";
 import { type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
 import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";
+import { allowedCountIn } from "./ranges.ts";
 import type { Recorder } from "./recorder.ts";
 import { answersIn, QUIET_US, type Reference, type References } from "./references.ts";
 import { hotLoopIn, unrestOf } from "./rest.ts";
@@ -118,11 +119,11 @@ export const BUILT_IN = {
     source: `${SIEVE}: objects are created and deleted as in a run without faults`,
     monitor(run, context) {
       const unsteady = unsteadyObjects(outcomesOf(run.first));
-      const remarks = () =>
+      const own =
         unsteady === null
           ? []
           : [`fault-free runs create different numbers of ${unsteady}, so any of them is accepted`];
-      return run.obstacle === null ? { ...comparing(run, context, surplusIn), remarks } : {};
+      return run.obstacle === null ? comparing(run, context, surplusIn, own) : {};
     },
   },
 } as const satisfies Record<string, BuiltIn>;
@@ -138,9 +139,12 @@ function comparing(
   run: CheckedRun,
   { violate }: Context,
   differenceOf: (outcome: Outcome, references: readonly Outcome[]) => string | null,
+  ownRemarks: readonly string[] = [],
 ): Monitor<OperatorTypes> {
   const { scenario, recorder, references, first } = run;
+  const remarks = [...ownRemarks];
   return {
+    remarks: () => remarks,
     exemptions() {
       const reason = exemptionOf(run);
       return reason === null ? [] : [{ object: "all objects", reason }];
@@ -148,6 +152,11 @@ function comparing(
     atEnd() {
       const differenceFrom = (some: readonly Reference[]) => differenceOf(recorder.outcome, outcomesOf(some));
       if (exemptionOf(run) !== null || differenceFrom(first) === null) return;
+      const allowed = allowedCountIn(recorder.outcome, outcomesOf(first));
+      if (allowed !== null && differenceOf(allowed.outcome, outcomesOf(first)) === null) {
+        remarks.push(allowed.reason);
+        return;
+      }
       const all = references.all(scenario);
       if (differenceFrom(all) === null) return;
       const difference = differenceFrom([...all, ...references.withoutMissedSteps(scenario)]);
