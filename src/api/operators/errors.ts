@@ -33,3 +33,10 @@ export function errorsIn(printed: readonly string[]): readonly PrintedError[] {
     return [{ text, mayBeOfReconcile: /reconcil|syncing/i.test(message) }];
   });
 }
+
+/** The last log entry or line; null if there is none. */
+export function lastMessageIn(printed: readonly string[]): string | null {
+  const item = readOutput(printed).at(-1);
+  const text = item?.kind === "log" ? describeEntry(item.entry) : printed.at(-1);
+  return text === undefined ? null : truncate(text.trim(), LENGTH_MAX);
+}

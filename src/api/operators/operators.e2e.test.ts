@@ -190,8 +190,15 @@ test("an operator that fails without faults is undecided, unless only a generate
   expect(verdictOf(suiteWith("none", { resources: undefined as never }))).toMatch("add a valid custom resource");
 });
 
+test("an idle operator shows its last message, and a step writes the status that it waits for", () => {
+  expect(verdictOf(suiteWith("needs-admission"))).toMatch(/changes no object; its last message is: a is not admitted$/);
+  const status = { isAdmitted: true };
+  for (const w of [[{ create: { ...widget, status } }], [create, { edit: "a", patch: { status } }]])
+    expect(verdictOf(suiteWith("needs-admission", { resources: { w } }))).toBe("holds");
+});
+
 test("a command that the cluster refuses is named", () => {
-  const large = { create: { ...widget, metadata: { name: "b" }, status: { text: "x".repeat(270_000) } } };
+  const large = { create: { ...widget, metadata: { name: "b" }, spec: { text: "x".repeat(270_000) } } };
   const suite = suiteWith("none", { resources: { w: [create, large] } });
   expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
     expect.stringMatching(/^in step 2 of "w", the user's command is refused: .*"b"/),

@@ -77,6 +77,8 @@ export class Recorder {
   /** Null: the operator elects no leader. */
   leaseSeconds: number | null = null;
   panic: string | null = null;
+  /** The last lines that the operator has printed since the user's last operation. */
+  lastPrinted: readonly string[] = [];
   readonly forbidden = new Set<string>();
   hasNodeFailed = false;
   readonly #world: World<OperatorTypes>;
@@ -156,6 +158,7 @@ export class Recorder {
 
   onOperation(): void {
     this.#outcome = null;
+    this.lastPrinted = [];
     this.activeUs = this.#world.now;
     for (const since of [this.#requests, this.errors, ...Object.values(this.recent)]) since.clear();
   }
@@ -266,6 +269,7 @@ export class Recorder {
   #onOutput({ id, state }: ProcessView<OperatorTypes>): void {
     if (!isProgram(state)) return;
     const { printed, exitCode } = state;
+    if (printed.length > 0) this.lastPrinted = printed;
     const panic = panicIn(printed, exitCode !== null);
     if (panic !== null) this.panic ??= `${id}: ${panic}`;
     for (const { text, mayBeOfReconcile } of errorsIn(printed))

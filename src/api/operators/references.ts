@@ -16,6 +16,7 @@ import type { ProcessView } from "../../simulator/system.ts";
 import { unansweredIn } from "../cluster/pods/unanswered.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import type { Outcome } from "./comparison.ts";
+import { lastMessageIn } from "./errors.ts";
 import type { IgnoreRules } from "./ignore.ts";
 import { isCustom, isSameContent, resourceOfId } from "./objects.ts";
 import type { RecordedWrite, Recorder } from "./recorder.ts";
@@ -234,7 +235,7 @@ export function refusalIn(answers: Reference["answers"]): string | null {
 }
 
 function idlenessIn(
-  { writes, errors }: Recorder,
+  { writes, errors, lastPrinted }: Recorder,
   steps: readonly ClusterOperation[],
   answers: Reference["answers"],
 ): string | null {
@@ -245,7 +246,9 @@ function idlenessIn(
   const refusal = refusalIn(answers);
   if (refusal !== null) return refusal;
   const error = [...errors.values()].sort((a, b) => a.atUs - b.atUs).at(-1);
-  return `the operator changes no object${error === undefined ? "" : `; its last error is: ${error.text}`}`;
+  if (error !== undefined) return `the operator changes no object; its last error is: ${error.text}`;
+  const message = lastMessageIn(lastPrinted);
+  return `the operator changes no object${message === null ? "" : `; its last message is: ${message}`}`;
 }
 
 /** Whether the user wants the same in the end. */

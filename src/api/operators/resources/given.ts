@@ -4,7 +4,7 @@ import { mergePatch } from "../../../../models/machinery/patch.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { joinNames, printable } from "../../../narration/text.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
-import { creation, deletion, update } from "./steps.ts";
+import { creation, deletion, statusUpdate, update } from "./steps.ts";
 import { identityOf, labelOf, refusalOf, type Subject, subjectOf } from "./subjects.ts";
 
 /** What the steps of a workload start from. */
@@ -21,7 +21,7 @@ export function operationsOf(workload: string, steps: readonly ResourceStep[], s
   const byIdentity = (all: readonly Subject[]) => new Map(all.map((one) => [identityOf(one), one]));
   const existing = byIdentity(start.objects.flatMap((object) => subjectOf(object, start.objects) ?? []));
   const known = byIdentity([...start.samples, ...existing.values()]);
-  return steps.map((step, i) => {
+  return steps.flatMap((step, i) => {
     const fail = (why: string): never => {
       throw new Error(printable(`resources[${JSON.stringify(workload)}][${i}]: ${why}`));
     };
@@ -48,7 +48,7 @@ export function operationsOf(workload: string, steps: readonly ResourceStep[], s
             fail(`the manifests do not define the kind ${(create as KubeObject).kind}`));
       store(subject);
       known.set(identityOf(subject), subject);
-      return creation(subject);
+      return [creation(subject), ...statusUpdate(subject, statusOf(subject.object))];
     }
     const old = named("edit" in step ? step.edit : step.delete, existing, "that exists at this step");
     if ("delete" in step) {
@@ -57,8 +57,14 @@ export function operationsOf(workload: string, steps: readonly ResourceStep[], s
     }
     const object = mergePatch(old.object as unknown as Json, step.patch as Json) as unknown as KubeObject;
     store({ ...old, object });
-    return update(old, object, step.patch as Json);
+    const ofStatus = statusUpdate(old, statusOf(step.patch));
+    const isOnlyStatus = ofStatus.length > 0 && Object.keys(step.patch).length === 1;
+    return [...(isOnlyStatus ? [] : [update(old, object, step.patch as Json)]), ...ofStatus];
   });
+}
+
+function statusOf(object: object): Json | undefined {
+  return (object as { readonly status?: Json }).status;
 }
 
 function slashed({ kind, metadata }: KubeObject): string {

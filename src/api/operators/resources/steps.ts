@@ -3,7 +3,7 @@ import { mergePatchBetween } from "../../../../models/machinery/patch.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Edit, withValueAt } from "./edits.ts";
-import { isInStoredVersion, refusalOf, type Subject, schemaOfSpec } from "./subjects.ts";
+import { hasStatusSubresource, isInStoredVersion, refusalOf, type Subject, schemaOfSpec } from "./subjects.ts";
 
 const AT_ONCE = { atMs: 0, session: 0 };
 
@@ -23,6 +23,14 @@ export function deletion(subject: Subject): ClusterOperation {
 export function update(old: Subject, object: KubeObject, patch = mergePatchBetween(old.object, object)) {
   const patched: ClusterOperation = { kind: "patch", ...target(old), type: "merge", patch: patch as ManifestSpec };
   return isInStoredVersion(old) ? patched : creation({ object });
+}
+
+/** The write of another controller, such as a router that admits a route. None if `status` is an ordinary field. */
+export function statusUpdate(subject: Subject, status: Json | undefined): readonly ClusterOperation[] {
+  if (status === undefined || !hasStatusSubresource(subject)) return [];
+  return [
+    { kind: "patch", ...target(subject), type: "merge", patch: { status } as ManifestSpec, subresource: "status" },
+  ];
 }
 
 export function specOf({ object }: Subject): Json | undefined {

@@ -48,6 +48,10 @@ export function isInStoredVersion({ object, definition }: Subject): boolean {
   return parseApiVersion(object.apiVersion).version === storedVersionOf(definition)?.name;
 }
 
+export function hasStatusSubresource({ object, definition }: Subject): boolean {
+  return versionOf(definition, object.apiVersion)?.subresources?.status !== undefined;
+}
+
 export function schemaOfSpec({ object, definition }: Subject): Schema {
   return versionOf(definition, object.apiVersion)?.schema?.openAPIV3Schema?.properties?.["spec"] ?? {};
 }

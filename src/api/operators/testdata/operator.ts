@@ -76,6 +76,7 @@ async function create(widget: Json, resource: string, suffix: string | number, c
 
 async function reconcile(widget: Json): Promise<void> {
   const { name, uid, generation, deletionTimestamp, finalizers = [] } = widget.metadata;
+  if (BUG === "needs-admission" && !widget.status?.isAdmitted) return console.log(`${name} is not admitted`);
   if (LISTS) await call("GET", LISTS, undefined, 403);
   if (BUG !== "stale") {
     const fresh = await call("GET", `widgets/${name}`, undefined, 404);
