@@ -70,7 +70,7 @@ async function create(widget: Json, resource: string, suffix: string | number, c
   const ownerReferences = [{ apiVersion: widget.apiVersion, kind: "Widget", name, uid, controller: true }];
   const metadata = { [naming]: `${name}-${suffix}`, labels: { widget: name }, ownerReferences };
   const created = await call("POST", resource, { metadata, ...content }, 409);
-  if (created !== null && BUG === "expectation" && resource === "configmaps") expected.add(metadata.name!);
+  if (created !== null && BUG === "expectation" && resource === "configmaps") expected.add(created.metadata.name);
   if (created === null && BUG === "forbidden") await call("GET", `${resource}/${metadata.name}`);
 }
 
@@ -90,10 +90,10 @@ async function reconcile(widget: Json): Promise<void> {
   if (!finalizers.includes(FINALIZER)) return call("PUT", `widgets/${name}`, withFinalizers([FINALIZER]));
   if (BUG === "failing" || (BUG === "no-scaling" && generation > 1)) throw new Error("the license has expired");
   if (expected.size > 0 || widget.status?.phase === "Failed") return;
-  if (NEEDS && caches[NEEDS]!.size === 0)
-    return BUG === "gives-up"
-      ? call("PUT", `widgets/${name}/status`, { ...widget, status: { phase: "Failed" } })
-      : null;
+  if (NEEDS && caches[NEEDS]!.size === 0) {
+    if (BUG === "gives-up") await call("PUT", `widgets/${name}/status`, { ...widget, status: { phase: "Failed" } });
+    return;
+  }
   if (childrenOf(widget, "secrets").length < (BUG === "crash" ? 1 : 2))
     for (const suffix of ["public", "private"])
       await create(widget, "secrets", suffix, { stringData: { key: randomBytes(8).toString("hex") } });
