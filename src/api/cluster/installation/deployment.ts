@@ -10,7 +10,7 @@ import { printable } from "../../../narration/text.ts";
 
 /**
  * The operator's Deployment: the one that the option names, or else the one with kubebuilder's label `control-plane`
- * or with roles. Null: there is none.
+ * or with roles. Of several, it is the only one that is named like an operator. Null: there is none.
  *
  * @param wanted `name` or `namespace/name`
  * @throws Error if there is no Deployment of that name, or several fit
@@ -25,6 +25,8 @@ export function findDeployment(objects: readonly KubeObject[], wanted?: string):
         ? labelled
         : all.filter((one) => hasRoles(accountOf(one), objects));
   if (found.length === 1 || (found.length === 0 && wanted === undefined)) return found[0] ?? null;
+  const named = found.filter(({ metadata }) => /(^|-)(controller|operator|manager)$/.test(metadata.name));
+  if (named.length === 1 && wanted === undefined) return named[0]!;
   const names = (found.length > 1 ? found : all).map(keyOf).join(", ");
   const problem =
     found.length > 1
