@@ -54,6 +54,7 @@ test.each([
     "go.mod": "require k8s.io/client-go v0.36.0",
     "agent/main.go": "package main\nctrl.NewManager(",
     "cmd/controller/main.go": "package main\nctrl.NewManager(",
+    "api/vendor/tool/main.go": "package main\nctrl.NewManager(",
     ...files,
   })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -61,6 +62,7 @@ test.each([
   }
   expect(detectOperator(root)).toMatchObject({
     program: "cmd/controller",
+    others: ["agent"],
     manifests,
     hasSamples: manifests.length > 0,
   });

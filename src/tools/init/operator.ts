@@ -36,7 +36,7 @@ export function detectOperator(root: string, given?: string): DetectedOperator |
   const client = project.has("package.json") ? "sigs.k8s.io/controller-runtime" : "k8s.io/client-go";
   if (config === null && !project.text("go.mod").includes(client)) return null;
   const sources = project.files
-    .filter((file) => file.endsWith(".go") && !/_test\.go$|^(vendor|hack)\//.test(file))
+    .filter((file) => file.endsWith(".go") && !/_test\.go$|^hack\/|(^|\/)(vendor|testdata)\//.test(file))
     .map((file) => ({ folder: dirname(file), text: project.text(file) }));
   const foldersWith = (pattern: RegExp) => [
     ...new Set(sources.filter(({ text }) => pattern.test(text)).map(({ folder }) => folder)),
