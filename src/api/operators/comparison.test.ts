@@ -68,7 +68,7 @@ test("only the conditions of the references count, and only their status", () =>
 test("objects with varying names are counted", () => {
   const references = [named("fixed", "x1"), named("fixed", "x2")];
   expect(differenceInObjects(named("fixed", "x3"), references)).toBeNull();
-  expect(differenceInObjects(named("fixed", "x3", "x4"), references)).toMatch("there are 2 of");
+  expect(differenceInObjects(named("fixed", "x3", "x4"), references)).toMatch(/there are 2 of .*x3 and x4/);
   expect(differenceInObjects(named("x3"), references)).toBe(`${RESOURCE} fixed is missing`);
   expect(surplusIn(named("x3", "x4"), references)).toMatch("is created twice, but once");
   expect(unsteadyObjects(references)).toBeNull();

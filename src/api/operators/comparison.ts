@@ -1,7 +1,7 @@
 /** Compares the outcome of a run with those of fault-free runs. What differs among these may have any value. */
 import { pluralize } from "../../narration/numbers.ts";
 import { joinNames, truncate } from "../../narration/text.ts";
-import { type Content, resourceOfId } from "./objects.ts";
+import { type Content, keyOfId, resourceOfId } from "./objects.ts";
 
 /** What a run has left behind, by the ids of objects. */
 export interface Outcome {
@@ -15,6 +15,7 @@ export interface Outcome {
 }
 
 const DIFFERENCES_SHOWN = 3;
+const NAMES_SHOWN = 5;
 const VALUE_LENGTH_MAX = 120;
 /** A string that nobody takes for another value without its quotes. */
 const WORD = /^"(?!(true|false|null|unset)")[A-Za-z]{1,40}"$/;
@@ -34,8 +35,11 @@ export function differenceInObjects(outcome: Outcome, references: readonly Outco
     const expected = others.map((groups) => groups.get(group) ?? []);
     const counts = expected.map(({ length }) => length);
     const [min, max] = [Math.min(...counts), Math.max(...counts)];
-    if (found.length < min || found.length > max) ofExistence.push(describeCount(group, found.length, min, max));
-    else
+    if (found.length < min || found.length > max) {
+      const names = [...outcome.objects.keys()].filter((id) => id !== group && groupOf(id) === group);
+      const which = names.length === 0 ? "" : ` (${JSON.stringify(joinNames(names.map(keyOfId), NAMES_SHOWN))})`;
+      ofExistence.push(describeCount(group, found.length, min, max) + which);
+    } else
       for (const content of found)
         ofFields.push(...differences(content, expected.flat(), "").map((text) => `${group} has ${text}`));
   }

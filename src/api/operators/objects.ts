@@ -81,6 +81,10 @@ export function resourceOfId(id: string): ResourceName {
   return id.slice(0, id.indexOf(" "));
 }
 
+export function keyOfId(id: string): string {
+  return id.slice(id.indexOf(" ") + 1);
+}
+
 /** Values that a correct operator gives differently after a delay or a restart. */
 const VOLATILE: readonly (readonly [RegExp, string])[] = [
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d( UTC)?)?( m=[+-][\d.]+)?/g, "<time>"],
