@@ -37,10 +37,16 @@ describe("the rules of a proxy", () => {
     const both = slice(["10.0.0.1", "ready", "old"], ["10.0.0.1", "ready", "new"]);
     const endpoints = [{ ...both.endpoints[0], nodeName: "node-2" }, both.endpoints[1]];
     const local = [rule([], { internalLocal: true })];
-    expect(synced(drill().put(both), local).pending).toMatch(/on its node, but should go to 10.0.0.1/);
+    expect(synced(drill().put(both).after(2), local).pending).toMatch(/on its node, but should go to 10.0.0.1/);
     const run = synced(drill().put({ ...both, endpoints }), local);
     expect(run.pending).toBeNull();
     expect(run.exemptions).toEqual([{ object: "Service default/web", reason: "two endpoints have one address" }]);
+  });
+
+  test("may lag behind a slice for the time between two syncs", () => {
+    const run = synced(drill().put(slice(["10.0.0.1", "ready"])), [rule(["10.0.0.1"])]).after(5);
+    expect(run.put(slice(["10.0.0.2", "ready"])).after(1).pending).toBeNull();
+    expect(run.put(slice(["10.0.0.3", "ready"])).after(0.2).pending).toMatch(/should go to 10.0.0.3/);
   });
 
   test("are pending while they differ", () => {

@@ -1,4 +1,4 @@
-import { mapEntries, mapGet } from "../../models/kernel/index.ts";
+import { type Micros, mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { EndpointSlice, Node, Service } from "../../models/machinery/kinds/index.ts";
 import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
@@ -7,6 +7,9 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { isProxied, wantedEndpoints } from "./wanted-rules.ts";
+
+/** The time that a change may take to reach a proxy when no fault is active. */
+const DELIVERY_US = 100_000;
 
 /** Computes the endpoints again in the simplest way, and compares. */
 export const rulesFollowSlices: ClusterProperty = {
@@ -23,8 +26,11 @@ export const rulesFollowSlices: ClusterProperty = {
     return ledger.with({
       pending() {
         for (const { id, state } of proxies()) {
-          const why = whyDifferent(ledger, state);
-          if (why !== null) return `${id}: ${why}`;
+          const why = whyDifferent(ledger, state, presentSlices(ledger));
+          if (why === null) continue;
+          // A pod that keeps failing keeps changing a slice, and the proxy waits between two syncs.
+          const earlier = slicesSince(ledger, context.now() - state.config.minSyncUs - DELIVERY_US);
+          if (earlier.every((slices) => whyDifferent(ledger, state, slices) !== null)) return `${id}: ${why}`;
         }
         return null;
       },
@@ -37,7 +43,26 @@ export const rulesFollowSlices: ClusterProperty = {
   },
 };
 
-function whyDifferent(ledger: ClusterLedger, { kernel, config }: ProxyState): string | null {
+function presentSlices(ledger: ClusterLedger): readonly EndpointSlice[] {
+  return [...ledger.all<EndpointSlice>("endpointslices").values()].map(({ object }) => object);
+}
+
+/** All slices as they were before each of their changes since a time. */
+function slicesSince(ledger: ClusterLedger, sinceUs: Micros): readonly (readonly EndpointSlice[])[] {
+  const slices = new Map([...ledger.all<EndpointSlice>("endpointslices")].map(([key, { object }]) => [key, object]));
+  const changes = ledger.changesBetween("endpointslices", 0, ledger.revision).filter(({ atUs }) => atUs >= sinceUs);
+  return changes.reverse().map(({ key, before }) => {
+    if (before === null) slices.delete(key);
+    else slices.set(key, before as EndpointSlice);
+    return [...slices.values()];
+  });
+}
+
+function whyDifferent(
+  ledger: ClusterLedger,
+  { kernel, config }: ProxyState,
+  slices: readonly EndpointSlice[],
+): string | null {
   const services = ledger.all<Service>("services");
   for (const [key, { object }] of services) {
     const { ports = [] } = object.spec;
@@ -48,7 +73,7 @@ function whyDifferent(ledger: ClusterLedger, { kernel, config }: ProxyState): st
     }
     if (rules.length !== ports.length) return `it has rules for ${rules.length} of ${ports.length} ports of ${key}`;
     for (const rule of rules) {
-      const wanted = wantedOf(ledger, rule, config.node);
+      const wanted = wantedOf(ledger, slices, rule, config.node);
       if (wanted === null) continue;
       const [cluster, local] = [rule.cluster, rule.local].map((targets) => ips(targets.map(({ ip }) => ip)));
       const usesCluster = !rule.internalLocal || rule.nodePort !== 0;
@@ -68,10 +93,13 @@ function ips(addresses: readonly string[]): string {
 }
 
 /** Null if equally usable endpoints on two nodes have one address, as after a node has got another node's old block. */
-function wantedOf(ledger: ClusterLedger, { service, portName: name, protocol, port }: PortRule, node: string) {
-  const slices = [...ledger.all<EndpointSlice>("endpointslices").values()]
-    .map(({ object }) => object)
-    .filter((slice) => serviceOfSlice(slice) === service);
+function wantedOf(
+  ledger: ClusterLedger,
+  all: readonly EndpointSlice[],
+  { service, portName: name, protocol, port }: PortRule,
+  node: string,
+) {
+  const slices = all.filter((slice) => serviceOfSlice(slice) === service);
   const zone = ledger.get<Node>("nodes", node)?.object.metadata.labels?.[ZONE_LABEL] ?? "";
   const wanted = wantedEndpoints(slices, { name, protocol, port }, node, zone);
   const addresses = (targets: readonly string[]) => ips(targets.map((target) => target.split(":")[0]!));
@@ -80,9 +108,10 @@ function wantedOf(ledger: ClusterLedger, { service, portName: name, protocol, po
 
 /** The services for which it is undefined which of two endpoints counts. */
 function ambiguous(ledger: ClusterLedger, proxies: readonly ProxyState[]): readonly Exemption[] {
+  const slices = presentSlices(ledger);
   const services = proxies.flatMap(({ kernel, config }) =>
     mapEntries(kernel.rules)
-      .filter(([, rules]) => rules.some((rule) => wantedOf(ledger, rule, config.node) === null))
+      .filter(([, rules]) => rules.some((rule) => wantedOf(ledger, slices, rule, config.node) === null))
       .map(([key]) => key),
   );
   return [...new Set(services)].map((key) => ({ object: `Service ${key}`, reason: "two endpoints have one address" }));

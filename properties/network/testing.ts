@@ -88,7 +88,7 @@ export function syncedOn(
   return drill.step("proxy-1", {
     syncs: before + 1,
     syncedVersions: { services: drill.revision, slices: drill.revision },
-    config: { id: "proxy-1", node, address: "192.168.0.1", clusterCIDR: "10.0.0.0/16" },
+    config: { id: "proxy-1", node, address: "192.168.0.1", clusterCIDR: "10.0.0.0/16", minSyncUs: 1_000_000 },
     kernel: {
       rules: orderedMapFrom(rules.length === 0 ? [] : [["default/web", rules]]),
       flows: flows.reduce((map, one) => mapSet(map, flowKey(one.tuple), one), orderedMapFrom<Flow>([])),
