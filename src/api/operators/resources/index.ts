@@ -2,6 +2,7 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { joinNames } from "../../../narration/text.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { describeEdit, EDIT_KINDS, type Edit, editsOf } from "./edits.ts";
 import { operationsOf } from "./given.ts";
@@ -106,6 +107,15 @@ function recreation(subject: Subject): Action {
   return { text: "delete, re-create", steps: [deletion(subject), creation(subject)], after: subject };
 }
 
+/** Objects that exist from the start never reach the operator one after the other, unless all are created again. */
+function recreationWithReferences(subject: Subject, all: readonly Subject[]): readonly Action[] {
+  const named = referencesOf(subject, all);
+  if (!named.some(({ existsAtStart }) => existsAtStart)) return [];
+  const both = [...named, subject];
+  const steps = [...both.toReversed().map(deletion), ...both.map(creation)];
+  return [{ text: `delete and re-create with ${joinNames(named.map(labelOf))}`, steps, after: subject }];
+}
+
 /** The first of these edits that the API server would accept. */
 function firstValid(subject: Subject, edits: readonly Edit[]): Action | null {
   for (const edit of edits) {
@@ -125,7 +135,8 @@ function editsByKind(subject: Subject): readonly (readonly Edit[])[] {
 function listedWorkloads(subjects: readonly Subject[]): readonly ResourceWorkload[] {
   const ranked = subjects.flatMap((subject) => {
     const edits = editsByKind(subject).flatMap((ofKind) => firstValid(subject, ofKind) ?? []);
-    const actions = [recreation(subject), ...edits.slice(0, LISTED_EDITS_MAX)];
+    const recreations = [recreation(subject), ...recreationWithReferences(subject, subjects)];
+    const actions = [...recreations, ...edits.slice(0, LISTED_EDITS_MAX)];
     // Otherwise, a project with dozens of samples of one kind would never get to an edit.
     const alike = subjects.filter(({ definition }) => definition === subject.definition).indexOf(subject);
     return actions.map((action, i) => ({ rank: i + 2 * alike, workload: workloadOf(subject, subjects, [action]) }));

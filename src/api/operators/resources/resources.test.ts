@@ -66,6 +66,16 @@ describe("workloads from samples", () => {
     expect(listed[0]!.steps).toMatchObject([{ kind: "delete" }, { kind: "apply" }]);
   });
 
+  test("one that names another is also created again after it, if that exists from the start", () => {
+    const backup = resource("Backup", "daily", { store: "main" });
+    const together = (first: readonly object[], samples: readonly object[]) =>
+      resourceWorkloads(undefined, [...DEFINITIONS, ...first], samples)!.listed.filter(({ name }) => /with/.test(name));
+    expect(together([STORE, backup], [])).toMatchObject([
+      { steps: [{ kind: "delete", name: "daily" }, { name: "main" }, { objects: [STORE] }, { objects: [backup] }] },
+    ]);
+    expect(together([], [STORE, backup])).toEqual([]);
+  });
+
   test.each([
     [{ image: "example.com:5000/db:1.2.9-alpine3" }, ["example.com:5000/db:1.2.10-alpine3"]],
     [{ template: { spec: { containers: [{ image: "web:v2" }] } }, version: "8.0" }, ["web:v3", "8.1"]],
