@@ -18,11 +18,12 @@ import type { OperatorTypes } from "../cluster/system.ts";
 import type { Outcome } from "./comparison.ts";
 import { lastMessageIn } from "./errors.ts";
 import type { IgnoreRules } from "./ignore.ts";
+import { seenVariantsOf } from "./missed-steps.ts";
 import { isCustom, isSameContent, resourceOfId } from "./objects.ts";
 import type { RecordedWrite, Recorder } from "./recorder.ts";
 import { type ClusterParts, recordingSuite } from "./recording.ts";
 import { hotLoopIn } from "./rest.ts";
-import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
+import { isStep, type Scenario } from "./scenario.ts";
 
 /** A fault-free run. */
 export interface Reference {
@@ -102,23 +103,11 @@ export class References {
     return this.#variants(scenario, ALL_VARIANTS);
   }
 
-  /**
-   * Runs without the commands whose effect a fault may have hidden from the operator, because the next one undid it.
-   * An operator need not act on a state that it never saw.
-   */
+  /** Runs with the commands as the operator may have seen them. It need not act on a state that a fault has hidden. */
   withoutMissedSteps(scenario: Scenario): readonly Reference[] {
-    const steps = scenario.workload.filter(isStep);
-    const missed = overtakenSteps(scenario).filter(({ kind }) => kind !== "delete");
-    const choices = [...missed.map((step) => [step]), ...(missed.length > 1 ? [missed] : [])];
     const main = this.main(scenario);
-    return choices
-      .map((left) =>
-        this.#of(
-          scenario,
-          steps.filter((step) => !left.includes(step)),
-          0,
-        ),
-      )
+    return seenVariantsOf(scenario)
+      .map((steps) => this.#of(scenario, steps, 0))
       .filter((other) => other.failure === null && hasSameSpecs(other.outcome, main.outcome));
   }
 
