@@ -38,7 +38,12 @@ describe("the rules of a proxy", () => {
     const endpoints = [{ ...both.endpoints[0], nodeName: "node-2" }, both.endpoints[1]];
     const local = [rule([], { internalLocal: true })];
     expect(synced(drill().put(both).after(2), local).pending).toMatch(/on its node, but should go to 10.0.0.1/);
-    const run = synced(drill().put({ ...both, endpoints }), local);
+    const run = synced(
+      drill()
+        .put({ ...both, endpoints })
+        .after(2),
+      local,
+    );
     expect(run.pending).toBeNull();
     expect(run.exemptions).toEqual([{ object: "Service default/web", reason: "two endpoints have one address" }]);
   });
