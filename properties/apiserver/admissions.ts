@@ -7,8 +7,9 @@ import type { Policies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
+import { objectsAt } from "../cluster/ledger.ts";
 import { sharedByRun } from "../cluster/shared.ts";
-import { cachedRevisionOf, objectsAt, remember } from "./history.ts";
+import { cachedRevisionOf, remember } from "./history.ts";
 
 const POLICIES = ["limitranges", "resourcequotas", "priorityclasses", "storageclasses"] as const;
 const WEBHOOKS = ["validating", "mutating"].flatMap((phase) =>

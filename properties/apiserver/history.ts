@@ -29,21 +29,6 @@ export function versionsSince<O extends KubeObject>(
   }
 }
 
-/** The objects of a resource at a revision, by key; null: some are forgotten. */
-export function objectsAt(
-  ledger: ClusterLedger,
-  resource: ResourceName,
-  revision: Revision,
-): ReadonlyMap<string, Version & { readonly object: KubeObject }> | null {
-  const objects = new Map<string, Version & { readonly object: KubeObject }>();
-  for (const key of ledger.lastChanges(resource).keys()) {
-    const change = ledger.changeUpTo(resource, key, revision);
-    if (change === undefined) return null;
-    if (change?.after) objects.set(key, { object: change.after, revision: change.revision });
-  }
-  return objects;
-}
-
 /** The revision that the caches of an API server show. */
 export function cachedRevisionOf({ processes }: ClusterContext, server: ProcessId): Revision {
   const state = processes.find(({ id }) => id === server)?.state;

@@ -3,9 +3,9 @@ import type { ApiResponse, GetRequest, ListRequest } from "../../models/machiner
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import type { Revision } from "../../models/store/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
 import { joinKey, keyOf } from "../cluster/objects.ts";
-import { filterOf, objectsAt, remember, versionsSince } from "./history.ts";
+import { filterOf, remember, versionsSince } from "./history.ts";
 
 /** The pages of a list so far. */
 interface Pages {

@@ -332,3 +332,18 @@ export function subMap<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
   }
   return map;
 }
+
+/** The objects of a resource at a revision, by key; null: some are forgotten. */
+export function objectsAt(
+  ledger: ClusterLedger,
+  resource: ResourceName,
+  revision: Revision,
+): ReadonlyMap<string, Pick<Stored, "object" | "revision">> | null {
+  const objects = new Map<string, Pick<Stored, "object" | "revision">>();
+  for (const key of ledger.lastChanges(resource).keys()) {
+    const change = ledger.changeUpTo(resource, key, revision);
+    if (change === undefined) return null;
+    if (change?.after) objects.set(key, { object: change.after, revision: change.revision });
+  }
+  return objects;
+}

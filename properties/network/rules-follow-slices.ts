@@ -4,7 +4,7 @@ import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
 import type { Exemption } from "../../src/checkers/property.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { isProxied, wantedEndpoints } from "./wanted-rules.ts";
 
@@ -25,8 +25,9 @@ export const rulesFollowSlices: ClusterProperty = {
       );
     return ledger.with({
       pending() {
+        const present = presentSlices(ledger);
         for (const { id, state } of proxies()) {
-          const why = whyDifferent(ledger, state, presentSlices(ledger));
+          const why = whyDifferent(ledger, state, present);
           if (why === null) continue;
           // A pod that keeps failing keeps changing a slice, and the proxy waits between two syncs.
           const earlier = slicesSince(ledger, context.now() - state.config.minSyncUs - DELIVERY_US);
@@ -49,13 +50,11 @@ function presentSlices(ledger: ClusterLedger): readonly EndpointSlice[] {
 
 /** All slices as they were before each of their changes since a time. */
 function slicesSince(ledger: ClusterLedger, sinceUs: Micros): readonly (readonly EndpointSlice[])[] {
-  const slices = new Map([...ledger.all<EndpointSlice>("endpointslices")].map(([key, { object }]) => [key, object]));
-  const changes = ledger.changesBetween("endpointslices", 0, ledger.revision).filter(({ atUs }) => atUs >= sinceUs);
-  return changes.reverse().map(({ key, before }) => {
-    if (before === null) slices.delete(key);
-    else slices.set(key, before as EndpointSlice);
-    return [...slices.values()];
-  });
+  return ledger
+    .changesBetween("endpointslices", 0, ledger.revision)
+    .filter(({ atUs }) => atUs >= sinceUs)
+    .flatMap(({ revision }) => objectsAt(ledger, "endpointslices", revision - 1) ?? [])
+    .map((slices) => [...slices.values()].map(({ object }) => object as EndpointSlice));
 }
 
 function whyDifferent(

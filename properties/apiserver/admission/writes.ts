@@ -9,7 +9,8 @@ import { runsPlugins } from "../../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../../cluster/ledger.ts";
-import { cachedRevisionOf, objectsAt, versionsSince } from "../history.ts";
+import { objectsAt } from "../../cluster/ledger.ts";
+import { cachedRevisionOf, versionsSince } from "../history.ts";
 import { merged } from "../kinds/judge.ts";
 import type { Value } from "../kinds/shape.ts";
 
