@@ -112,6 +112,15 @@ test("one cache misses an object that the user's next one needs", () => {
   expect(verdictWith("none")).toBe("holds");
 });
 
+test("an operator may act on the first spec that it sees, and the result says so", () => {
+  const resources = { w: [create, { edit: "a", patch: { spec: { replicas: 2 } } }] };
+  const suite = suiteWith("none", { env: { RECORDS_REPLICAS: "yes" }, resources });
+  expect(runScenario(suite, pointOf(suite, "watchGap until after the next command").scenario)).toMatchObject({
+    verdict: { kind: "holds" },
+    remarks: expect.arrayContaining([expect.stringContaining("a fault may have hidden a state")]),
+  });
+});
+
 test("a scenario from a file needs no plan, and `ignore` leaves out what it names", () => {
   const planned = suiteWith("crash");
   const text = JSON.stringify(pointOf(planned, 'crashAfterWrite at "create secrets').scenario);

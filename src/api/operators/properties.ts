@@ -31,6 +31,8 @@ type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source"> & {
 };
 
 const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
+const MISSED_STEP =
+  "a difference is accepted, because a fault may have hidden a state that the user's next command replaced";
 const POLL_US: Micros = 1_000_000;
 
 /** The monitors run in this order, and the first violation counts: causes come before their effects. */
@@ -160,7 +162,10 @@ function comparing(
       const all = references.all(scenario);
       if (differenceFrom(all) === null) return;
       const difference = differenceFrom([...all, ...references.withoutMissedSteps(scenario)]);
-      if (difference === null) return;
+      if (difference === null) {
+        remarks.push(MISSED_STEP);
+        return;
+      }
       // The story of a replay follows the objects that a violation names.
       const objects = [...recorder.generatedKeys].flatMap(([id, keys]) => (difference.includes(id) ? keys : []));
       violate(difference, objects.length > 0 ? { objects } : {});

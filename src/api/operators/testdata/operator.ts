@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { BUG, LISTS, NEEDS, KUBERNETES_SERVICE_HOST } = process.env;
+const { BUG, RECORDS_REPLICAS, LISTS, NEEDS, KUBERNETES_SERVICE_HOST } = process.env;
 const token = readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/token", "utf8");
 const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
 const FINALIZER = "example.com/cleanup";
@@ -100,7 +100,9 @@ async function reconcile(widget: Json): Promise<void> {
   const parts = childrenOf(widget, "configmaps");
   for (let i = 0; i < widget.spec.replicas; i++)
     if (!parts.some(({ data }) => Number(data.index) === i))
-      await create(widget, "configmaps", i, { data: { index: String(i) } });
+      await create(widget, "configmaps", i, {
+        data: { index: String(i), of: RECORDS_REPLICAS && String(widget.spec.replicas) },
+      });
   for (const { metadata, data } of parts)
     if (Number(data.index) >= widget.spec.replicas) await call("DELETE", `configmaps/${metadata.name}`, undefined, 404);
   if (BUG === "dropped-error" && parts.length < widget.spec.replicas) return;
