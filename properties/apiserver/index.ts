@@ -3,6 +3,7 @@ import { admissionProperties } from "./admission/index.ts";
 import { admissionRefusesWhenDue } from "./admission-refuses-when-due.ts";
 import { admissionSetsDefaults } from "./admission-sets-defaults.ts";
 import { bindingsAreChecked } from "./bindings-are-checked.ts";
+import { compactionsAreDue } from "./compactions-are-due.ts";
 import { conflictsAreDue } from "./conflicts-are-due.ts";
 import { definitionsOutliveTheirObjects } from "./definitions-outlive-their-objects.ts";
 import { definitionsSettle } from "./definitions-settle.ts";
@@ -74,6 +75,7 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   fullRangesAreFull,
   definitionsOutliveTheirObjects,
   definitionsSettle,
+  compactionsAreDue,
   ...admissionProperties,
   ...apiServerSituations,
 ];

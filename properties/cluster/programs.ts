@@ -90,10 +90,17 @@ export class Programs {
 
   #of({ image = "" }: Container): Behaviour | undefined {
     this.#behaviours ??= behavioursOf(this.#processes);
-    return this.#behaviours.find(({ image: named }) =>
-      named.endsWith("*") ? image.startsWith(named.slice(0, -1)) : image === named,
-    );
+    return behaviourOfImage(this.#behaviours, image);
   }
+}
+
+/** The first behaviour whose pattern fits. A star at its beginning or end stands for any text. */
+export function behaviourOfImage(behaviours: readonly Behaviour[], image: string): Behaviour | undefined {
+  return behaviours.find(({ image: pattern }) => {
+    const text = pattern.replace(/^\*|\*$/g, "");
+    if (pattern.startsWith("*")) return pattern.endsWith("*") ? image.includes(text) : image.endsWith(text);
+    return pattern.endsWith("*") ? image.startsWith(text) : image === text;
+  });
 }
 
 /** All nodes of a run have the same programs, so those of the first runtime will do. */

@@ -24,6 +24,7 @@ import { podStatusesAreTrue } from "./pod-statuses-are-true.ts";
 import { podsWaitForTheirSecrets } from "./pods-wait-for-their-secrets.ts";
 import { podsWaitForTheirVolumes } from "./pods-wait-for-their-volumes.ts";
 import { preemptionsAreNeeded } from "./preemptions-are-needed.ts";
+import { probeAnswersAreTrue } from "./probe-answers-are-true.ts";
 import { probesKeepTheirTimes } from "./probes-keep-their-times.ts";
 import { pullsFollowPolicy } from "./pulls-follow-policy.ts";
 import { readinessOutlivesTheKubelet } from "./readiness-outlives-the-kubelet.ts";
@@ -95,5 +96,6 @@ export const nodeProperties: readonly ClusterProperty[] = [
   podsWaitForTheirSecrets,
   hostPortsAreExclusive,
   statusesReachTheApi,
+  probeAnswersAreTrue,
   ...nodeSituations,
 ];
