@@ -1,6 +1,6 @@
 /**
  * The pods of a workload are alike, so it seldom matters which of them a scheduler preempts. Here full nodes have pods
- * that differ in all that decides on victims: size, priority, start time and disruption budget.
+ * that differ in all that decides on victims: size, priority, start time, namespace and disruption budget.
  */
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
@@ -10,6 +10,7 @@ import { weighted } from "../../shared/arbitrary.ts";
 import { bareNode, created, inPool } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import { type PodPlan, type Priority, pod } from "../workloads.ts";
+import { anyNamespace, inNamespace, SECOND_NAMESPACE } from "./namespaces.ts";
 
 const POOL = "full";
 const SESSION = 0;
@@ -19,12 +20,13 @@ const GUARDED = "guarded";
 const BUDGET = {
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
-  metadata: { name: GUARDED, namespace: "default" },
+  metadata: { name: GUARDED },
   spec: { minAvailable: 1, selector: { matchLabels: { app: GUARDED } } },
 };
 
 const resident = fc.record({
-  app: weighted([3, "unguarded"], [1, GUARDED]),
+  app: weighted([3, "unguarded"], [2, GUARDED]),
+  namespace: anyNamespace,
   priority: weighted<Priority | null>([3, "low"], [3, null], [1, "high"]),
   startSecond: fc.option(fc.nat(2), { freq: 3 }),
 });
@@ -45,13 +47,16 @@ const preemptor = fc.record({
   priority: weighted<Priority | null>([1, null], [3, "high"], [3, "urgent"], [1, "patient"]),
 });
 
-function podOfPool(
+/** A pod for the bare nodes of a pool. */
+export function podOfPool(
+  pool: string,
   name: string,
-  plan: Pick<PodPlan, "app" | "cpu" | "priority">,
-  more: Readonly<Record<string, unknown>>,
+  plan: Pick<PodPlan, "app" | "cpu" | "priority" | "patches"> & { readonly namespace?: string },
+  more: Readonly<Record<string, unknown>> = {},
 ) {
   const rest = { friend: plan.app, memory: "32Mi", image: IMAGES.v1, graceSeconds: 0, wishes: [] };
-  return pod(name, { ...rest, ...plan, patches: inPool(POOL) }, more);
+  const patches = [...inPool(pool), ...(plan.patches ?? [])];
+  return inNamespace(plan.namespace ?? "default", pod(name, { ...rest, ...plan, patches }, more));
 }
 
 /**
@@ -62,25 +67,27 @@ export function contestOf(durationMs: number): Arbitrary<readonly ClusterOperati
   return fc
     .record({
       nodes: residents,
+      budgetNamespace: anyNamespace,
       preemptors: fc.array(preemptor, { minLength: 3, maxLength: 3 }),
       terminationGracePeriodSeconds: fc.constantFrom(0, 30),
     })
-    .map(({ nodes, preemptors, ...grace }) => {
+    .map(({ nodes, budgetNamespace, preemptors, ...grace }) => {
       const nodeName = (i: number) => `${POOL}-${i + 1}`;
       const placed = nodes.flatMap((list, i) =>
         list.map((plan, j) => ({ ...plan, name: `${nodeName(i)}-${j + 1}`, nodeName: nodeName(i) })),
       );
       const objects = [
+        SECOND_NAMESPACE,
         ...nodes.map((_, i) => bareNode(nodeName(i), POOL, { cpu: "1" })),
-        ...placed.map((plan) => podOfPool(plan.name, plan, { nodeName: plan.nodeName, ...grace })),
-        BUDGET,
+        ...placed.map((plan) => podOfPool(POOL, plan.name, plan, { nodeName: plan.nodeName, ...grace })),
+        inNamespace(budgetNamespace, BUDGET),
       ];
-      const starts = placed.flatMap(({ name, startSecond }) =>
-        startSecond === null ? [] : [started(name, startSecond)],
+      const starts = placed.flatMap(({ namespace, name, startSecond }) =>
+        startSecond === null ? [] : [started(namespace, name, startSecond)],
       );
       const arrivals = preemptors.flatMap((plan, i) => {
         const name = `preemptor-${i + 1}`;
-        const arrival = created(durationMs / 2 + i * 400, SESSION, [podOfPool(name, { ...plan, app: name }, {})]);
+        const arrival = created(durationMs / 2 + i * 400, SESSION, [podOfPool(POOL, name, { ...plan, app: name })]);
         return grace.terminationGracePeriodSeconds === 0
           ? [arrival]
           : [arrival, podDeleted(name, durationMs - i * 300, { session: SESSION })];
@@ -90,10 +97,10 @@ export function contestOf(durationMs: number): Arbitrary<readonly ClusterOperati
 }
 
 /** Gives a pod a start time, as a kubelet would. */
-function started(name: string, second: number): ClusterOperation {
+function started(namespace: string, name: string, second: number): ClusterOperation {
   const status = { startTime: `2026-01-01T00:00:0${second}Z` };
   return {
-    ...kubectl.patch(0, SESSION, objectRef("pods", "default", name), { status }),
+    ...kubectl.patch(0, SESSION, objectRef("pods", namespace, name), { status }),
     subresource: "status",
   } as ClusterOperation;
 }

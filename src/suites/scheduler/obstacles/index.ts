@@ -7,11 +7,13 @@ import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import { kubectl, objectRef } from "../../kubernetes/episode.ts";
 import { DEDICATED, GPU } from "../../kubernetes/features/scheduling/nodes.ts";
+import { csiNode } from "../../kubernetes/features/scheduling/volumes.ts";
 import { overlay } from "../../kubernetes/overlay.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 import { bareNode, created } from "../bare-nodes.ts";
 import { AT_ATTEMPT, podDeleted } from "../episodes/actions.ts";
 import { contestOf } from "./contest.ts";
+import { crowdOf } from "./crowd.ts";
 import { CONTESTED, contender, type Obstacle, occupantOf } from "./obstacle.ts";
 import { PLACEMENT_OBSTACLES } from "./placement.ts";
 import { STORAGE_OBSTACLES } from "./storage.ts";
@@ -90,6 +92,8 @@ const newNode = fc.record({
   pool: weighted([1, CONTESTED], [5, "elsewhere"]),
   unschedulable: weighted([2, true], [1, false]),
   taints: weighted([2, [{ key: DEDICATED, effect: "NoSchedule" } as const]], [1, []]),
+  /** The time from the node to its CSINode, if it has one. A kubelet creates the two independently. */
+  csiNodeAfterMs: weighted([4, null], [1, -200], [1, 500]),
 });
 
 /** The operations of the obstacles, with times from 0. Their pods need the priority and storage classes of the suite. */
@@ -97,18 +101,20 @@ export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
   .tuple(
     fc.shuffledSubarray(CASES, COUNT).chain((cases) => fc.tuple(...cases.map(trialOf))),
     newNode,
-    fc.oneof(contestOf(OBSTACLES_MS), contestOf(OBSTACLES_MS), fc.constant([])),
+    fc.oneof(contestOf(OBSTACLES_MS), crowdOf(OBSTACLES_MS)),
   )
-  .map(([trials, { pool, ...added }, contest]) => {
+  .map(([trials, { pool, csiNodeAfterMs, ...added }, contest]) => {
     const labels = Object.assign({}, ...trials.map((trial) => trial.labels));
     const node = { labels, resources: { [GPU]: 1 } };
     const objects = trials.flatMap((trial) => trial.objects ?? []);
     const arrivalMs = (i: number) => 800 + i * APART_MS;
+    const joinMs = arrivalMs(trials.length) + 300;
     return [
       created(0, 1, [bareNode(CONTESTED, CONTESTED, node), ...objects]),
       ...trials.flatMap(({ preparation }) => (preparation === undefined ? [] : [{ ...preparation, atMs: 600 }])),
       ...trials.flatMap((trial, i) => operationsOf(trial, arrivalMs(i))),
-      created(arrivalMs(trials.length) + 300, 1, [bareNode("added", pool, { ...node, ...added })]),
+      created(joinMs, 1, [bareNode("added", pool, { ...node, ...added })]),
+      ...(csiNodeAfterMs === null ? [] : [created(joinMs + csiNodeAfterMs, 1, [csiNode("added", 1)])]),
       ...contest,
     ];
   });
