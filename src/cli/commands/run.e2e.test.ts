@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { COUNTER, has, inProcess, Reports, scenariosOf, seatrial, seedWith } from "../../../test/cli.ts";
+import { COUNTER, FIXTURES, has, inProcess, Reports, scenariosOf, seatrial, seedWith } from "../../../test/cli.ts";
 import type { Failure } from "../../harness/failure.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { runScenario } from "../../harness/run.ts";
@@ -249,6 +250,34 @@ describe("a campaign with errors", () => {
     expect(lastRun()).toMatchObject({ verdict: "violated", interrupted: true, stoppedBy: "interrupt" });
     const file = lastRun().violations[0]!.scenarioFile!;
     expect(existsSync(file)).toBe(true);
+  });
+
+  test("is only interrupted if the interrupt makes a worker's load fail", async () => {
+    const module = reports.at("slow.mjs");
+    writeFileSync(
+      module,
+      `import { isMainThread } from "node:worker_threads";
+      import { setTimeout } from "node:timers/promises";
+      export { SUITES } from ${JSON.stringify(join(FIXTURES, "suites.ts"))};
+      if (!isMainThread) {
+        process.kill(process.pid, "SIGINT");
+        await setTimeout(1000);
+        throw new Error("the compiler has ended");
+      }`,
+    );
+    const { status, stderr } = await seatrial([
+      "run",
+      "counter",
+      "--suites",
+      module,
+      "--reports",
+      reports.path,
+      "--workers",
+      "1",
+    ]);
+    expect(stderr).not.toContain("internal error");
+    expect(status).toBe(130);
+    expect(lastRun()).toMatchObject({ verdict: "unknown", interrupted: true, runs: 0 });
   });
 
   test.each(["SIGINT", "SIGKILL"] as const)("leaves no green report after %s", async (signal) => {

@@ -6,6 +6,7 @@ import type { AnySuite } from "../../harness/suite.ts";
 import { decideVerdict } from "../../harness/verdict.ts";
 import type { CorpusEntry } from "../../loader/corpus.ts";
 import { RESULT_HEADER } from "../../loader/project.ts";
+import { unlessAborted } from "../abort.ts";
 import { projectPath } from "../failure-files.ts";
 import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
 
@@ -22,9 +23,13 @@ export interface SuitePlan {
 export async function runSuites(plans: readonly SuitePlan[], context: RunContext): Promise<CampaignResult> {
   const { pool, work, signal, coverage, replay } = context;
   const outcomes: SuiteOutcome[] = [];
-  for (const { suite, plan, corpus, unreadable } of plans)
-    if (!signal.aborted && outcomes.at(-1)?.stoppedBy !== "bail")
-      outcomes.push(await runSuite(context, suite, plan, corpus, unreadable));
+  for (const { suite, plan, corpus, unreadable } of plans) {
+    if (signal.aborted || outcomes.at(-1)?.stoppedBy === "bail") break;
+    context.progress.begin(`${suite.name}: starting`);
+    // A terminal's interrupt also ends the compilers that a load has started, and so makes the load fail.
+    await unlessAborted(pool.load(suite.name), signal);
+    if (!signal.aborted) outcomes.push(await runSuite(context, suite, plan, corpus, unreadable));
+  }
   context.progress.clear();
   const how = { ...replay, workers: work.threads ?? pool.workers, interrupted: signal.aborted };
   const result = { ...campaignResultOf(plans, outcomes, how), ...(context.guided && { guided: true }) };

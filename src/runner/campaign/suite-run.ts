@@ -71,7 +71,7 @@ export interface SuiteOutcome {
   readonly stoppedBy: StopReason | null;
 }
 
-/** Runs the corpus of a suite, then its generated scenarios, and then shrinks the violations. */
+/** Runs the corpus of a loaded suite, then its generated scenarios, and then shrinks the violations. */
 export async function runSuite(
   context: RunContext,
   suite: AnySuite,
@@ -79,14 +79,12 @@ export async function runSuite(
   entries: readonly CorpusEntry[],
   unreadable: readonly string[] = [],
 ): Promise<SuiteOutcome> {
-  const { pool, progress, modules, coverage } = context;
+  const { modules, coverage } = context;
   const commands = new ReplayCommands(suite, { ...context.replay, modules });
   const collector = new ViolationCollector(context, suite, commands);
   const directory = plan.runs === 0 ? undefined : context.guided?.corpus;
   const guide = context.guided && new Guide(plan, directory === undefined ? [] : readSearchCorpus(directory, suite));
   const run: SuiteRun = { ...context, suite, plan, commands, collector, guide };
-  progress.begin(`${suite.name}: starting`);
-  await pool.load(suite.name);
   coverage?.reset();
   const started = performance.now();
   const corpus = await runCorpus(run, entries);
