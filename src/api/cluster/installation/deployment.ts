@@ -16,14 +16,11 @@ import { printable } from "../../../narration/text.ts";
  * @throws Error if there is no Deployment of that name, or several fit
  */
 export function findDeployment(objects: readonly KubeObject[], wanted?: string): Deployment | null {
-  const all = (objects as readonly Deployment[]).filter(({ kind }) => kind === "Deployment");
-  const labelled = all.filter(({ spec }) => spec.template.metadata?.labels?.["control-plane"] !== undefined);
+  const all = deploymentsIn(objects);
   const found =
-    wanted !== undefined
-      ? all.filter((one) => wanted === one.metadata.name || wanted === keyOf(one))
-      : labelled.length > 0
-        ? labelled
-        : all.filter((one) => hasRoles(accountOf(one), objects));
+    wanted === undefined
+      ? candidatesIn(objects)
+      : all.filter((one) => wanted === one.metadata.name || wanted === keyOf(one));
   if (found.length === 1 || (found.length === 0 && wanted === undefined)) return found[0] ?? null;
   const named = found.filter(({ metadata }) => /(^|-)(controller|operator|manager)$/.test(metadata.name));
   if (named.length === 1 && wanted === undefined) return named[0]!;
@@ -33,6 +30,24 @@ export function findDeployment(objects: readonly KubeObject[], wanted?: string):
       ? `name the operator's own Deployment, one of ${names}; or give false`
       : `the manifests have no Deployment ${wanted}${names && `; they have ${names}`}`;
   throw new Error(printable(`deployment: ${problem}`));
+}
+
+/** Says which Deployments a choice by the name alone has passed over. */
+export function remarksOfChoice(objects: readonly KubeObject[], chosen: Deployment): readonly string[] {
+  const others = candidatesIn(objects).filter((one) => one !== chosen);
+  if (others.length === 0) return [];
+  const choice = `the program runs in place of the Deployment ${keyOf(chosen)}, because of its name`;
+  return [printable(`${choice}; the option deployment can choose ${others.map(keyOf).join(" or ")} instead`)];
+}
+
+function deploymentsIn(objects: readonly KubeObject[]): readonly Deployment[] {
+  return (objects as readonly Deployment[]).filter(({ kind }) => kind === "Deployment");
+}
+
+function candidatesIn(objects: readonly KubeObject[]): readonly Deployment[] {
+  const all = deploymentsIn(objects);
+  const labelled = all.filter(({ spec }) => spec.template.metadata?.labels?.["control-plane"] !== undefined);
+  return labelled.length > 0 ? labelled : all.filter((one) => hasRoles(accountOf(one), objects));
 }
 
 export function accountOf({ metadata, spec }: Deployment): AccountName {

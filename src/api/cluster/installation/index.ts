@@ -11,7 +11,7 @@ import { joinNames } from "../../../narration/text.ts";
 import { parseServiceAccount } from "../service-account.ts";
 import { certificateFiles, DEFAULT_CERTIFICATE_FOLDERS, issuedSecrets, withAuthority } from "./certificates.ts";
 import { type ContainerSettings, containerSettings } from "./container-settings.ts";
-import { accountOf, findDeployment, podOf } from "./deployment.ts";
+import { accountOf, findDeployment, podOf, remarksOfChoice } from "./deployment.ts";
 import { type ReadManifests, readSimulationManifests } from "./manifests.ts";
 
 export { RULES } from "./manifests.ts";
@@ -73,7 +73,8 @@ export function installOperator(
   const own = deployment === null ? null : accountOf(deployment);
   const accountName = serviceAccount ?? (own === null ? undefined : `${own.namespace}/${own.name}`);
   const account = accountName === undefined ? null : parseServiceAccount(accountName, objects);
-  if (isFitted) return { ...fitted(read, deployment), account };
+  const ofChoice = deployment === null || wanted !== undefined ? [] : remarksOfChoice(objects, deployment);
+  if (isFitted) return { ...fitted({ ...read, remarks: [...read.remarks, ...ofChoice] }, deployment), account };
   return { ...read, namespace: "default", account, podOf: null, settingsOf: null };
 }
 
