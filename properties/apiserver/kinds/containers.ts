@@ -1,15 +1,30 @@
 /** Containers (kubernetes pkg/apis/core/validation, validateContainerCommon; pkg/apis/core/v1/defaults.go). */
+
 import { quantityOf } from "../../cluster/objects.ts";
-import { briefly, list, map, object, prepared, required, rule, type Shape, type Value, withDefault } from "./shape.ts";
+import { variable, variables } from "./environment.ts";
+import { containerSecurity } from "./security.ts";
+import {
+  briefly,
+  extended,
+  list,
+  map,
+  object,
+  prepared,
+  required,
+  rule,
+  type Shape,
+  type Value,
+  withDefault,
+} from "./shape.ts";
 import {
   anything,
   atMost,
   between,
-  configKey,
   count,
   dnsLabel,
   isQualified,
   long,
+  needing,
   notEmpty,
   oneOf,
   portName,
@@ -19,10 +34,10 @@ import {
   quantity,
   sizeOf,
   statedIn,
-  subdomain,
   text,
   unique,
 } from "./values.ts";
+import { devices, mount, mounts } from "./volumes.ts";
 
 const PAGES = "hugepages-";
 const GPU = "example.com/gpu";
@@ -56,7 +71,11 @@ export const computeList: Shape = resourceList("cpu", "memory", "ephemeral-stora
 
 export const resources: Shape = object(
   {},
-  { limits: computeList, requests: briefly(computeList, { cpu: "-1" }) },
+  {
+    limits: computeList,
+    requests: briefly(computeList, { cpu: "-1" }),
+    claims: briefly(list(needing({ name: "a" }, { request: dnsLabel }))),
+  },
   rule(
     "must not request more than its limits",
     ({ requests = {}, limits = {} }) =>
@@ -94,11 +113,26 @@ const ACTIONS = {
       port: required(portOrName),
       path: withDefault(text("/health"), "/"),
       scheme: withDefault(oneOf("HTTPS", "HTTP"), "HTTP"),
+      httpHeaders: list(
+        needing(
+          { name: "A" },
+          {
+            name: text(
+              "X-1",
+              rule("must be the name of a header", (name) => /^[-A-Za-z\d]+$/.test(name), "a_b"),
+            ),
+            value: anything,
+          },
+        ),
+      ),
     },
   ),
   tcpSocket: object({ port: 80 }, { port: required(briefly(portOrName, 0)) }),
 };
-const grpc = object({ port: 80 }, { port: required(portNumber) });
+const grpc = object(
+  { port: 80 },
+  { port: required(briefly(portNumber, 0, 65_535, 65_536)), service: extended(text("a")) },
+);
 const sleep = object({ seconds: 0 }, { seconds: count });
 
 /** The sample has no action, so that each example of an action is the only one. */
@@ -167,57 +201,14 @@ const port = object(
   },
 );
 
-const keyReference = object({ name: "a", key: "b" }, { name: required(text("a")), key: required(configKey) });
-export const fieldReference: Shape = object(
-  { fieldPath: "metadata.name" },
-  { fieldPath: required(text("metadata.name")), apiVersion: withDefault(anything, "v1") },
-);
-const fromField = { fieldRef: fieldReference.sample };
-
-const variable = object(
-  { name: "A" },
-  {
-    name: required(
-      text(
-        "A",
-        rule("must be printable, without =", (name) => /^[ -<>-~]+$/.test(name), "1 a", "A=B"),
-      ),
-    ),
-    value: text("a"),
-    valueFrom: object(
-      {},
-      { fieldRef: fieldReference, configMapKeyRef: keyReference, secretKeyRef: briefly(keyReference, { key: null }) },
-      rule("must have one source", (from) => sizeOf(from) === 1, { ...fromField, secretKeyRef: keyReference.sample }),
-    ),
-  },
-  rule("must not have both a value and a source", ({ value, valueFrom }) => !value || valueFrom === undefined, {
-    value: "a",
-    valueFrom: fromField,
-  }),
-);
-
-const named = object({ name: "a.b" }, { name: required(subdomain) });
-const variables = object(
-  {},
-  { configMapRef: named, secretRef: named },
-  rule("must have one source", (from) => statedIn(from, ["configMapRef", "secretRef"]) === 1, {
-    configMapRef: named.sample,
-    secretRef: named.sample,
-  }),
-);
-
-const staysInside = (path: string) => !path.split("/").includes("..");
-export const downwardPath: Shape = text("/a..b", rule("must not contain ..", staysInside, "/a/../b"));
-export const relativePath: Shape = text(
-  "a..b/c",
-  rule("must be relative, and not contain ..", (path) => !path.startsWith("/") && staysInside(path), "/a", "a/../b"),
-);
-
-/** The sample of a pod has the volume `data`. */
-const mount = { name: "data", mountPath: "/data" };
-const mounts = list(
-  object(mount, { name: required(text("other")), mountPath: required(text("/data")), subPath: relativePath }),
-  unique("a path", ({ mountPath }) => mountPath, [mount, mount], [mount, { ...mount, mountPath: "/other" }]),
+const resizing = { resourceName: "cpu", restartPolicy: "NotRequired" };
+const resizePolicy = list(
+  needing(resizing, { resourceName: oneOf("cpu", "memory"), restartPolicy: oneOf("NotRequired", "RestartContainer") }),
+  unique(
+    "a resource",
+    ({ resourceName }) => resourceName,
+    ...["cpu", "memory"].map((resourceName) => [resizing, { ...resizing, resourceName }]),
+  ),
 );
 
 const restartRule = object(
@@ -281,6 +272,9 @@ export const container: Shape = object(
     env: list(variable),
     envFrom: list(variables),
     volumeMounts: mounts,
+    volumeDevices: devices,
+    resizePolicy,
+    securityContext: containerSecurity,
     livenessProbe: restartingProbe,
     startupProbe: briefly(restartingProbe, listening({}), listening({ successThreshold: 2 })),
     readinessProbe: briefly(
@@ -288,8 +282,26 @@ export const container: Shape = object(
       listening({ successThreshold: 2 }),
       listening({ terminationGracePeriodSeconds: 1 }),
     ),
-    lifecycle: object({}, { preStop: hook, postStart: briefly(hook, { httpGet: { port: 80 } }) }),
+    lifecycle: object(
+      {},
+      {
+        preStop: hook,
+        postStart: briefly(
+          hook,
+          { httpGet: { port: 80 } },
+          { httpGet: { port: 0 } },
+          { exec: {} },
+          { tcpSocket: { port: 0 } },
+        ),
+      },
+    ),
   },
+  rule(
+    "must be privileged to propagate mounts to the host",
+    ({ securityContext, volumeMounts = [] }) =>
+      securityContext?.privileged || volumeMounts.every((one: Value) => one.mountPropagation !== "Bidirectional"),
+    { securityContext: { privileged: true }, volumeMounts: [{ ...mount, mountPropagation: "Bidirectional" }] },
+  ),
   rule(
     "must have a restart policy beside restart rules",
     ({ restartPolicy, restartPolicyRules }) => restartPolicy !== undefined || sizeOf(restartPolicyRules) === 0,

@@ -1,13 +1,15 @@
 /** The spec of a pod or a template (kubernetes pkg/apis/core/validation, ValidatePodSpec; pkg/apis/core/v1/defaults.go). */
+
 import { containersOf } from "../../cluster/containers.ts";
-import { computeList, container, downwardPath, fieldReference, relativePath, resources } from "./containers.ts";
+import { computeList, container, resources } from "./containers.ts";
+import { OPTION_FIELDS, OPTION_RULES } from "./pod-options.ts";
 import { SCHEDULING_FIELDS } from "./scheduling.ts";
+import { podSecurity, SECURITY_RULES } from "./security.ts";
 import {
   briefly,
   extended,
   list,
   object,
-  prepared,
   required,
   rule,
   type Shape,
@@ -15,65 +17,21 @@ import {
   withDefault,
   withRules,
 } from "./shape.ts";
-import { claimSpec } from "./storage.ts";
 import {
   annotations,
-  anything,
   between,
   dnsLabel,
   flag,
   notEmpty,
   oneOf,
   qualifiedName,
-  sizeOf,
   someLabels,
   statedIn,
   subdomain,
   text,
   unique,
 } from "./values.ts";
-
-const defaultMode = withDefault(anything, 0o644);
-const items = list(object({ key: "a", path: "a" }, { key: required(text("a")), path: required(relativePath) }));
-const downwardItems = list(
-  object(
-    { path: "a", fieldRef: fieldReference.sample },
-    { path: required(text("a")), fieldRef: required(briefly(fieldReference)) },
-  ),
-);
-const token = object({ path: "a" }, { path: required(text("a")), expirationSeconds: withDefault(anything, 3600) });
-const claimTemplate = object({ spec: claimSpec.sample }, { spec: briefly(claimSpec) });
-
-const volume = prepared(
-  object(
-    { name: "a" },
-    {
-      name: required(dnsLabel),
-      emptyDir: object({}, {}),
-      hostPath: object({ path: "/a" }, { path: required(downwardPath), type: withDefault(anything, "") }),
-      configMap: object({ name: "a" }, { name: required(text("a")), items, defaultMode }),
-      secret: object(
-        { secretName: "a" },
-        { secretName: required(text("a")), items: briefly(items, [{}]), defaultMode },
-      ),
-      persistentVolumeClaim: object({ claimName: "a" }, { claimName: required(text("a")) }),
-      ephemeral: object(
-        { volumeClaimTemplate: claimTemplate.sample },
-        { volumeClaimTemplate: required(briefly(claimTemplate)) },
-      ),
-      downwardAPI: object({}, { items: downwardItems, defaultMode }),
-      projected: object(
-        {},
-        {
-          sources: list(object({}, { serviceAccountToken: token, downwardAPI: object({}, { items: downwardItems }) })),
-          defaultMode,
-        },
-      ),
-    },
-    rule("must have one source", (one) => sizeOf(one) === 2, { emptyDir: {}, hostPath: { path: "/a" } }),
-  ),
-  (one) => (sizeOf(one) === 1 ? { ...one, emptyDir: {} } : one),
-);
+import { VOLUME_RULES, volume } from "./volumes.ts";
 
 const main = { name: "a", image: "a:1" };
 const other = { name: "b", image: "a:1" };
@@ -135,7 +93,7 @@ export function podSpec(mounts = true): Shape {
       restartPolicy: withDefault(oneOf("Never", "Always", "OnFailure"), "Always"),
       dnsPolicy: withDefault(oneOf("Default", "ClusterFirst", "ClusterFirstWithHostNet", "None"), "ClusterFirst"),
       schedulerName: withDefault(text("other"), "default-scheduler"),
-      securityContext: withDefault(object({}, {}), {}),
+      securityContext: withDefault(podSecurity, {}),
       terminationGracePeriodSeconds: withDefault(
         { ...between(0), rules: [rule("may be negative", () => true, -1)] },
         30,
@@ -157,7 +115,11 @@ export function podSpec(mounts = true): Shape {
       overhead: briefly(computeList, { cpu: "-1" }),
       readinessGates: list(object({ conditionType: "a" }, { conditionType: required(qualifiedName) })),
       ...SCHEDULING_FIELDS,
+      ...OPTION_FIELDS,
     },
+    ...SECURITY_RULES,
+    ...VOLUME_RULES,
+    ...OPTION_RULES,
     rule(
       "must not repeat the name of a container",
       (spec) => new Set(containersOf(spec).map(({ name }) => name)).size === containersOf(spec).length,
@@ -165,10 +127,6 @@ export function podSpec(mounts = true): Shape {
       { initContainers: [main] },
     ),
     rule("must have a volume for each mount", (spec) => !mounts || hasVolumes(spec, [])),
-    rule(
-      "must say how names are resolved",
-      ({ dnsPolicy, dnsConfig }) => dnsPolicy !== "None" || dnsConfig !== undefined,
-    ),
     rule(
       "must use the ports of the host on its network",
       ({ hostNetwork, containers }) =>

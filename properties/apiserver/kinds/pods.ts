@@ -1,16 +1,18 @@
 /** Pods (kubernetes pkg/apis/core/validation: ValidatePodUpdate, ValidatePodStatusUpdate; v1/defaults.go, SetDefaults_Pod). */
+
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { containersOf, restartsAfter } from "../../cluster/containers.ts";
 import { podAffinityTermsOf, same } from "../../cluster/objects.ts";
+import { ANNOTATION_RULES } from "./pod-options.ts";
 import { podSpec } from "./pod-spec.ts";
 import { extended, type KindRules, prepared, rule, type Shape, type Value } from "./shape.ts";
 import { sizeOf, subdomain, withSpec } from "./values.ts";
 
 /** The defaults that a pod has and its template has not, with those of admission that need no other object. */
 function withDefaultsOfPod(spec: Value): Value {
-  const complete = ({ resources: { limits, requests }, ports, ...container }: Value) => ({
+  const complete = ({ resources: { limits, requests, claims }, ports, ...container }: Value) => ({
     ...container,
-    resources: { limits, requests: limits === undefined ? requests : { ...limits, ...requests } },
+    resources: { claims, limits, requests: limits === undefined ? requests : { ...limits, ...requests } },
     ports: ports?.map((port: Value) =>
       spec.hostNetwork ? { ...port, hostPort: port.hostPort || port.containerPort } : port,
     ),
@@ -118,6 +120,10 @@ export const POD: KindRules = {
   shape: withSpec(
     subdomain,
     specOfPod(),
+    ...ANNOTATION_RULES,
+    rule("must have a reference for each image volume", ({ spec }) =>
+      (spec.volumes ?? []).every(({ image }: Value) => !image || image.reference),
+    ),
     rule(
       "must not select by a label key that it adds itself",
       (pod) =>

@@ -1,5 +1,7 @@
 /** Claims, volumes and their classes (kubernetes pkg/apis/core/validation, pkg/apis/storage/validation). */
+
 import { quantityOf, same } from "../../cluster/objects.ts";
+import { examplesOf } from "./judge.ts";
 import { nodeSelector } from "./scheduling.ts";
 import {
   briefly,
@@ -17,9 +19,11 @@ import {
 } from "./shape.ts";
 import {
   anything,
+  downwardPath,
   immutable,
   isQualified,
   manifest,
+  needing,
   notEmpty,
   oneOf,
   quantity,
@@ -28,6 +32,7 @@ import {
   text,
   withSpec,
 } from "./values.ts";
+import { hostPathType, persistentCsi, SHARED_SOURCES } from "./volume-sources.ts";
 
 const accessModes = required(
   list(
@@ -51,6 +56,17 @@ const requests = storage(
   ),
 );
 
+const dataSource = needing(
+  { kind: "PersistentVolumeClaim", name: "a" },
+  { apiGroup: subdomain },
+  rule(
+    "must be a claim, or have a group",
+    ({ kind, apiGroup }) => kind === "PersistentVolumeClaim" || Boolean(apiGroup),
+    { kind: "A" },
+    { kind: "A", apiGroup: "a" },
+  ),
+);
+
 export const claimSpec: Shape = object(
   { accessModes: ["ReadWriteOnce"], resources: { requests: size } },
   {
@@ -59,8 +75,19 @@ export const claimSpec: Shape = object(
     selector: someSelector,
     storageClassName: extended(subdomain),
     volumeName: anything,
+    volumeAttributesClassName: subdomain,
+    dataSource: extended(briefly(dataSource, { name: null })),
+    dataSourceRef: extended(dataSource),
     resources: required(object({ requests: size }, { requests })),
   },
+  rule(
+    "must not have two different data sources",
+    ({ dataSource, dataSourceRef }) => !dataSource || !dataSourceRef || same(dataSource, dataSourceRef),
+    ...[{}, { name: "b" }, { apiGroup: "a" }].map((more) => ({
+      dataSource: dataSource.sample,
+      dataSourceRef: { ...dataSource.sample, ...more },
+    })),
+  ),
 );
 
 /** The spec of a claim without what an update may change. */
@@ -98,7 +125,9 @@ export const CLAIM: KindRules = {
   ],
 };
 
-const path = object({ path: "/a" }, { path: required(text("/a")) });
+const path = object({ path: "/a" }, { path: required(downwardPath) });
+/** The examples of pods have the edges of the shared sources. */
+const SOURCES = Object.entries({ ...SHARED_SOURCES, csi: persistentCsi });
 const onAnyNode = { required: nodeSelector.sample };
 
 const VOLUME_FIELDS = {
@@ -121,7 +150,31 @@ export const VOLUME: KindRules = {
     subdomain,
     object(
       { accessModes: ["ReadWriteOnce"], capacity: size, hostPath: path.sample },
-      { ...VOLUME_FIELDS, hostPath: path, local: briefly(path) },
+      {
+        ...VOLUME_FIELDS,
+        ...Object.fromEntries(SOURCES.map(([name, source]) => [name, { ...briefly(source), sample: undefined }])),
+        hostPath: briefly(
+          needing(path.sample, { path: downwardPath, type: extended(hostPathType) }),
+          { path: "/a/../b" },
+          { type: "Other" },
+        ),
+        local: briefly(path),
+      },
+      rule(
+        "may have any source",
+        () => true,
+        ...SOURCES.flatMap(([name, source]) =>
+          (name === "csi" ? examplesOf(source) : [source.sample, {}]).map((one) => ({ hostPath: null, [name]: one })),
+        ),
+      ),
+      rule(
+        "must not recycle the root of a host",
+        (spec) => spec.persistentVolumeReclaimPolicy !== "Recycle" || spec.hostPath?.path !== "/",
+        ...["Recycle", "Delete"].map((persistentVolumeReclaimPolicy) => ({
+          persistentVolumeReclaimPolicy,
+          hostPath: { path: "/" },
+        })),
+      ),
       rule("must have one source", (spec) => sourcesOf(spec).length === 1, {
         local: path.sample,
         nodeAffinity: onAnyNode,
@@ -129,7 +182,7 @@ export const VOLUME: KindRules = {
       rule(
         "must have a node affinity if it is local",
         ({ local, nodeAffinity }) => local === undefined || nodeAffinity !== undefined,
-        ...[path.sample, {}].map((local) => ({ hostPath: null, local, nodeAffinity: onAnyNode })),
+        ...[path.sample, {}, { path: "/a/../b" }].map((local) => ({ hostPath: null, local, nodeAffinity: onAnyNode })),
         { hostPath: null, local: path.sample },
       ),
     ),

@@ -264,3 +264,32 @@ export function notNegative(...names: readonly string[]): Rule {
     ...names.map((name) => ({ status: { [name]: -1 } })),
   );
 }
+
+const staysInside = (path: string) => !path.split("/").includes("..");
+export const downwardPath: Shape = text("/a..b", rule("must not contain ..", staysInside, "/a/../b"));
+export const relativePath: Shape = text(
+  "a..b/c",
+  rule("must be relative, and not contain ..", (path) => !path.startsWith("/") && staysInside(path), "/a", "a/../b"),
+);
+
+export const pathSegment: Shape = text(
+  "A:b",
+  rule("must be a segment of a path", (name) => !/^\.\.?$|[/%]/.test(name), "a%"),
+);
+
+/** An object that needs each field of its sample. Those without a shape are texts, or lists of texts. */
+export function needing(
+  sample: object,
+  fields: Readonly<Record<string, Shape>> = {},
+  ...rules: readonly Rule[]
+): Shape {
+  const plain = (value: Value) =>
+    Array.isArray(value) ? list(text(value[0]), { ...notEmpty, examples: [] }) : text(value);
+  const needed = Object.entries(sample).map(([name, value]) => [name, required(fields[name] ?? plain(value))]);
+  return object(sample, { ...fields, ...Object.fromEntries(needed) }, ...rules);
+}
+
+/** One patch for each of these fields. */
+export function eachOf(fields: object): readonly object[] {
+  return Object.entries(fields).map(([name, value]) => ({ [name]: value }));
+}

@@ -16,8 +16,8 @@ import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { joinParts } from "./policies.ts";
 
 const NAMESPACE = "checked";
-/** A run tries one in so many of the examples of new objects. */
-const STRIDE = 6;
+/** A run tries at most this many of the examples of new objects, evenly spaced. */
+const CREATES_MAX = 270;
 const PATCHES_MAX = 24;
 
 let manifests: readonly ManifestSpec[] | undefined;
@@ -25,8 +25,9 @@ let manifests: readonly ManifestSpec[] | undefined;
 function creations(context: FeatureContext): Arbitrary<ClusterPart> {
   manifests ??= KINDS.flatMap((rules) => manifestsOfRules(rules, NAMESPACE));
   const all = manifests;
-  return fc.tuple(fc.nat(STRIDE - 1), episodeStart(context, 0), session).map(([first, atMs, by]) => {
-    const objects = all.filter((_, i) => i % STRIDE === first);
+  const stride = Math.ceil(all.length / CREATES_MAX);
+  return fc.tuple(fc.nat(stride - 1), episodeStart(context, 0), session).map(([first, atMs, by]) => {
+    const objects = all.filter((_, i) => i % stride === first);
     return {
       objects: [namespaceManifest(NAMESPACE), ...KINDS.flatMap(({ definition }) => definition ?? [])],
       workload: [{ kind: "create", atMs, session: by, objects, manifests: [], dryRun: true }],
