@@ -29,6 +29,9 @@ const resident = fc.record({
   priority: weighted<Priority | null>([2, "low"], [1, null], [1, "urgent"]),
 });
 
+/** No newcomer can preempt it. With one on each node, no domain is empty, so the least count of a domain matters. */
+const FIXED_RESIDENT = { app: "crowd", cpu: "100m", priority: "urgent" } as const;
+
 /** A label that is null is absent. */
 const node = fc.record({
   labels: fc.record({
@@ -96,15 +99,18 @@ export function crowdOf(durationMs: number): Arbitrary<readonly ClusterOperation
   return fc
     .record({
       nodes: fc.tuple(node, node, node),
+      onEveryNode: fc.subarray([FIXED_RESIDENT]),
       newcomers: fc.array(newcomer, { minLength: 6, maxLength: 6 }),
       terminationGracePeriodSeconds: fc.constantFrom(0, 0, 30),
     })
-    .map(({ nodes, newcomers, ...grace }) => {
+    .map(({ nodes, onEveryNode, newcomers, ...grace }) => {
       const objects = nodes.flatMap(({ labels, residents }, i) => {
         const nodeName = `${POOL}-${i + 1}`;
         return [
           overlay(bareNode(nodeName, POOL, { cpu: "1500m" }), { metadata: { labels } }),
-          ...residents.map((plan, j) => podOfPool(POOL, `${nodeName}-${j + 1}`, plan, { nodeName, ...grace })),
+          ...[...residents, ...onEveryNode].map((plan, j) =>
+            podOfPool(POOL, `${nodeName}-${j + 1}`, plan, { nodeName, ...grace }),
+          ),
         ];
       });
       // The newcomers leave at the end, so that those without a node are not tried again throughout the run.
