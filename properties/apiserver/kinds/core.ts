@@ -1,4 +1,5 @@
-/** Small kinds (kubernetes pkg/apis/core/validation, pkg/apis/coordination/validation, apiextensions-apiserver validation). */
+/** Small kinds (kubernetes pkg/apis/core/validation, pkg/apis/coordination/validation). */
+
 import { NAMESPACE_NAME_LABEL } from "../../../models/machinery/well-known.ts";
 import { same } from "../../cluster/objects.ts";
 import { merged } from "./judge.ts";
@@ -13,7 +14,6 @@ import {
   prepared,
   required,
   rule,
-  type Shape,
   type Value,
   withDefault,
 } from "./shape.ts";
@@ -27,16 +27,12 @@ import {
   finalizer,
   flag,
   immutable,
-  isDnsLabel,
-  isSubdomain,
   labelValue,
   long,
   manifest,
   metadata,
-  oneOf,
   qualifiedName,
   quantity,
-  sizeOf,
   subdomain,
   text,
   unique,
@@ -100,6 +96,9 @@ const KEYS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   "kubernetes.io/dockerconfigjson": [[".dockerconfigjson"]],
 };
 
+const TOKEN = "kubernetes.io/service-account-token";
+const ACCOUNT = "kubernetes.io/service-account.name";
+
 function withStringData({ stringData, ...secret }: Value): Value {
   const encode = (value: Value) => btoa(String.fromCharCode(...new TextEncoder().encode(value)));
   const data = Object.fromEntries(Object.entries(stringData ?? {}).map(([key, value]) => [key, encode(value)]));
@@ -131,6 +130,29 @@ export const SECRET: KindRules = {
           stringData: { [key]: "a" },
         })),
         { data: { a: bytes.sample, b: bytes.sample }, stringData: { a: "b" } },
+        ...Object.keys(KEYS).map((type) => ({ type })),
+        { type: "kubernetes.io/tls", stringData: { "tls.key": "a" } },
+      ),
+      rule(
+        "must have a JSON object as its Docker configuration",
+        ({ type, data }) =>
+          !type.startsWith("kubernetes.io/docker") ||
+          KEYS[type] === undefined ||
+          /^\s*\{.*\}\s*$/s.test(atob(data[KEYS[type][0]![0]!])),
+        ...["dockercfg", "dockerconfigjson"].flatMap((name) =>
+          ["{}", "[]", "a"].map((value) => ({ type: `kubernetes.io/${name}`, stringData: { [`.${name}`]: value } })),
+        ),
+      ),
+      rule(
+        "must not have an empty SSH key",
+        ({ type, data }) => type !== "kubernetes.io/ssh-auth" || data["ssh-privatekey"] !== "",
+        ...["", "a"].map((key) => ({ type: "kubernetes.io/ssh-auth", stringData: { "ssh-privatekey": key } })),
+      ),
+      rule(
+        "must name the account of its token",
+        ({ type, metadata }) => type !== TOKEN || Boolean(metadata.annotations?.[ACCOUNT]),
+        { type: TOKEN },
+        { type: TOKEN, metadata: { annotations: { [ACCOUNT]: "a" } } },
       ),
     ),
     withStringData,
@@ -216,104 +238,6 @@ export const LEASE: KindRules = {
         { holderIdentity: { ...anything, sample: "a" }, leaseDurationSeconds: between(1), leaseTransitions: count },
         rule("may be released", () => true, { holderIdentity: "" }),
       ),
-    ),
-  ),
-};
-
-/** Whether a schema says the type of everything in it. */
-function isStructural(schema: Value): boolean {
-  const { type, items, properties = {}, additionalProperties: others } = schema;
-  const isFree = schema["x-kubernetes-int-or-string"] || schema["x-kubernetes-preserve-unknown-fields"];
-  const parts = [items, others, ...Object.values(properties)].filter((part) => typeof part === "object");
-  return Boolean(type || isFree) && (type !== "array" || items !== undefined) && parts.every(isStructural);
-}
-
-const field = (a: object) => ({ type: "object", properties: { a } });
-
-const rootSchema: Shape = {
-  type: "any",
-  sample: { type: "object" },
-  rules: [
-    rule(
-      "must be the structural schema of an object",
-      (schema) => (schema.type ?? "object") === "object" && isStructural(schema),
-      ...[
-        {},
-        { type: "string" },
-        { "x-kubernetes-preserve-unknown-fields": true },
-        { type: "object", properties: { metadata: {} } },
-      ],
-      ...[
-        {},
-        { "x-kubernetes-int-or-string": true },
-        { type: "array" },
-        { type: "array", items: {} },
-        { type: "array", items: { type: "string" } },
-      ].map(field),
-      field({ type: "object", additionalProperties: {} }),
-    ),
-  ],
-};
-
-const version = { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: rootSchema.sample } };
-const isWord = (name: string) => isDnsLabel(name) && /^[a-z]/.test(name);
-const lowerWord = text("other", rule("must be a DNS label that begins with a letter", isWord, "a.b", "1a", "A"));
-const word = text(
-  "Other",
-  rule("must be such a label in lower case", (name) => isWord(name.toLowerCase()), "a.b"),
-);
-const names = { plural: "things", kind: "Thing" };
-const definition = { group: "example.com", scope: "Namespaced", names, versions: [version] };
-const DEFINED = "things.example.com";
-
-const definitionSpec = object(definition, {
-  group: required(
-    briefly(
-      text(
-        "example.com",
-        rule("must be a domain", (group) => group.includes(".") && isSubdomain(group)),
-      ),
-    ),
-  ),
-  scope: required(oneOf("Namespaced", "Cluster")),
-  conversion: withDefault(anything, { strategy: "None" }),
-  names: required(
-    object(names, {
-      plural: required(briefly({ ...lowerWord, sample: "things" })),
-      kind: required(word),
-      singular: withDefault(lowerWord, ({ kind }) => kind?.toLowerCase()),
-      listKind: withDefault(word, ({ kind }) => kind && `${kind}List`),
-    }),
-  ),
-  versions: required(
-    list(
-      object(version, {
-        name: required(briefly({ ...lowerWord, sample: "v1" })),
-        served: anything,
-        storage: anything,
-        schema: required(object(version.schema, { openAPIV3Schema: required(rootSchema) })),
-      }),
-      unique("a name", ({ name }) => name, [version, { ...version, storage: false }]),
-      rule(
-        "must have one that is stored",
-        (all) => sizeOf(all.filter(({ storage }: Value) => storage)) === 1,
-        ...[true, false].map((storage) => [version, { ...version, name: "v2", storage }]),
-      ),
-    ),
-  ),
-});
-
-export const DEFINITION: KindRules = {
-  apiVersion: "apiextensions.k8s.io/v1",
-  kind: "CustomResourceDefinition",
-  shape: manifest(
-    briefly(subdomain),
-    { metadata: { name: DEFINED }, spec: definition },
-    { spec: required(definitionSpec) },
-    rule(
-      "must be named by its plural and group",
-      ({ metadata, spec }) => metadata.name === `${spec.names.plural}.${spec.group}`,
-      { metadata: { name: "things.example" }, spec: { group: "example" } },
     ),
   ),
 };

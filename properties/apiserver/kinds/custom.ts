@@ -1,8 +1,8 @@
 /** A custom resource whose schema has each kind of constraint (kubernetes tasks, Extend the Kubernetes API with CustomResourceDefinitions). */
-import { isObject } from "../../../src/checkers/plain-data.ts";
-import { same } from "../../cluster/objects.ts";
+
+import { completedBy, satisfies } from "./schemas.ts";
 import { type KindRules, rule, type Shape, type Value } from "./shape.ts";
-import { isAddress, manifest, sizeOf, subdomain } from "./values.ts";
+import { manifest, subdomain } from "./values.ts";
 
 const [integer, string] = [{ type: "integer" }, { type: "string" }];
 const objectWith = (properties: object, more: object = {}) => ({ type: "object", properties, ...more });
@@ -17,6 +17,37 @@ const FIELDS: Readonly<Record<string, readonly [schema: object, ...examples: Val
   choice: [{ ...string, enum: ["a", "b"] }, "b", "c"],
   flag: [{ type: "boolean", nullable: true }, false, null, "true"],
   address: [{ ...string, format: "ipv4" }, "192.0.2.1", "a"],
+  address6: [{ ...string, format: "ipv6" }, "2001:db8::1", "192.0.2.1"],
+  day: [{ ...string, format: "date" }, "2024-02-29", "2026-02-29", "2026-12-31", "2026-13-01", "2026-01-00"],
+  time: [
+    { ...string, format: "date-time" },
+    ...["23:59:59Z", "24:00:00Z", "00:60:00Z", "00:00:60Z", "00:00:00.5+01:00", "00:00:00"].map(
+      (time) => `2026-01-01T${time}`,
+    ),
+    "2026-04-31T00:00:00Z",
+  ],
+  id: [{ ...string, format: "uuid" }, "01234567-89ab-cdef-0123-456789abcdef", "01234567"],
+  unchecked: [{ ...string, format: "other" }, "a"],
+  // Upstream truncates the factor if the value is an integer, so these examples are fractions.
+  half: [{ type: "number", multipleOf: 0.5, minimum: -1.5, maximum: 1.5 }, -2.5, -1.5, 1.25, 1.5, 2.5],
+  strict: [{ ...integer, minimum: 1, maximum: 3, exclusiveMinimum: true, exclusiveMaximum: true }, 1, 2, 3],
+  sets: [
+    { type: "object", additionalProperties: listOf(integer, { "x-kubernetes-list-type": "set" }) },
+    { a: [1, 2] },
+    { a: [1, 1] },
+  ],
+  embedded: [
+    { type: "object", "x-kubernetes-embedded-resource": true, "x-kubernetes-preserve-unknown-fields": true },
+    ...[
+      ...["a/v1", "a/b/c", "", 1].map((apiVersion) => ({ apiVersion })),
+      ...["a b", "", 1].map((kind) => ({ kind })),
+      ...[{ name: "A:b" }, { name: "a/b" }, { namespace: "A" }, { labels: { a: "b" } }, { labels: { "a b": "c" } }].map(
+        (metadata) => ({ metadata }),
+      ),
+    ].map((more) => ({ apiVersion: "v1", kind: "A", ...more })),
+    { apiVersion: "v1" },
+    { kind: "A" },
+  ],
   port: [{ "x-kubernetes-int-or-string": true }, 1, "a", true, 1.5],
   list: [listOf({ ...integer, default: 1 }, { minItems: 1, maxItems: 2 }), [], [null], [2, 2], [1, 2, 3], ["a"], {}],
   set: [listOf(string, { "x-kubernetes-list-type": "set" }), ["a", "b"], ["a", "b", "a"]],
@@ -55,66 +86,6 @@ const FIELDS: Readonly<Record<string, readonly [schema: object, ...examples: Val
 };
 
 const SCHEMA = objectWith(Object.fromEntries(Object.entries(FIELDS).map(([name, [schema]]) => [name, schema])));
-
-const schemaOf = (schema: Value, name: string) => schema.properties?.[name] ?? schema.additionalProperties;
-
-/** The value without unknown fields, and with defaults. A null that is not allowed counts as left out. */
-function completedBy(schema: Value, stated: Value): Value {
-  const value = stated === undefined || (stated === null && !schema.nullable) ? schema.default : stated;
-  if (Array.isArray(value) && schema.items) return value.map((one) => completedBy(schema.items, one));
-  if (!isObject(value)) return value;
-  const fields = Object.keys({ ...schema.properties, ...value }).map((name) => {
-    const own = schemaOf(schema, name);
-    const unknown = schema["x-kubernetes-preserve-unknown-fields"] ? value[name] : undefined;
-    return [name, own === undefined ? unknown : completedBy(own, value[name])];
-  });
-  return Object.fromEntries(fields.filter(([, inner]) => inner !== undefined));
-}
-
-const isWithin = (size: number, least = -Infinity, most = Infinity) => size >= least && size <= most;
-
-/** By the type of a value: whether it keeps the constraints for that type. */
-const CONSTRAINTS: Readonly<Record<string, (schema: Value, value: Value) => boolean>> = {
-  number: ({ minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf }, value) =>
-    isWithin(value, minimum, maximum) &&
-    !(exclusiveMinimum && value === minimum) &&
-    !(exclusiveMaximum && value === maximum) &&
-    (multipleOf === undefined || value % multipleOf === 0),
-  string: ({ minLength, maxLength, pattern = "", format }, value) =>
-    isWithin(value.length, minLength, maxLength) &&
-    new RegExp(pattern).test(value) &&
-    (format !== "ipv4" || isAddress(value)),
-  array: (schema, value) => {
-    const keys = schema["x-kubernetes-list-map-keys"];
-    const identities = value.map((one: Value) => JSON.stringify(keys?.map((key: string) => one[key]) ?? one));
-    return (
-      isWithin(value.length, schema.minItems, schema.maxItems) &&
-      value.every((one: Value) => satisfies(schema.items ?? {}, one)) &&
-      (!schema["x-kubernetes-list-type"] || new Set(identities).size === value.length)
-    );
-  },
-  object: (schema, value) =>
-    isWithin(sizeOf(value), schema.minProperties, schema.maxProperties) &&
-    (schema.required ?? []).every((name: string) => name in value) &&
-    Object.keys(value).every((name) => satisfies(schemaOf(schema, name) ?? {}, value[name])),
-};
-
-function satisfies(schema: Value, value: Value): boolean {
-  if (value === null) return schema.nullable === true || schema.type === undefined;
-  const type = Array.isArray(value) ? "array" : typeof value;
-  const allowed = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : [schema.type ?? type];
-  const fitting = (schemas: readonly Value[]) => schemas.filter((one) => satisfies(one, value)).length;
-  const { allOf = [], anyOf, oneOf, not } = schema;
-  return (
-    (allowed.includes(type) || (allowed.includes("integer") && Number.isInteger(value))) &&
-    (schema.enum?.some((one: Value) => same(one, value)) ?? true) &&
-    (CONSTRAINTS[type]?.(schema, value) ?? true) &&
-    fitting(allOf) === allOf.length &&
-    (anyOf === undefined || fitting(anyOf) > 0) &&
-    (oneOf === undefined || fitting(oneOf) === 1) &&
-    (not === undefined || !satisfies(not, value))
-  );
-}
 
 const examples = Object.entries(FIELDS).flatMap(([name, [, ...values]]) => values.map((value) => ({ [name]: value })));
 

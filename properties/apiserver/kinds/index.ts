@@ -2,13 +2,18 @@
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { same } from "../../cluster/objects.ts";
 import { CONTROLLER_REVISION, DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET } from "./apps.ts";
+import { AUTOSCALER } from "./autoscaler.ts";
 import { CRON_JOB, JOB } from "./batch.ts";
-import { CONFIG_MAP, DEFINITION, LEASE, NAMESPACE, NODE, SECRET } from "./core.ts";
+import { CONFIG_MAP, LEASE, NAMESPACE, NODE, SECRET } from "./core.ts";
+import { CSI_KINDS } from "./csi.ts";
 import { CUSTOM_RESOURCE } from "./custom.ts";
+import { DEFINITION } from "./definitions.ts";
 import { completed, examplesOf, flawOf, isCovered, merged, mistypedIn } from "./judge.ts";
 import { ENDPOINT_SLICE, INGRESS, SERVICE } from "./network.ts";
+import { NETWORK_POLICY } from "./network-policy.ts";
 import { POD } from "./pods.ts";
-import { AUTOSCALER, BUDGET, LIMIT_RANGE, PRIORITY_CLASS, QUOTA } from "./policies.ts";
+import { BUDGET, LIMIT_RANGE, PRIORITY_CLASS, QUOTA } from "./policies.ts";
+import { RBAC_KINDS } from "./rbac.ts";
 import { type KindRules, rule, type Value } from "./shape.ts";
 import { CLAIM, STORAGE_CLASS, VOLUME } from "./storage.ts";
 
@@ -17,6 +22,7 @@ export const KINDS: readonly KindRules[] = [
   ...[SERVICE, ENDPOINT_SLICE, INGRESS, CLAIM, VOLUME, STORAGE_CLASS],
   ...[QUOTA, LIMIT_RANGE, BUDGET, PRIORITY_CLASS, AUTOSCALER],
   ...[CONFIG_MAP, SECRET, NAMESPACE, NODE, LEASE, DEFINITION, CUSTOM_RESOURCE],
+  ...[...RBAC_KINDS, ...CSI_KINDS, NETWORK_POLICY],
 ];
 
 export function resourceOfRules({ apiVersion, kind }: KindRules): ReturnType<typeof resourceOfKind> {

@@ -1,4 +1,5 @@
-/** Objects that limit or steer others (kubernetes pkg/apis/{core,policy,scheduling,autoscaling}/validation). */
+/** Objects that limit or steer others (kubernetes pkg/apis/{core,policy,scheduling}/validation). */
+
 import { quantityOf } from "../../cluster/objects.ts";
 import { resourceList } from "./containers.ts";
 import {
@@ -11,21 +12,18 @@ import {
   prepared,
   required,
   rule,
-  type Shape,
   type Value,
   withDefault,
   withRules,
 } from "./shape.ts";
 import {
-  anything,
-  between,
   flag,
   immutable,
   isQualified,
   manifest,
-  notEmpty,
   notNegative,
   oneOf,
+  pathSegment,
   quantity,
   share,
   sizeOf,
@@ -52,21 +50,74 @@ const SCOPES: Readonly<Record<string, RegExp>> = {
   VolumeAttributesClass: /^(persistentvolumeclaims|requests\.storage)$/,
 };
 
+const isCounted = (name: string) =>
+  COUNTED.test(name) || (name.includes("/") && !/^requests\.|kubernetes\.io\//.test(name));
+
+const scopeRequirement = object(
+  { scopeName: "PriorityClass", operator: "Exists" },
+  {
+    scopeName: required(oneOf(...Object.keys(SCOPES))),
+    operator: required(oneOf("Exists", "DoesNotExist", "In", "NotIn")),
+    values: list(text("a")),
+  },
+  rule(
+    "must have values for In and NotIn, and only for those",
+    ({ operator, values }) => operator.endsWith("In") === sizeOf(values) > 0,
+    ...["In", "NotIn"].map((operator) => ({ operator, values: ["a"] })),
+  ),
+  rule(
+    "must use Exists unless its scope is a class",
+    ({ scopeName, operator }) => scopeName.endsWith("Class") || operator === "Exists",
+    ...Object.keys(SCOPES).map((scopeName) => ({ scopeName, operator: "DoesNotExist" })),
+  ),
+);
+const selecting = (...scopes: readonly string[]) => ({
+  scopeSelector: { matchExpressions: scopes.map((scopeName) => ({ scopeName, operator: "Exists" })) },
+});
+/** The scopes of the list, and those of the selector. Each group is checked by itself. */
+const scopesOf = ({ scopes = [], scopeSelector }: Value): readonly (readonly string[])[] => [
+  scopes,
+  (scopeSelector?.matchExpressions ?? []).map(({ scopeName }: Value) => scopeName),
+];
+
 const hard = map(
   text(
     "pods",
     rule(
       "must be a resource of quotas",
       (name) => isQualified(name) && (name.includes("/") || AMOUNT.test(name) || COUNTED.test(name)),
-      ...["limits.cpu", "hugepages-2Mi", "count/jobs.batch", "jobs", "count/a b"],
+      ...[
+        "limits.cpu",
+        "hugepages-2Mi",
+        "count/jobs.batch",
+        "jobs",
+        "count/a b",
+        "requests.storage",
+        "limits.storage",
+        "storage",
+        "requests.hugepages-2Mi",
+        "limits.hugepages-2Mi",
+        "ephemeral-storage",
+        "requests.memory",
+        "services.nodeports",
+        "services.loadbalancers",
+        "secrets",
+        "configmaps",
+        "persistentvolumeclaims",
+        "resourcequotas",
+        "replicationcontrollers",
+        "requests.example.com/gpu",
+      ],
     ),
   ),
   briefly(quantity, "-1"),
   rule(
     "must have whole counts",
-    (all) => Object.keys(all).every((name) => !COUNTED.test(name) || Number.isInteger(quantityOf(all[name]))),
+    (all) => Object.keys(all).every((name) => !isCounted(name) || Number.isInteger(quantityOf(all[name]))),
     { pods: "500m" },
-    { cpu: "500m" },
+    ...["cpu", "services", "count/pods", "requests.example.com/gpu", "a.kubernetes.io/b"].map((name) => ({
+      [name]: "500m",
+    })),
   ),
 );
 
@@ -78,19 +129,32 @@ export const QUOTA: KindRules = {
     extended(
       object(
         { hard: hard.sample },
-        { hard, scopes: list(oneOf(...Object.keys(SCOPES))) },
+        {
+          hard,
+          scopes: list(oneOf(...Object.keys(SCOPES))),
+          scopeSelector: object({}, { matchExpressions: list(scopeRequirement) }),
+        },
         rule(
           "must limit only what its scopes are about",
-          ({ hard = {}, scopes = [] }) =>
-            scopes.every((scope: string) =>
-              Object.keys(hard).every((name) => name.includes("/") || SCOPES[scope]!.test(name)),
-            ),
+          ({ hard = {}, ...spec }) =>
+            scopesOf(spec)
+              .flat()
+              .every((scope: string) =>
+                Object.keys(hard).every((name) => name.includes("/") || SCOPES[scope]!.test(name)),
+              ),
           ...["BestEffort", "NotBestEffort"].map((scope) => ({ hard: { cpu: "1" }, scopes: [scope] })),
           { hard: { "count/pods": "1" }, scopes: ["BestEffort"] },
+          ...["cpu", "count/pods"].map((name) => ({ hard: { [name]: "1" }, ...selecting("BestEffort") })),
+          ...["requests.storage", "persistentvolumeclaims"].map((name) => ({
+            hard: { pods: null, [name]: "1" },
+            scopes: ["VolumeAttributesClass"],
+          })),
         ),
         rule(
           "must not have opposite scopes",
-          ({ scopes = [] }) => !scopes.some((scope: string) => scopes.includes(`Not${scope}`)),
+          (spec) => scopesOf(spec).every((scopes) => !scopes.some((scope) => scopes.includes(`Not${scope}`))),
+          { scopes: ["Terminating", "NotTerminating"] },
+          ...["Terminating", "BestEffort"].map((scope) => selecting(scope, "NotTerminating")),
           ...["BestEffort", "NotTerminating"].map((scope) => ({ scopes: [scope, "NotBestEffort"] })),
         ),
       ),
@@ -182,10 +246,7 @@ export const BUDGET: KindRules = {
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
   shape: withSpec(
-    text(
-      "A",
-      rule("must be a segment of a path", (name) => !name.includes("%"), "a%"),
-    ),
+    pathSegment,
     extended(
       object(
         {},
@@ -233,101 +294,4 @@ export const PRIORITY_CLASS: KindRules = {
   ),
   subject: {},
   changes: [immutable("value", 1, null), immutable("preemptionPolicy", "Never")],
-};
-
-const target = object(
-  { type: "Utilization", averageUtilization: 1 },
-  {
-    type: required(oneOf("Utilization", "Value", "AverageValue")),
-    averageUtilization: between(1),
-    averageValue: withRules(
-      briefly(quantity),
-      rule("must be positive", (value) => quantityOf(value) > 0),
-    ),
-  },
-  rule(
-    "must have either a utilization or a value",
-    (one) => (one.averageUtilization === undefined) !== (one.averageValue === undefined),
-    ...["1", "-1"].map((averageValue) => ({ averageUtilization: null, averageValue })),
-  ),
-);
-const ofResource = object(
-  { name: "cpu", target: target.sample },
-  { name: required(text("cpu")), target: required(target) },
-);
-const ofContainer = object(
-  { ...ofResource.sample, container: "a" },
-  { ...ofResource.fields, container: required(text("a")) },
-);
-const SOURCES = ["resource", "containerResource", "pods", "object", "external"];
-const typeOf = (source: string) => source[0]!.toUpperCase() + source.slice(1);
-
-const metric = object(
-  { type: "Resource", resource: ofResource.sample },
-  { type: required(oneOf(...SOURCES.map(typeOf))), resource: ofResource, containerResource: briefly(ofContainer) },
-  rule(
-    "must have the source of its type, and no other",
-    (one) => SOURCES.every((source) => (one[source] !== undefined) === (one.type === typeOf(source))),
-    ...[ofContainer.sample, ofResource.sample, { target: target.sample }].map((containerResource) => ({
-      type: "ContainerResource",
-      resource: null,
-      containerResource,
-    })),
-  ),
-);
-
-const policy = (type: string, value: number) => ({ type, value, periodSeconds: 15 });
-
-function scalingRules(window: number | undefined, ...policies: readonly object[]): Shape {
-  const one = object(policy("Pods", 1), {
-    type: required(oneOf("Pods", "Percent")),
-    value: required(between(1)),
-    periodSeconds: required(between(1, 1800)),
-  });
-  const fields = {
-    stabilizationWindowSeconds: withDefault(between(0, 3600), () => window),
-    selectPolicy: withDefault(oneOf("Min", "Max", "Disabled"), "Max"),
-    policies: withDefault(list(one, notEmpty), policies),
-  };
-  return withDefault(object({}, fields), {});
-}
-
-const reference = { apiVersion: "apps/v1", kind: "Deployment", name: "a" };
-const CPU = { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 80 } } };
-
-export const AUTOSCALER: KindRules = {
-  apiVersion: "autoscaling/v2",
-  kind: "HorizontalPodAutoscaler",
-  shape: withSpec(
-    subdomain,
-    prepared(
-      object(
-        { scaleTargetRef: reference, maxReplicas: 2 },
-        {
-          scaleTargetRef: required(
-            object(reference, { apiVersion: anything, kind: required(text("Deployment")), name: required(text("a")) }),
-          ),
-          minReplicas: withDefault(between(1), 1),
-          maxReplicas: required(between(1)),
-          metrics: list(metric),
-          behavior: object(
-            {},
-            {
-              scaleUp: scalingRules(0, policy("Pods", 4), policy("Percent", 100)),
-              scaleDown: briefly(scalingRules(undefined, policy("Percent", 100)), { selectPolicy: "Other" }),
-            },
-          ),
-        },
-        rule(
-          "must not have a minimum above its maximum",
-          (spec) => spec.minReplicas <= spec.maxReplicas,
-          { minReplicas: 2 },
-          { minReplicas: 3 },
-          { metrics: [] },
-        ),
-      ),
-      (spec) => (sizeOf(spec.metrics) > 0 ? spec : { ...spec, metrics: [CPU] }),
-    ),
-  ),
-  statusChanges: [notNegative("currentReplicas", "desiredReplicas")],
 };

@@ -1,0 +1,96 @@
+/** What an OpenAPI schema does to a value (apiextensions-apiserver: pruning, defaulting, validation; kube-openapi strfmt). */
+
+import { isObject } from "../../../src/checkers/plain-data.ts";
+import { same } from "../../cluster/objects.ts";
+import { flawOf } from "./judge.ts";
+import type { Value } from "./shape.ts";
+import { isAddress, isDnsLabel, isQualified, pathSegment, sizeOf } from "./values.ts";
+
+function isDate(text: string): boolean {
+  const [year = 0, month = 0, day = 0] = /^\d{4}-\d\d-\d\d$/.test(text) ? text.split("-").map(Number) : [];
+  const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
+  return day >= 1 && day <= ([31, isLeap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1] ?? 0);
+}
+
+const FORMATS: Readonly<Record<string, (text: string) => boolean>> = {
+  ipv4: (text) => isAddress(text) && text.includes("."),
+  ipv6: (text) => isAddress(text) && text.includes(":"),
+  date: isDate,
+  "date-time": (text) =>
+    isDate(text.slice(0, 10)) && /^T([01]\d|2[0-3])(:[0-5]\d){2}(\.\d+)?(Z|[+-]\d\d:\d\d)$/i.test(text.slice(10)),
+  uuid: (text) => /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i.test(text),
+};
+
+/** Whether an embedded resource has a version, a kind and valid metadata. */
+export function isResource({ apiVersion, kind, metadata = {} }: Value): boolean {
+  const { name = "a", namespace = "a", labels = {} } = metadata;
+  return (
+    [apiVersion, kind].every((text) => typeof text === "string" && text !== "") &&
+    apiVersion.split("/").length <= 2 &&
+    /^[a-z]([-a-z\d]*[a-z\d])?$/i.test(kind) &&
+    flawOf(pathSegment, name) === null &&
+    isDnsLabel(namespace) &&
+    Object.keys(labels).every(isQualified)
+  );
+}
+
+const schemaOf = (schema: Value, name: string) => schema.properties?.[name] ?? schema.additionalProperties;
+
+/** The value without unknown fields, and with defaults. A null that is not allowed counts as left out. */
+export function completedBy(schema: Value, stated: Value): Value {
+  const value = stated === undefined || (stated === null && !schema.nullable) ? schema.default : stated;
+  if (Array.isArray(value) && schema.items) return value.map((one) => completedBy(schema.items, one));
+  if (!isObject(value)) return value;
+  const fields = Object.keys({ ...schema.properties, ...value }).map((name) => {
+    const own = schemaOf(schema, name);
+    const unknown = schema["x-kubernetes-preserve-unknown-fields"] ? value[name] : undefined;
+    return [name, own === undefined ? unknown : completedBy(own, value[name])];
+  });
+  return Object.fromEntries(fields.filter(([, inner]) => inner !== undefined));
+}
+
+const isWithin = (size: number, least = -Infinity, most = Infinity) => size >= least && size <= most;
+
+/** By the type of a value: whether it keeps the constraints for that type. */
+const CONSTRAINTS: Readonly<Record<string, (schema: Value, value: Value) => boolean>> = {
+  number: ({ minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf }, value) =>
+    isWithin(value, minimum, maximum) &&
+    !(exclusiveMinimum && value === minimum) &&
+    !(exclusiveMaximum && value === maximum) &&
+    (multipleOf === undefined || value % multipleOf === 0),
+  string: ({ minLength, maxLength, pattern = "", format }, value) =>
+    isWithin(value.length, minLength, maxLength) &&
+    new RegExp(pattern).test(value) &&
+    (FORMATS[format]?.(value) ?? true),
+  array: (schema, value) => {
+    const keys = schema["x-kubernetes-list-map-keys"];
+    const identities = value.map((one: Value) => JSON.stringify(keys?.map((key: string) => one[key]) ?? one));
+    return (
+      isWithin(value.length, schema.minItems, schema.maxItems) &&
+      value.every((one: Value) => satisfies(schema.items ?? {}, one)) &&
+      (!schema["x-kubernetes-list-type"] || new Set(identities).size === value.length)
+    );
+  },
+  object: (schema, value) =>
+    (!schema["x-kubernetes-embedded-resource"] || isResource(value)) &&
+    isWithin(sizeOf(value), schema.minProperties, schema.maxProperties) &&
+    (schema.required ?? []).every((name: string) => name in value) &&
+    Object.keys(value).every((name) => satisfies(schemaOf(schema, name) ?? {}, value[name])),
+};
+
+export function satisfies(schema: Value, value: Value): boolean {
+  if (value === null) return schema.nullable === true || schema.type === undefined;
+  const type = Array.isArray(value) ? "array" : typeof value;
+  const allowed = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : [schema.type ?? type];
+  const fitting = (schemas: readonly Value[]) => schemas.filter((one) => satisfies(one, value)).length;
+  const { allOf = [], anyOf, oneOf, not } = schema;
+  return (
+    (allowed.includes(type) || (allowed.includes("integer") && Number.isInteger(value))) &&
+    (schema.enum?.some((one: Value) => same(one, value)) ?? true) &&
+    (CONSTRAINTS[type]?.(schema, value) ?? true) &&
+    fitting(allOf) === allOf.length &&
+    (anyOf === undefined || fitting(anyOf) > 0) &&
+    (oneOf === undefined || fitting(oneOf) === 1) &&
+    (not === undefined || !satisfies(not, value))
+  );
+}
