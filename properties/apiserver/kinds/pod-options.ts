@@ -1,5 +1,11 @@
 /** Names, DNS and claims of a pod (kubernetes pkg/apis/core/validation: validatePodDNSConfig, validatePodResourceClaims). */
 
+import {
+  APPARMOR_ANNOTATION_PREFIX,
+  CONTAINER_SECCOMP_ANNOTATION_PREFIX,
+  DELETION_COST_ANNOTATION,
+  POD_SECCOMP_ANNOTATION,
+} from "../../../models/machinery/well-known.ts";
 import { containersOf } from "../../cluster/containers.ts";
 import { quantityOf } from "../../cluster/objects.ts";
 import { briefly, list, object, type Rule, required, rule, type Shape, type Value, withRules } from "./shape.ts";
@@ -168,10 +174,6 @@ export const OPTION_RULES: readonly Rule[] = [
   ),
 ];
 
-const COST = "controller.kubernetes.io/pod-deletion-cost";
-const SECCOMP = "seccomp.security.alpha.kubernetes.io/pod";
-const CONTAINER_SECCOMP = "container.seccomp.security.alpha.kubernetes.io/";
-const APP_ARMOR = "container.apparmor.security.beta.kubernetes.io/";
 const annotated = (key: string, value: string, spec: object = {}) => ({
   metadata: { annotations: { [key]: value } },
   spec,
@@ -200,42 +202,51 @@ export const ANNOTATION_RULES: readonly Rule[] = [
   rule(
     "must have a deletion cost of 32 bits, without a plus or leading zeros",
     (pod) =>
-      annotationsOf(pod, COST).every(
+      annotationsOf(pod, DELETION_COST_ANNOTATION).every(
         ([, cost]) => /^(0|-\d+|[1-9]\d*)$/.test(cost) && (Number(cost) | 0) === Number(cost),
       ),
     ...["0", "+1", "01", "a", "2147483647", "2147483648", "-2147483648", "-2147483649"].map((cost) =>
-      annotated(COST, cost),
+      annotated(DELETION_COST_ANNOTATION, cost),
     ),
   ),
   rule(
     "must name valid seccomp profiles in annotations, and the same ones as in fields",
     (pod) =>
-      [...annotationsOf(pod, SECCOMP), ...annotationsOf(pod, CONTAINER_SECCOMP)].every(
+      [...annotationsOf(pod, POD_SECCOMP_ANNOTATION), ...annotationsOf(pod, CONTAINER_SECCOMP_ANNOTATION_PREFIX)].every(
         ([key, value]) =>
           profileOf(value) !== null &&
           !/^localhost\/\/|\/\.\.(\/|$)/.test(value) &&
-          fits(value, (key === SECCOMP ? pod.spec : containerOf(pod, key))?.securityContext?.seccompProfile),
+          fits(
+            value,
+            (key === POD_SECCOMP_ANNOTATION ? pod.spec : containerOf(pod, key))?.securityContext?.seccompProfile,
+          ),
       ),
-    ...["docker/default", "localhost/../a", "a"].map((value) => annotated(SECCOMP, value)),
-    annotated(`${CONTAINER_SECCOMP}a`, "a"),
-    ...PAIRS.map(([value, seccompProfile]) => annotated(SECCOMP, value, { securityContext: { seccompProfile } })),
+    ...["docker/default", "localhost/../a", "a"].map((value) => annotated(POD_SECCOMP_ANNOTATION, value)),
+    annotated(`${CONTAINER_SECCOMP_ANNOTATION_PREFIX}a`, "a"),
+    ...PAIRS.map(([value, seccompProfile]) =>
+      annotated(POD_SECCOMP_ANNOTATION, value, { securityContext: { seccompProfile } }),
+    ),
     ...PAIRS.slice(0, 2).map(([value, seccompProfile]) =>
-      annotated(`${CONTAINER_SECCOMP}a`, value, { containers: [{ ...main, securityContext: { seccompProfile } }] }),
+      annotated(`${CONTAINER_SECCOMP_ANNOTATION_PREFIX}a`, value, {
+        containers: [{ ...main, securityContext: { seccompProfile } }],
+      }),
     ),
   ),
   rule(
     "must name valid AppArmor profiles of its containers in annotations, and the same ones as in fields",
     (pod) =>
-      annotationsOf(pod, APP_ARMOR).every(
+      annotationsOf(pod, APPARMOR_ANNOTATION_PREFIX).every(
         ([key, value]) =>
           containerOf(pod, key) !== undefined &&
           /^(runtime\/default|unconfined|localhost\/.*)?$/.test(value) &&
           fits(value, containerOf(pod, key).securityContext?.appArmorProfile),
       ),
-    annotated(`${APP_ARMOR}a`, "a"),
-    annotated(`${APP_ARMOR}b`, "unconfined"),
+    annotated(`${APPARMOR_ANNOTATION_PREFIX}a`, "a"),
+    annotated(`${APPARMOR_ANNOTATION_PREFIX}b`, "unconfined"),
     ...PAIRS.map(([value, appArmorProfile]) =>
-      annotated(`${APP_ARMOR}a`, value, { containers: [{ ...main, securityContext: { appArmorProfile } }] }),
+      annotated(`${APPARMOR_ANNOTATION_PREFIX}a`, value, {
+        containers: [{ ...main, securityContext: { appArmorProfile } }],
+      }),
     ),
   ),
 ];

@@ -62,13 +62,13 @@ describe("a generated scenario", () => {
       const applied = workload.flatMap(objectsStoredBy);
       for (const object of [...system.objects, ...applied]) {
         const { flaws, warnings } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
-        // The owner exists in the cluster, but not in this file. Custom objects and Roles are only owned or deleted,
+        // The owner exists in the cluster, but not in this file. Custom and RBAC objects are only owned or changed,
         // and the zone is UTC. The features that have roles, the older kinds or Pod Security turn on what acts on them.
         const odd = warnings.filter(
           ({ field }) =>
             !["metadata.ownerReferences", "spec.timeZone"].includes(field ?? "") &&
             !field?.includes("pod-security") &&
-            !/^(Widget|Part|Gadget|Lock|CustomResourceDefinition|Role|ClusterRole|ReplicationController|Endpoints)$/.test(
+            !/^(Widget|Part|Gadget|Lock|CustomResourceDefinition|Role|RoleBinding|ClusterRole|ReplicationController|Endpoints)$/.test(
               String(object["kind"]),
             ),
         );
