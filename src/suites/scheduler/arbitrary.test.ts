@@ -62,7 +62,7 @@ describe("a generated scenario", () => {
       "Lt",
       "DoesNotExist",
       "namespaceSelector",
-      "look-alikes",
+      "second-namespace",
       "kubernetes.io/metadata.name",
       "CSINode",
       "matchLabelKeys",

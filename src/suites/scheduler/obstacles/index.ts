@@ -13,8 +13,8 @@ import { weighted } from "../../shared/arbitrary.ts";
 import { bareNode, created } from "../bare-nodes.ts";
 import { AT_ATTEMPT, podDeleted } from "../episodes/actions.ts";
 import { contestOf } from "./contest.ts";
-import { crowdOf } from "./crowd.ts";
 import { CONTESTED, contender, type Obstacle, occupantOf } from "./obstacle.ts";
+import { occupiedDomainsOf } from "./occupied-domains.ts";
 import { PLACEMENT_OBSTACLES } from "./placement.ts";
 import { STORAGE_OBSTACLES } from "./storage.ts";
 
@@ -101,7 +101,7 @@ export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
   .tuple(
     fc.shuffledSubarray(CASES, COUNT).chain((cases) => fc.tuple(...cases.map(trialOf))),
     newNode,
-    fc.oneof(contestOf(OBSTACLES_MS), crowdOf(OBSTACLES_MS)),
+    fc.oneof(contestOf(OBSTACLES_MS), occupiedDomainsOf(OBSTACLES_MS)),
   )
   .map(([trials, { pool, csiNodeAfterMs, ...added }, contest]) => {
     const labels = Object.assign({}, ...trials.map((trial) => trial.labels));

@@ -7,7 +7,7 @@ import { overlay } from "../../kubernetes/overlay.ts";
 import { namespaceManifest } from "../../kubernetes/workloads.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 
-const SECOND = "look-alikes";
+const SECOND = "second-namespace";
 
 /** Unlike `default`, it has a team. */
 export const SECOND_NAMESPACE = overlay(namespaceManifest(SECOND), { metadata: { labels: { [TEAM]: "b" } } });

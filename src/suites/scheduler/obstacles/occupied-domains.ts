@@ -16,21 +16,21 @@ import type { Priority } from "../workloads.ts";
 import { podOfPool } from "./contest.ts";
 import { anyNamespace, namespacesOfTerm, SECOND_NAMESPACE } from "./namespaces.ts";
 
-const POOL = "crowded";
+const POOL = "occupied";
 const SESSION = 0;
 
-const app = weighted([5, "crowd"], [1, "bystander"]);
+const app = weighted([5, "common"], [1, "rare"]);
 const topologyKey = weighted<string>([1, HOSTNAME_LABEL], [1, ZONE_LABEL], [2, RACK]);
 
-const resident = fc.record({
+const existingPod = fc.record({
   app,
   namespace: anyNamespace,
   cpu: fc.constant("500m"),
   priority: weighted<Priority | null>([2, "low"], [1, null], [1, "urgent"]),
 });
 
-/** No newcomer can preempt it. With one on each node, no domain is empty, so the least count of a domain matters. */
-const FIXED_RESIDENT = { app: "crowd", cpu: "100m", priority: "urgent" } as const;
+/** No incoming pod can preempt it. With one on each node, no domain is empty, so the least count of a domain matters. */
+const UNPREEMPTABLE_POD = { app: "common", cpu: "100m", priority: "urgent" } as const;
 
 /** A label that is null is absent. */
 const node = fc.record({
@@ -39,7 +39,7 @@ const node = fc.record({
     [RACK]: weighted([2, "1"], [2, "2"], [1, null]),
     [DISK]: weighted([2, "ssd"], [1, "hdd"]),
   }),
-  residents: fc.array(resident, { minLength: 1, maxLength: 2 }),
+  existingPods: fc.array(existingPod, { minLength: 1, maxLength: 2 }),
 });
 
 function spread(whenUnsatisfiable: string): Arbitrary<WorkloadPatch> {
@@ -84,7 +84,7 @@ const demand = fc.oneof(
   },
 );
 
-const newcomer = fc
+const incomingPod = fc
   .record({
     app,
     namespace: anyNamespace,
@@ -94,28 +94,28 @@ const newcomer = fc
   })
   .map(({ nodes, demand: [cpu, placement], ...rest }) => ({ ...rest, cpu, patches: [nodes, placement] }));
 
-/** The operations of a crowd, with times from 0 to `durationMs`. As in a contest, victims may be slow to go. */
-export function crowdOf(durationMs: number): Arbitrary<readonly ClusterOperation[]> {
+/** The operations, with times from 0 to `durationMs`. As in a contest, victims may be slow to go. */
+export function occupiedDomainsOf(durationMs: number): Arbitrary<readonly ClusterOperation[]> {
   return fc
     .record({
       nodes: fc.tuple(node, node, node),
-      onEveryNode: fc.subarray([FIXED_RESIDENT]),
-      newcomers: fc.array(newcomer, { minLength: 6, maxLength: 6 }),
+      onEveryNode: fc.subarray([UNPREEMPTABLE_POD]),
+      incomingPods: fc.array(incomingPod, { minLength: 6, maxLength: 6 }),
       terminationGracePeriodSeconds: fc.constantFrom(0, 0, 30),
     })
-    .map(({ nodes, onEveryNode, newcomers, ...grace }) => {
-      const objects = nodes.flatMap(({ labels, residents }, i) => {
+    .map(({ nodes, onEveryNode, incomingPods, ...grace }) => {
+      const objects = nodes.flatMap(({ labels, existingPods }, i) => {
         const nodeName = `${POOL}-${i + 1}`;
         return [
           overlay(bareNode(nodeName, POOL, { cpu: "1500m" }), { metadata: { labels } }),
-          ...[...residents, ...onEveryNode].map((plan, j) =>
+          ...[...existingPods, ...onEveryNode].map((plan, j) =>
             podOfPool(POOL, `${nodeName}-${j + 1}`, plan, { nodeName, ...grace }),
           ),
         ];
       });
-      // The newcomers leave at the end, so that those without a node are not tried again throughout the run.
-      const visits = newcomers.flatMap((plan, i) => {
-        const name = `newcomer-${i + 1}`;
+      // The incoming pods leave at the end, so that those without a node are not tried again throughout the run.
+      const visits = incomingPods.flatMap((plan, i) => {
+        const name = `incoming-${i + 1}`;
         return [
           created(durationMs / 2 + i * 250, SESSION, [podOfPool(POOL, name, plan)]),
           podDeleted(name, durationMs - i * 100, { session: SESSION, namespace: plan.namespace }),
