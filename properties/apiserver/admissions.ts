@@ -6,8 +6,7 @@ import type { Revision } from "../../models/store/types.ts";
 import type { Policies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
-import type { ClusterLedger } from "../cluster/ledger.ts";
-import { objectsAt } from "../cluster/ledger.ts";
+import { type ClusterLedger, objectsAt } from "../cluster/ledger.ts";
 import { sharedByRun } from "../cluster/shared.ts";
 import { cachedRevisionOf, remember } from "./history.ts";
 
