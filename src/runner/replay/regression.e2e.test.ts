@@ -93,6 +93,8 @@ describe("in a checkout", () => {
   test("a broken rule of the Deployment controller", { timeout: 900_000 }, () => {
     const rule = "const minAvailable = wantedOf(deployment) - maxUnavailableOf(deployment)";
     const fix = breakRule(checkout, "models/controllers/deployment/rolling.ts", rule, `${rule} - 9`);
+    // The guard would run all named scenarios twice, which takes minutes. They have a test of their own.
+    rmSync(join(checkout.path, "scenarios/control-plane"), { recursive: true });
     // The replay shrinks it, which takes less long for the small scenarios of this profile.
     const replay = redBuild(checkout, ["control-plane", "--runs", "100", "--no-shrink"], "smoke");
     const { yaml } = keepAsRegression(checkout, replay, guard("control-plane"), fix);
