@@ -26,7 +26,7 @@ export interface Step {
 
 /** Without a valid metric, the desired replicas stay as they were. Times have whole seconds. */
 export function wrongStatus(status: Status, { from, to, reasons, measurements }: Step, wall: Micros): string | null {
-  const isStuck = reasons.ScalingActive?.startsWith("Failed");
+  const isStuck = /^(Failed|Ambiguous)/.test(reasons.ScalingActive ?? "");
   const wrong =
     wrongCount(status, { currentReplicas: from, ...(isStuck ? {} : { desiredReplicas: to }) }) ??
     wrongCondition(status, from === to ? reasons : { ...reasons, AbleToScale: "SucceededRescale" }) ??
@@ -43,7 +43,7 @@ export function isAmbiguous(status: Status): boolean {
 
 export function wrongCondition(status: Status, reasons: Reasons): string | null {
   for (const [type, reason] of Object.entries(reasons)) {
-    const right = `${/^(Failed|ScalingDisabled|DesiredWithinRange)/.test(reason) ? "False" : "True"} (${reason})`;
+    const right = `${/^(Failed|Ambiguous|ScalingDisabled|DesiredWithinRange)/.test(reason) ? "False" : "True"} (${reason})`;
     const condition = conditionOf(status?.conditions, type);
     const told = condition === undefined ? "missing" : `${condition.status} (${condition.reason})`;
     if (told !== right) return `${type} is ${told} instead of ${right}`;

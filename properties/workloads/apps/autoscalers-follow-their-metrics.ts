@@ -1,7 +1,13 @@
 import type { AutoscalerConfig } from "../../../models/controllers/horizontal-pod-autoscaler/types.ts";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { HorizontalPodAutoscaler, Pod, ReplicaSet, ScalingRules } from "../../../models/machinery/kinds/index.ts";
+import type {
+  HorizontalPodAutoscaler,
+  LabelSelector,
+  Pod,
+  ReplicaSet,
+  ScalingRules,
+} from "../../../models/machinery/kinds/index.ts";
 import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { keyOf, selects, uidOf } from "../../cluster/objects.ts";
@@ -33,6 +39,8 @@ interface Past {
 
 const NO_STEP: Step = { from: 0, to: 0, reasons: {} };
 
+const AMBIGUOUS: Step["reasons"] = { AbleToScale: "SucceededGetScale", ScalingActive: "AmbiguousSelector" };
+
 /** An autoscaler that takes the name of another may inherit its past, so it is not checked until the next leader. */
 export const autoscalersFollowTheirMetrics: ClusterProperty = {
   id: "workloads/apps/autoscalers-follow-their-metrics",
@@ -43,8 +51,8 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
   monitor(context) {
     const syncs = syncsOf(context);
     const pasts = new Map<string, Past>();
-    /** By autoscaler: the pods of its target. */
-    const selectors = new Map<string, ReplicaSet["spec"]["selector"]>();
+    /** By leader and autoscaler: the pods that it has measured last. */
+    const selections = new Map<string, { readonly uid: string; readonly selector: LabelSelector }>();
     syncs.listen("horizontal-pod-autoscaler", (sync, request) => {
       const { request: last, response = null } = sync.exchanges.at(-1) ?? {};
       const { view, now, wall } = sync.moments.at(-1)!;
@@ -60,7 +68,9 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
         return report(wrongCondition(status, { AbleToScale: `Failed${last.verb === "get" ? "Get" : "Update"}Scale` }));
       const key = `${sync.leader} ${keyOf(autoscaler)}`;
       const past = pasts.get(key);
-      if (last.verb === "get") selectors.set(keyOf(autoscaler), objectOf<ReplicaSet>(response)!.spec.selector);
+      const target = objectOf<ReplicaSet>(response)!;
+      const measures = last.verb === "get" && isWithinLimits(autoscaler, sizeOf(target));
+      if (measures) selections.set(key, { uid: uidOf(autoscaler), selector: target.spec.selector });
       if (past !== undefined && past.uid !== uidOf(autoscaler)) return;
       if (last.verb === "patch") {
         if (past === undefined) return;
@@ -68,7 +78,6 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
         past.changes = [...recent, { replicas: past.step.to - past.step.from, atUs: now }];
         return report(wrongStatus(status, past.step, wall));
       }
-      const target = objectOf<ReplicaSet>(response)!;
       const current = sizeOf(target);
       const pods = view
         .list<Pod>("pods", namespace)
@@ -76,14 +85,15 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
       const recommendations = [{ replicas: current, atUs: now }];
       const known: Past = past ?? { uid: uidOf(autoscaler), recommendations, changes: [], step: NO_STEP };
       pasts.set(key, known);
-      // An autoscaler that shares pods with another may stop (validateAndParseSelector).
-      const isShared = [...selectors].some(
-        ([other, selector]) =>
-          other !== keyOf(autoscaler) && pods.some((pod) => selects(selector, pod.metadata.labels)),
-      );
-      if (isShared && isAmbiguous(status)) return;
+      // An autoscaler that shares pods with another stops (validateAndParseSelector).
+      const rivals = view.list(AUTOSCALERS, namespace).flatMap((other) => {
+        const selection = other === autoscaler ? undefined : selections.get(`${sync.leader} ${keyOf(other)}`);
+        const shares = measures && selection && pods.some((pod) => selects(selection.selector, pod.metadata.labels));
+        return shares ? [{ isCertain: selection.uid === uidOf(other) }] : [];
+      });
+      const stops = rivals.some(({ isCertain }) => isCertain || isAmbiguous(status));
       const reading = { autoscaler, config: sync.config as AutoscalerConfig, current, pods, wall };
-      known.step = { from: current, ...rightStep(reading, known, now) };
+      known.step = { from: current, ...(stops ? { to: current, reasons: AMBIGUOUS } : rightStep(reading, known, now)) };
       const why = wrongScale(request, known);
       if (why !== null) reportSync(context, sync, why);
       else if (request?.verb !== "patch") report(wrongStatus(status, known.step, wall));
@@ -98,14 +108,20 @@ function wrongScale(request: ApiRequest | null, { step: { from, to } }: Past): s
   return `${set === from ? `leaves its target at ${from}` : `scales its target from ${from} to ${set}`} replicas, but ${to} are right`;
 }
 
+function isWithinLimits(
+  { spec: { minReplicas = 1, maxReplicas } }: HorizontalPodAutoscaler,
+  replicas: number,
+): boolean {
+  return replicas > 0 && minReplicas <= replicas && replicas <= maxReplicas;
+}
+
 /** Also records the recommendation. A target without replicas is not scaled. */
 function rightStep(reading: Reading, past: Past, now: Micros): Omit<Step, "from"> {
   const { autoscaler, config, current } = reading;
   const { minReplicas = 1, maxReplicas, behavior } = autoscaler.spec;
   const AbleToScale = "SucceededGetScale";
   if (current === 0) return { to: 0, reasons: { AbleToScale, ScalingActive: "ScalingDisabled" } };
-  if (current < minReplicas || current > maxReplicas)
-    return { to: within(minReplicas, current, maxReplicas), reasons: {} };
+  if (!isWithinLimits(autoscaler, current)) return { to: within(minReplicas, current, maxReplicas), reasons: {} };
   const measurements = measurementsOf(reading);
   const replicas = recommendationOf(measurements, current);
   if (replicas === null) {

@@ -8,12 +8,20 @@ export type Counts = Readonly<Record<string, number>>;
 /** A calendar time at which every ready pod is available. */
 export const END_OF_TIME: Micros = Number.POSITIVE_INFINITY;
 
+type Waiting = { readonly spec: { readonly minReadySeconds?: number } };
+
+/** When a ready pod will have been ready for the `minReadySeconds` of its owner. */
+export function availableAt({ status }: Pod, { spec }: Waiting): Micros {
+  const since = conditionOf(status?.conditions, "Ready")?.lastTransitionTime;
+  return since === undefined ? END_OF_TIME : microsOf(since) + (spec.minReadySeconds ?? 0) * 1_000_000;
+}
+
 /** Whether a pod has been ready for the `minReadySeconds` of its owner. */
-export function isAvailable(pod: Pod, owner: { readonly spec: { readonly minReadySeconds?: number } }, wall: Micros) {
+export function isAvailable(pod: Pod, owner: Waiting, wall: Micros): boolean {
   const { minReadySeconds = 0 } = owner.spec;
   if (minReadySeconds === 0 || !isReady(pod)) return isReady(pod);
-  const since = conditionOf(pod.status?.conditions, "Ready")?.lastTransitionTime;
-  return since !== undefined && microsOf(since) + minReadySeconds * 1_000_000 <= wall;
+  const at = availableAt(pod, owner);
+  return at !== END_OF_TIME && at <= wall;
 }
 
 export function count<T>(values: readonly T[], counts: (value: T) => boolean): number {

@@ -53,13 +53,18 @@ export function availableOf(set: ReplicaSet): number {
 
 /** Whether the sets are only scaled: the Deployment is paused, or has another size than one of them was scaled for. */
 export function isScaling(deployment: Deployment, sets: readonly ReplicaSet[]): boolean {
-  const wanted = String(sizeOf(deployment));
-  const isForOthers = ({ metadata }: ReplicaSet) =>
-    (metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] ?? wanted) !== wanted;
   const active = sets.filter((set) => sizeOf(set) > 0);
   // Recreate has no proportions, so its old sets must go whatever they were scaled for.
   return (
-    deployment.spec.paused === true || (active.some(isForOthers) && (active.length === 1 || !isRecreate(deployment)))
+    deployment.spec.paused === true || (isResized(deployment, sets) && (active.length === 1 || !isRecreate(deployment)))
+  );
+}
+
+/** Whether a set with replicas was scaled for another size of the Deployment. */
+export function isResized(deployment: Deployment, sets: readonly ReplicaSet[]): boolean {
+  const wanted = String(sizeOf(deployment));
+  return sets.some(
+    (set) => sizeOf(set) > 0 && (set.metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] ?? wanted) !== wanted,
   );
 }
 

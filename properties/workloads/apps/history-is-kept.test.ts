@@ -41,3 +41,13 @@ test("a set to which a Deployment returns lists its earlier revisions", () => {
   expect(written(set("3", "1"))).toBeNull();
   expect(written(set("5", "3"))).toBe('writes "3" as the earlier revisions of web-2 instead of "1,3"');
 });
+
+test.each(["Deployment", "StatefulSet", "DaemonSet"])(
+  "one sync of a %s deletes all that is beyond the limit",
+  (kind) => {
+    const all = [0, 1, 2].map((version) => (kind === "Deployment" ? webSet(version, 0) : webRevision(kind, version)));
+    const begun = () => new SyncStory(historyIsKept, web(kind, { revisionHistoryLimit: 0 }), all).deletes(all[0]);
+    expect(begun().deletes(all[1]).ends().violated).toBeNull();
+    expect(begun().ends().violated).toBe(`stops trimming its history before ${all[1].metadata.name}`);
+  },
+);

@@ -1,11 +1,19 @@
-import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { ControllerRevision, Deployment, Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import type { ApiRequest, ResourceName } from "../../../models/machinery/api.ts";
+import type {
+  ControllerRevision,
+  Deployment,
+  KubeObject,
+  Pod,
+  ReplicaSet,
+} from "../../../models/machinery/kinds/index.ts";
+import { isNotFound, isSuccess } from "../../../models/machinery/status.ts";
 import { REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/objects.ts";
 import { count } from "./counts.ts";
 import { isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
 import {
+  claimsRevisions,
   historyOf,
   REVISIONS,
   revisionsIn,
@@ -15,31 +23,95 @@ import {
   updateRevisionOf,
   type Versioned,
 } from "./revisions.ts";
-import { createdBy, deletedBy, judgeRequests, type Moment, membersIn, type Sync, updatedBy } from "./syncs.ts";
+import {
+  createdBy,
+  deletedBy,
+  judgeRequests,
+  type Moment,
+  membersIn,
+  reportSync,
+  type Sync,
+  syncsOf,
+  updatedBy,
+} from "./syncs.ts";
 
 export const historyIsKept: ClusterProperty = {
   id: "workloads/apps/history-is-kept",
   kind: "always",
   summary:
-    "Each template gets one revision, with the next number. Only the oldest revisions beyond revisionHistoryLimit are deleted, and none that is in use.",
+    "Each template gets one revision, with the next number. Only the oldest revisions beyond revisionHistoryLimit are deleted, all in one sync, and none that is in use.",
   source:
     "kubernetes pkg/controller: deployment/sync.go, cleanupDeployment; statefulset/stateful_set_control.go, truncateHistory; daemon/update.go, constructHistory and cleanupHistory",
-  monitor: (context) =>
-    judgeRequests(context, {
+  monitor(context) {
+    const syncs = syncsOf(context);
+    const report = (sync: Sync, left: string | undefined) => {
+      if (left !== undefined) reportSync(context, sync, `stops trimming its history before ${left}`);
+    };
+    syncs.listen("deployment", (sync, request) => {
+      if (stopsDeleting(sync, request, "replicasets")) report(sync, setLeft(sync));
+    });
+    for (const controller of ["statefulset", "daemonset"] as const)
+      syncs.listen(controller, (sync, request) => {
+        if (stopsDeleting(sync, request, REVISIONS)) report(sync, revisionLeft(sync));
+      });
+    return judgeRequests(context, {
       deployment: ofDeployment,
       statefulset: unlessClaimingRevisions(ofRevisions),
       daemonset: unlessClaimingRevisions(ofRevisions),
-    }),
+    });
+  },
 };
+
+/** Whether a sync has just deleted an object of this resource, or found it gone, and deletes no other one next. */
+function stopsDeleting({ exchanges }: Sync, next: ApiRequest | null, resource: ResourceName): boolean {
+  const last = exchanges.at(-1);
+  if (last === undefined || deletedBy(last.request, resource) === null) return false;
+  return (
+    (isSuccess(last.response) || isNotFound(last.response)) && (next === null || deletedBy(next, resource) === null)
+  );
+}
+
+/** Whether a sync has deleted or written this object. */
+function hasChanged({ exchanges }: Sync, resource: ResourceName, { metadata: { name } }: KubeObject): boolean {
+  return exchanges.some(
+    ({ request }) => deletedBy(request, resource) === name || updatedBy(request, resource)?.metadata.name === name,
+  );
+}
+
+/** The sets of a sync that count for the history limit. */
+function oldSetsIn(sync: Sync<Deployment>): ReplicaSet[] {
+  const sets = setsIn(sync);
+  const newSet = newSetOf(sync.owner, sets);
+  return sets.filter((set) => set !== newSet && !isDeleting(set));
+}
+
+/** Names an unused set beyond the history limit that a sync has not deleted. */
+function setLeft(sync: Sync<Deployment>): string | undefined {
+  const old = oldSetsIn(sync);
+  const { revisionHistoryLimit = 10 } = sync.owner.spec;
+  const isBeyond = (set: ReplicaSet) => count(old, (one) => revisionOf(one) > revisionOf(set)) >= revisionHistoryLimit;
+  return old.find((set) => isUnused(set) && isBeyond(set) && !hasChanged(sync, "replicasets", set))?.metadata.name;
+}
+
+/** The same for revisions, by the pods of every moment. A DaemonSet deletes duplicates in an earlier part of its sync. */
+function revisionLeft(sync: Sync<Versioned>): string | undefined {
+  const { owner, moments, exchanges } = sync;
+  const revisions = revisionsIn(sync);
+  const last = revisions.find(({ metadata }) => metadata.name === deletedBy(exchanges.at(-1)!.request, REVISIONS));
+  if (last === undefined || same(templateIn(last), owner.spec.template) || claimsRevisions(sync)) return undefined;
+  const left = moments.map(({ view }) => {
+    const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view));
+    return unused.slice(0, excess).find((one) => !hasChanged(sync, REVISIONS, one))?.metadata.name;
+  });
+  return left.includes(undefined) ? undefined : left[0];
+}
 
 function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | null {
   const written = createdBy<ReplicaSet>(request, "replicasets") ?? updatedBy<ReplicaSet>(request, "replicasets");
   if (written !== null) return wrongEarlierRevisions(sync, written);
   const name = deletedBy(request, "replicasets");
   if (name === null) return null;
-  const sets = setsIn(sync);
-  const newSet = newSetOf(sync.owner, sets);
-  const old = sets.filter((set) => set !== newSet && !isDeleting(set));
+  const old = oldSetsIn(sync);
   const set = old.find(({ metadata }) => metadata.name === name);
   if (set === undefined) return `deletes ${name}, which is none of its old sets`;
   if (!isUnused(set)) return `deletes ${name}, which may still have pods`;

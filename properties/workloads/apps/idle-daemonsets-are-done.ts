@@ -4,7 +4,7 @@ import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isActive, isDeleting, isReady, isTerminal, phaseOf, same, uidOf } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
 import { daemonSetCounts, isSurplus, type Placements, placementsOf, updateBoundsOf } from "./daemonsets.ts";
-import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { type Idle, judgeIdle, lateAvailability, unclaimed } from "./idle.ts";
 import { hasRevision, historyLeft, REVISIONS, updateRevisionOf } from "./revisions.ts";
 import type { View } from "./view.ts";
 
@@ -51,8 +51,23 @@ function workLeft(idle: Idle<DaemonSet>, hasNodeGone: boolean): string | null {
     unclaimed(idle, "pods") ??
     wrongCount(set.status, { observedGeneration: set.metadata.generation ?? 0, ...counts }) ??
     (wakeAt === null ? wrongCount(set.status, { numberAvailable, numberUnavailable }) : null) ??
+    lateResync(idle, placements) ??
     historyLeft(idle, pods) ??
     (update === undefined ? null : (deletionLeft(idle, placements, update) ?? updateLeft(idle, placements, update)))
+  );
+}
+
+/** While a pod is ready and not available, the controller looks again every `minReadySeconds`. */
+function lateResync(idle: Idle<DaemonSet>, placements: Placements): string | null {
+  const { spec, status } = idle.owner;
+  const firsts = [...placements.values()].flatMap(({ eligibility, pods }) =>
+    eligibility === "wanted" ? pods.slice(0, 1) : [],
+  );
+  return lateAvailability(
+    idle,
+    firsts.filter(isReady),
+    status?.numberAvailable,
+    (spec.minReadySeconds ?? 0) * 1_000_000,
   );
 }
 

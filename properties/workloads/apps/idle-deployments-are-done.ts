@@ -2,7 +2,6 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import { LAST_APPLIED_ANNOTATION } from "../../../models/machinery/well-known.ts";
-import { combineMonitors } from "../../../src/checkers/shared-monitor.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, uidOf } from "../../cluster/objects.ts";
 import { sum, wrongCount } from "./counts.ts";
@@ -34,18 +33,10 @@ export const idleDeploymentsAreDone: ClusterProperty = {
   summary:
     "A Deployment for which no work is planned can take no step of its rollout, is scaled, has a right status and history, and has a timer for its progress deadline.",
   source: "kubernetes pkg/controller/deployment: syncDeployment and its event handlers; requeueStuckDeployment",
-  monitor(context) {
-    let hasSteadyClocks = true;
-    const idle = judgeIdle(context, "deployment", ["replicasets", "pods"], (one) => workLeft(one, hasSteadyClocks));
-    return combineMonitors(idle, {
-      onFault(kind) {
-        if (kind === "clockJump" || kind === "clockRate") hasSteadyClocks = false;
-      },
-    });
-  },
+  monitor: (context) => judgeIdle(context, "deployment", ["replicasets", "pods"], workLeft),
 };
 
-function workLeft(idle: Idle<Deployment>, hasSteadyClocks: boolean): string | null {
+function workLeft(idle: Idle<Deployment>): string | null {
   const { owner, view } = idle;
   const sets = view.membersOf<ReplicaSet>("replicasets", owner);
   return (
@@ -53,9 +44,7 @@ function workLeft(idle: Idle<Deployment>, hasSteadyClocks: boolean): string | nu
     wrongCount(owner.status, deploymentCounts(owner, sets)) ??
     wrongAvailability(owner, owner.status) ??
     revisionsLeft(idle, sets) ??
-    (isScaling(owner, sets)
-      ? scalingLeft(owner, sets)
-      : (rolloutLeft(idle, sets) ?? conditionsLeft(idle, sets, hasSteadyClocks)))
+    (isScaling(owner, sets) ? scalingLeft(owner, sets) : (rolloutLeft(idle, sets) ?? conditionsLeft(idle, sets)))
   );
 }
 
@@ -134,7 +123,7 @@ function rolloutLeft({ owner, view, latest }: Idle<Deployment>, sets: readonly R
   return kept > least ? `its old and its available new replicas are ${kept}, and only ${least} are needed` : null;
 }
 
-function conditionsLeft({ owner, wakeAt }: Idle<Deployment>, sets: readonly ReplicaSet[], hasSteadyClocks: boolean) {
+function conditionsLeft({ owner, wakeAt, hasSteadyClocks }: Idle<Deployment>, sets: readonly ReplicaSet[]) {
   const { conditions } = owner.status ?? {};
   const hasFailure = sets.some(({ status }) => isTrue(status?.conditions, "ReplicaFailure"));
   if (isTrue(conditions, "ReplicaFailure") !== hasFailure) return "it does not mirror the ReplicaFailure of its sets";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Loose, podOf } from "../../cluster/testing.ts";
 import { idleReplicaSetsAreDone } from "./idle-replicasets-are-done.ts";
-import { SyncStory, web, webPod } from "./testing.ts";
+import { READY_AT_START, SyncStory, web, webPod } from "./testing.ts";
 
 const status = { observedGeneration: 1, replicas: 1, fullyLabeledReplicas: 1, readyReplicas: 1, availableReplicas: 1 };
 const story = (replicas: number, more: Loose = {}) =>
@@ -19,4 +19,12 @@ test("missing pods and orphans need a place in the queue", () => {
 test("a ready pod that is not available needs a timer", () => {
   expect(story(1, { availableReplicas: 0 }).ends(5).violated).toBeNull();
   expect(story(1, { availableReplicas: 0 }).ends().violated).toBe("status.availableReplicas is 0 instead of 1");
+});
+
+test("the timer comes when the next pod is available", () => {
+  const set = web("ReplicaSet", { replicas: 1, minReadySeconds: 5 }, { status: { ...status, availableReplicas: 0 } });
+  const waiting = () =>
+    new SyncStory(idleReplicaSetsAreDone, set, [webPod("ReplicaSet", 0, 2, READY_AT_START)]).after(3);
+  expect(waiting().ends(2).violated).toBeNull();
+  expect(waiting().ends(5).violated).toBe("its timer comes 3000 ms after its next pod is available");
 });

@@ -1,15 +1,15 @@
 import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isActive, isTrue } from "../../cluster/objects.ts";
+import { isActive, isReady, isTrue } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
-import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { type Idle, judgeIdle, lateAvailability, unclaimed } from "./idle.ts";
 import { replicaSetCounts, sizeOf } from "./replicasets.ts";
 
 export const idleReplicaSetsAreDone: ClusterProperty = {
   id: "workloads/apps/idle-replicasets-are-done",
   kind: "always",
   summary:
-    "A ReplicaSet for which no work is planned has its number of pods, nothing to adopt or release, and a right status.",
+    "A ReplicaSet for which no work is planned has its number of pods, nothing to adopt or release, a right status, and a timer for the next pod that becomes available.",
   source: "kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet and its event handlers",
   monitor: (context) => judgeIdle(context, "replicaset", ["pods"], workLeft),
 };
@@ -23,6 +23,7 @@ function workLeft(idle: Idle<ReplicaSet>): string | null {
   const { availableReplicas = 0, ...counts } = replicaSetCounts(set, pods, END_OF_TIME);
   return (
     unclaimed(idle, "pods", isActive) ??
-    wrongCount(set.status, wakeAt === null ? { ...counts, availableReplicas } : counts)
+    wrongCount(set.status, wakeAt === null ? { ...counts, availableReplicas } : counts) ??
+    lateAvailability(idle, pods.filter(isActive).filter(isReady), set.status?.availableReplicas)
   );
 }

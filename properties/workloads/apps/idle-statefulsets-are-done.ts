@@ -4,7 +4,7 @@ import { POD_INDEX_LABEL, POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../m
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTerminal } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
-import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { type Idle, judgeIdle, lateAvailability, unclaimed } from "./idle.ts";
 import { historyLeft, REVISIONS } from "./revisions.ts";
 import {
   byOrdinal,
@@ -43,6 +43,7 @@ function workLeft(idle: Idle<StatefulSet>): string | null {
       updatedReplicas: having(updateRevision),
     }) ??
     historyLeft(idle, all) ??
+    lateAvailability(idle, all.filter(isRunningAndReady), set.status?.availableReplicas) ??
     (wakeAt === null ? (wrongCount(set.status, { availableReplicas }) ?? podsLeft(idle, pods)) : null)
   );
 }

@@ -3,11 +3,12 @@ import type { ControllerManagerState, ControllerSlot } from "../../../models/con
 import { type Micros, mapGet, mapHas } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { Expectations } from "../../../models/machinery/client/expectations.ts";
-import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { availableAt } from "./counts.ts";
 import { type ControllerName, resourceOf, type Subjects, type Sync, syncsOf } from "./syncs.ts";
 import { type Owner, View } from "./view.ts";
 
@@ -19,12 +20,17 @@ export interface Idle<O extends KubeObject> {
   readonly config: unknown;
   /** When a timer enqueues it, by the calendar clock; null: only an event will. */
   readonly wakeAt: Micros | null;
+  /** False once a clock has jumped or changed its rate, so that timers and calendar times may disagree. */
+  readonly hasSteadyClocks: boolean;
   /** Its latest sync that made a request, if this leader has made one. */
   readonly latest: Sync | undefined;
 }
 
 /** How often a manager is checked at most. */
 const EVERY_US: Micros = 300_000;
+
+/** Times have whole seconds, and the clocks of a host may drift apart. */
+const TIMER_SLACK_US: Micros = 500_000;
 
 /**
  * A monitor that is violated when a controller is idle and has work left. Unlike convergence, this is checked during
@@ -44,9 +50,13 @@ export function judgeIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
   syncs.listen(controller, () => {});
   let checkedAt = Number.NEGATIVE_INFINITY;
   let checked: readonly unknown[] = [];
+  let hasSteadyClocks = true;
   const monitor: Monitor<ClusterTypes> = {
     // The renewals of its lease are the clock, because a forgotten event changes no queue.
     concerns: { changes: [], received: ["apiAnswer"], messages: [], notes: [] },
+    onFault(kind) {
+      if (kind === "clockJump" || kind === "clockRate") hasSteadyClocks = false;
+    },
     onStep(process, _before, state, { now, wall }) {
       if (state.kind !== "controllerManager" || state.phase !== "leading" || context.now() - checkedAt < EVERY_US)
         return;
@@ -65,7 +75,7 @@ export function judgeIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
         const due = mapGet(slot.queue.dueOf, key);
         const latest = ofLeader(state, syncs.latest(process, controller, key));
         const wakeAt = due === undefined ? null : wall + due - now;
-        const why = workLeft({ owner, view, config: slot.config, wakeAt, latest });
+        const why = workLeft({ owner, view, config: slot.config, wakeAt, hasSteadyClocks, latest });
         if (why !== null)
           context.violate(`${process.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
             uid: uidOf(owner),
@@ -86,6 +96,28 @@ function isBusy({ queue, state }: ControllerSlot, key: string): boolean {
   const expectations = (state as { readonly expectations?: Expectations } | null)?.expectations;
   const expected = expectations && mapGet(expectations, key);
   return expected !== undefined && (expected.creations > 0 || expected.deletions > 0);
+}
+
+/**
+ * Says that the timer of an owner comes too late for the next pod that becomes available; null: it comes in time. A
+ * sync during which that pod became available may wait for another `minReadySeconds` (controller_utils.go,
+ * FindMinNextPodAvailabilityCheck).
+ *
+ * @param ready the pods that its status counts as ready
+ * @param available how many of them its status counts as available
+ * @param allowedUs how much later the controller may look
+ */
+export function lateAvailability(
+  { owner, wakeAt, hasSteadyClocks, latest }: Idle<Owner & { readonly spec: { readonly minReadySeconds?: number } }>,
+  ready: readonly Pod[],
+  available = 0,
+  allowedUs: Micros = 0,
+): string | null {
+  if (wakeAt === null || !hasSteadyClocks) return null;
+  const next = ready.map((pod) => availableAt(pod, owner)).sort((one, two) => one - two)[available];
+  if (next === undefined || wakeAt <= next + allowedUs + TIMER_SLACK_US) return null;
+  if (latest !== undefined && latest.moments[0]!.wall <= next && next <= latest.moments.at(-1)!.wall) return null;
+  return `its timer comes ${Math.round((wakeAt - next) / 1000)} ms after its next pod is available`;
 }
 
 /** Names an object that an owner should adopt or release; null: there is none. */

@@ -8,7 +8,7 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { objectOf } from "../../../models/machinery/status.ts";
 import { REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
-import { same } from "../../cluster/objects.ts";
+import { isDeleting, same } from "../../cluster/objects.ts";
 import type { Idle } from "./idle.ts";
 import type { Judge, Sync } from "./syncs.ts";
 
@@ -51,12 +51,14 @@ export function hasRevision({ kind }: Versioned, pod: Pod, revision: ControllerR
   return label !== undefined && pod.metadata.labels?.[REVISION_HASH_LABEL] === label;
 }
 
+/** Whether a sync has adopted or released a revision. */
+export function claimsRevisions({ exchanges }: Sync): boolean {
+  return exchanges.some(({ request }) => request.verb === "patch" && request.resource === REVISIONS);
+}
+
 /** Does not judge the rest of a sync that adopts or releases revisions, because it reads its pods only after that. */
 export function unlessClaimingRevisions<O extends Versioned>(judge: Judge<O>): Judge<O> {
-  return (sync, request, moment) =>
-    sync.exchanges.some((one) => one.request.verb === "patch" && one.request.resource === REVISIONS)
-      ? null
-      : judge(sync, request, moment);
+  return (sync, request, moment) => (claimsRevisions(sync) ? null : judge(sync, request, moment));
 }
 
 /** The old revisions that no pod has, the oldest first, and how many of them are beyond the history limit. */
@@ -79,6 +81,11 @@ export function historyLeft({ owner, view, latest }: Idle<Versioned>, pods: read
   const { unused, excess } = historyOf(owner, revisions, pods);
   if (excess > 0 && unused.length > 0) return `revision ${unused[0]!.metadata.name} is beyond its history limit`;
   const update = updateRevisionOf(owner, revisions);
+  const twin = revisions.find(
+    (one) => one !== update && !isDeleting(one) && same(templateIn(one), owner.spec.template),
+  );
+  // Only a DaemonSet merges them (daemon/update.go, dedupCurHistories).
+  if (twin !== undefined && owner.kind === "DaemonSet") return `revision ${twin.metadata.name} is a duplicate`;
   const isBehind = update !== undefined && revisions.some(({ revision }) => revision > update.revision);
   return isBehind ? `revision ${update.metadata.name} has its template, and not the highest number` : null;
 }

@@ -45,10 +45,6 @@ function criteriaAt(set: ReplicaSet, { view, wall }: Moment): readonly Criterion
   const related = (owner === undefined ? [] : view.controlledBy("replicasets", owner.uid))
     .flatMap((sibling) => view.controlledBy<Pod>("pods", uidOf(sibling)))
     .filter(isActive);
-  const isSidecar = ({ spec }: Pod, name: string) =>
-    spec.initContainers?.some((one) => one.name === name && one.restartPolicy === "Always");
-  const restarts = (statuses: readonly { readonly restartCount: number }[] = []) =>
-    -Math.max(0, ...statuses.map(({ restartCount }) => restartCount));
   return [
     ["has no node", ({ spec }) => (spec.nodeName ? 1 : 0)],
     ["is not running", (pod) => ["Pending", "Unknown", "Running"].indexOf(phaseOf(pod))],
@@ -56,16 +52,24 @@ function criteriaAt(set: ReplicaSet, { view, wall }: Moment): readonly Criterion
     ["has a lower deletion cost", ({ metadata }) => Number(metadata.annotations?.[DELETION_COST_ANNOTATION]) || 0],
     ["shares its node with more replicas", (pod) => -count(related, ({ spec }) => spec.nodeName === pod.spec.nodeName)],
     ["has been ready for less time", (pod) => (isReady(pod) ? ageClass(readySince(pod), wall) : 0)],
-    ["has restarted more often", ({ status }) => restarts(status?.containerStatuses)],
-    [
-      "has sidecars that restarted more often",
-      (pod) => restarts(pod.status?.initContainerStatuses?.filter(({ name }) => isSidecar(pod, name))),
-    ],
+    ["has restarted more often", ({ status }) => -restartsOf(status?.containerStatuses)],
+    ["has sidecars that restarted more often", (pod) => -sidecarRestartsOf(pod)],
     ["is younger", ({ metadata }) => ageClass(metadata.creationTimestamp, wall)],
   ];
 }
 
-function readySince({ status }: Pod): string | undefined {
+/** The most restarts of one of these containers. */
+export function restartsOf(statuses: readonly { readonly restartCount: number }[] = []): number {
+  return Math.max(0, ...statuses.map(({ restartCount }) => restartCount));
+}
+
+export function sidecarRestartsOf({ spec, status }: Pod): number {
+  const isSidecar = (name: string) =>
+    spec.initContainers?.some((one) => one.name === name && one.restartPolicy === "Always");
+  return restartsOf(status?.initContainerStatuses?.filter(({ name }) => isSidecar(name)));
+}
+
+export function readySince({ status }: Pod): string | undefined {
   return conditionOf(status?.conditions, "Ready")?.lastTransitionTime;
 }
 

@@ -5,7 +5,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, same } from "../../cluster/objects.ts";
 import { count, wrongCount } from "./counts.ts";
 import { byPlacements, daemonSetCounts, type Placements } from "./daemonsets.ts";
-import { boundsOf, deploymentCounts, setsIn } from "./deployments.ts";
+import { boundsOf, byAge, deploymentCounts, isResized, newSetOf, setsIn } from "./deployments.ts";
 import { replicaSetCounts, sizeOf } from "./replicasets.ts";
 import { hasRevision, revisionsIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { podsIn, statefulSetCounts } from "./statefulsets.ts";
@@ -63,7 +63,27 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
     conditionOf(conditions, "Available"),
   ];
   if (same(counted(status), counted(owner.status))) return null;
-  return wrongCount(status, deploymentCounts(owner, setsIn(sync))) ?? wrongAvailability(owner, status);
+  const sets = setsIn(sync);
+  return (
+    wrongCount(status, deploymentCounts(owner, sets)) ??
+    wrongAvailability(owner, status) ??
+    wrongFailure(owner, sets, status)
+  );
+}
+
+/**
+ * A rollout copies ReplicaFailure from the new set, or else from the oldest one that has it (progress.go,
+ * getReplicaFailures). A sync that only scales leaves it as it is.
+ */
+function wrongFailure(owner: Deployment, sets: readonly ReplicaSet[], status: Deployment["status"]): string | null {
+  if (isDeleting(owner) || owner.spec.paused === true || isResized(owner, sets)) return null;
+  const reasons = [newSetOf(owner, sets), ...sets.toSorted(byAge)].map((set) => failureIn(set?.status));
+  const [told, right] = [failureIn(status), reasons.find((reason) => reason !== undefined)];
+  return told === right ? null : `ReplicaFailure is ${told ?? "missing"}, but its sets report ${right ?? "none"}`;
+}
+
+function failureIn(status: Deployment["status"] | ReplicaSet["status"]): string | undefined {
+  return conditionOf(status?.conditions, "ReplicaFailure")?.reason;
 }
 
 /** Says whether the condition Available contradicts the counts of a status. */

@@ -16,3 +16,19 @@ test("violated by a needed pod, the wrong one, or one that keeps its finalizer",
   expect(seen({ parallelism: 1 }).untracks(running).told(running).deletes(running).violated).toMatch(/keeps b/);
   expect(seen({ suspend: true }).deletes(running).violated).toMatch(/will count as failed/);
 });
+
+test("of two ready pods, the one that got ready later goes first", () => {
+  const readyAt = (name: string, second: number) =>
+    jobPodOf(name, {
+      status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: `2026-01-01T00:00:0${second}Z` }] },
+    });
+  const [early, late] = [readyAt("early", 1), readyAt("late", 2)];
+  const deleted = (pod: typeof early) =>
+    story()
+      .sees(jobOf({ parallelism: 1 }), early, late)
+      .untracks(pod)
+      .told(pod)
+      .deletes(pod).violated;
+  expect(deleted(late)).toBeNull();
+  expect(deleted(early)).toMatch(/keeps late/);
+});

@@ -1,6 +1,7 @@
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, isReady, phaseOf } from "../../cluster/objects.ts";
+import { isDeleting, isReady, microsOf, phaseOf } from "../../cluster/objects.ts";
+import { readySince, restartsOf, sidecarRestartsOf } from "../apps/scale-down-order.ts";
 import { isManagedElsewhere, isTracked } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podDeleted, podUntracked } from "./job-syncs.ts";
 import { type Exchange, isAccepted } from "./syncs.ts";
@@ -34,15 +35,33 @@ function whyNeeded({ sync, facts }: JobSync, pod: Pod): string | null {
   const chosen = sync.exchanges.map((one) => podDeleted(facts, one) ?? podUntracked(facts, one));
   const left = facts.active.filter((one) => !chosen.includes(one));
   const index = facts.indexOf(pod);
-  const hasTwin = left.some((one) => facts.indexOf(one) === index && progressOf(one) >= progressOf(pod));
+  const hasTwin = left.some((one) => facts.indexOf(one) === index && !isBehind(one, pod));
   if (facts.isIndexed && (index === null || hasTwin)) return null;
   if (left.length < facts.wanted) return `and leaves ${left.length} active pods, but the Job wants ${facts.wanted}`;
-  const behind = left.find((one) => progressOf(one) < progressOf(pod));
+  const behind = left.find((one) => isBehind(one, pod));
   return behind === undefined ? null : `and keeps ${behind.metadata.name}, which is less advanced`;
 }
 
-/** The first three criteria of controller_utils.go, ActivePods: a node, the phase, readiness. */
-function progressOf(pod: Pod): number {
-  const phase = ["Pending", "Unknown", "Running"].indexOf(phaseOf(pod));
-  return (pod.spec.nodeName ? 6 : 0) + 2 * phase + (isReady(pod) ? 1 : 0);
+function isBehind(one: Pod, two: Pod): boolean {
+  const [first, second] = [progressOf(one), progressOf(two)];
+  const at = first.findIndex((value, i) => value !== second[i]);
+  return at >= 0 && first[at]! < second[at]!;
+}
+
+/**
+ * The criteria of controller_utils.go, ActivePods, in their order: a node, the phase, readiness, for how long, few
+ * restarts of containers, few of sidecars, and age. A missing time counts as the latest one.
+ */
+function progressOf(pod: Pod): readonly number[] {
+  const { metadata, spec, status } = pod;
+  const age = (time: string | undefined) => (time === undefined ? Number.NEGATIVE_INFINITY : -microsOf(time));
+  return [
+    spec.nodeName ? 1 : 0,
+    ["Pending", "Unknown", "Running"].indexOf(phaseOf(pod)),
+    isReady(pod) ? 1 : 0,
+    isReady(pod) ? age(readySince(pod)) : 0,
+    -restartsOf(status?.containerStatuses),
+    -sidecarRestartsOf(pod),
+    age(metadata.creationTimestamp),
+  ];
 }
