@@ -1,7 +1,11 @@
-import { fc } from "../../../../harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { kubectl, objectRef } from "../../episode.ts";
-import { controllerSettings, type FeatureTable } from "../feature.ts";
+import { IMAGES, resourceOf } from "../../workloads.ts";
+import { withTimeouts } from "../batch/disturbances.ts";
+import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { inTurn, SETTLE, type Step } from "./steps.ts";
 
 const seconds = (min: number, max: number) => fc.integer({ min, max });
@@ -13,9 +17,11 @@ const usualLoad = fc.tuple(fc.constantFrom(30, 95, 108, 115, 170, 215, 330, 900)
 /** Loads beyond all limits at once, so that it matters which limit wins. */
 const extremeLoad = weighted<readonly [number, number]>([3, [3000, 2000]], [1, [1, 1]]);
 
-const load = fc
-  .oneof({ weight: 2, arbitrary: usualLoad }, { weight: 1, arbitrary: extremeLoad })
-  .map(([cpu, memory]) => ({ annotations: { "load.seatrial/cpu": `${cpu}m`, "load.seatrial/memory": `${memory}Mi` } }));
+function loadOf([cpu, memory]: readonly [number, number]) {
+  return { annotations: { "load.seatrial/cpu": `${cpu}m`, "load.seatrial/memory": `${memory}Mi` } };
+}
+
+const load = fc.oneof({ weight: 2, arbitrary: usualLoad }, { weight: 1, arbitrary: extremeLoad }).map(loadOf);
 
 const utilization = fc.record({ type: fc.constant("Utilization"), averageUtilization: fc.constantFrom(60, 100, 150) });
 const average = (averageValue: string) => fc.constant({ type: "AverageValue", averageValue });
@@ -73,42 +79,110 @@ const settings = fc.record({
   tolerance: fc.constantFrom(0.1, 0.05),
 });
 
+/** Policies that allow less than a load asks for, with periods that span several syncs. */
+const slowRules = fc.record({
+  stabilizationWindowSeconds: fc.constant(0),
+  selectPolicy: fc.constantFrom("Max", "Min"),
+  policies: fc.array(
+    fc.oneof(
+      fc.record({ type: fc.constant("Pods"), value: fc.constantFrom(1, 1, 2), periodSeconds: seconds(3, 12) }),
+      fc.record({ type: fc.constant("Percent"), value: fc.constantFrom(10, 34, 50), periodSeconds: seconds(3, 12) }),
+    ),
+    { minLength: 1, maxLength: 2 },
+  ),
+});
+
+/** A sidecar counts for the requests of its pod, but not for those of the main container. */
+const requests = weighted<ManifestSpec>(
+  [4, {}],
+  [
+    1,
+    {
+      initContainers: [
+        {
+          name: "proxy",
+          image: IMAGES.v1,
+          restartPolicy: "Always",
+          resources: { requests: { cpu: "50m", memory: "32Mi" } },
+        },
+      ],
+    },
+  ],
+);
+
+function autoscalerOf({ kind, name, namespace }: WorkloadPlan, metadata: object | null, spec: object) {
+  return {
+    apiVersion: "autoscaling/v2",
+    kind: "HorizontalPodAutoscaler",
+    metadata: { name, namespace, ...metadata },
+    spec: { scaleTargetRef: { apiVersion: "apps/v1", kind, name }, ...spec },
+  };
+}
+
+function refOf({ namespace, name }: WorkloadPlan) {
+  return objectRef("horizontalpodautoscalers", namespace, name);
+}
+
+function patching(plan: WorkloadPlan, patches: Arbitrary<ManifestSpec>): Arbitrary<Step> {
+  return patches.map((patch) => (atMs, session) => kubectl.patch(atMs, session, refOf(plan), patch));
+}
+
+/** Any metrics and behavior, while the load and the limits change. For a while, the target may have two autoscalers. */
+function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
+  const change = patching(
+    plan,
+    fc.oneof(
+      { weight: 4, arbitrary: fc.record({ metadata: load }) },
+      { weight: 1, arbitrary: fc.record({ spec: limits }) },
+    ),
+  );
+  const metrics = fc.array(metric, { maxLength: 2 });
+  const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
+  // Without `behavior`, the controller has other limits and stabilizes in another way.
+  const spec = fc.oneof(fc.record({ metrics }), fc.record({ metrics, behavior }));
+  const rival = { ...refOf(plan), name: `rival-of-${plan.name}` };
+  const create: Step = (atMs, session) =>
+    kubectl.apply(atMs, session, [autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 })]);
+  const remove: Step = (atMs, session) => kubectl.delete(atMs, session, rival);
+  return {
+    autoscaler: fc
+      .tuple(fc.option(load), limits, spec)
+      .map(([load, limits, spec]) => autoscalerOf(plan, load, { ...limits, ...spec })),
+    steps: fc.oneof(
+      { weight: 4, arbitrary: inTurn(context, change, SETTLE, change, SETTLE, change) },
+      { weight: 1, arbitrary: inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(remove)) },
+    ),
+  };
+}
+
+/** The load is far beyond one limit and then beyond the other, so that only the policies decide each step. */
+function limitedRate(plan: WorkloadPlan, context: FeatureContext) {
+  const [high, low] = [loadOf([3000, 2000]), loadOf([1, 1])];
+  const [first, second] = plan.replicas > 3 ? [low, high] : [high, low];
+  return {
+    autoscaler: fc
+      .record({ scaleUp: slowRules, scaleDown: slowRules })
+      .map((behavior) => autoscalerOf(plan, first, { maxReplicas: 6, behavior })),
+    steps: inTurn(context, SETTLE, patching(plan, fc.constant({ metadata: second }))),
+  };
+}
+
 export const AUTOSCALER_FEATURES: FeatureTable = {
   autoscaler: {
     kinds: ["Deployment", "ReplicaSet", "StatefulSet"],
     // One feature stands for a whole controller.
-    weight: 1.5,
+    weight: 2,
     groups: ["replicas"],
-    forWorkload: ({ kind, name, namespace }, context) => {
-      const ref = objectRef("horizontalpodautoscalers", namespace, name);
-      const change = fc
-        .oneof(
-          { weight: 4, arbitrary: fc.record({ metadata: load }) },
-          { weight: 1, arbitrary: fc.record({ spec: limits }) },
-        )
-        .map(
-          (patch): Step =>
-            (atMs, session) =>
-              kubectl.patch(atMs, session, ref, patch),
-        );
-      const plain = {
-        scaleTargetRef: fc.constant({ apiVersion: "apps/v1", kind, name }),
-        metrics: fc.array(metric, { maxLength: 2 }),
-      };
-      const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
-      // Without `behavior`, the controller has other limits and stabilizes in another way.
-      const spec = fc.oneof(fc.record(plain), fc.record({ ...plain, behavior }));
-      const autoscaler = fc.tuple(fc.option(load), limits, spec).map(([load, limits, spec]) => ({
-        apiVersion: "autoscaling/v2",
-        kind: "HorizontalPodAutoscaler",
-        metadata: { name, namespace, ...load },
-        spec: { ...limits, ...spec },
-      }));
-      return fc.record({
-        objects: fc.tuple(autoscaler),
-        system: settings.map((drawn) => controllerSettings({ "horizontal-pod-autoscaler": drawn })),
-        workload: inTurn(context, change, SETTLE, change, SETTLE, change),
-      });
-    },
+    forWorkload: (plan, context) =>
+      weighted([2, changingLoad], [1, limitedRate]).chain((draw) => {
+        const { autoscaler, steps } = draw(plan, context);
+        const timeouts = withTimeouts(context, [`patch ${resourceOf(plan.kind)}/scale`], steps);
+        return fc.tuple(autoscaler, settings, requests, timeouts).map(([autoscaler, settings, pod, episode]) => ({
+          ...episode,
+          pod,
+          objects: [autoscaler],
+          system: controllerSettings({ "horizontal-pod-autoscaler": settings }),
+        }));
+      }),
   },
 };

@@ -1,8 +1,8 @@
 import { HOSTNAME_LABEL, NOT_READY_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
-import { anyNode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
-import { IMAGES } from "../../workloads.ts";
+import { anyNode, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { IMAGES, manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
 import { failPod, inTurn, patchSpec, rollout, SETTLE, type Step, slowRollout } from "./steps.ts";
 
@@ -120,6 +120,20 @@ export const DAEMONSET_FEATURES: FeatureTable = {
             ),
           ],
         })),
+  },
+
+  /** A copy of a set is deleted without its dependents. The set adopts them, and has two revisions of one template. */
+  daemonCopy: {
+    weight: 0.5,
+    forCluster: (context) => {
+      const plan = context.plans.find(({ kind }) => kind === "DaemonSet");
+      if (plan === undefined) return null;
+      const ref = { ...workloadRef(plan), name: `copy-of-${plan.name}` };
+      const copy = { ...manifestsOf(plan)[0]!, metadata: { name: ref.name, namespace: ref.namespace } };
+      const create: Step = (atMs, session) => kubectl.apply(atMs, session, [copy]);
+      const orphan: Step = (atMs, session) => ({ ...kubectl.delete(atMs, session, ref), propagation: "Orphan" });
+      return fc.record({ workload: inTurn(context, fc.constant(create), fc.constant(orphan)) });
+    },
   },
 
   daemonOnOneNode: {

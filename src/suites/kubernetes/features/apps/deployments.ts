@@ -19,6 +19,8 @@ const kinds = ["Deployment"] as const;
 
 const RECREATE = { strategy: { type: "Recreate", rollingUpdate: null } };
 
+const FULL_SURGE = { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: "100%", maxUnavailable: 0 } } };
+
 /** The API refuses two zeros, but a small percentage may round to 0. */
 const rolling = fc
   .record({
@@ -87,9 +89,13 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
     forWorkload: (plan, context) => {
       const change = fc.oneof(rollout(plan), slowRollout(plan), scale(plan));
       const end = fc.oneof({ weight: 4, arbitrary: pause(plan, false) }, { weight: 1, arbitrary: scale(plan) });
+      const changed = inTurn(context, change, pause(plan, true), fc.oneof(rollout(plan), scale(plan)), end);
+      // The new set has all its replicas when the pause begins, so the old ones go in spite of it.
+      const surge = patchSpec(plan, fc.constant(FULL_SURGE));
+      const saturated = inTurn(context, surge, rollout(plan, fc.constant("slow:v2")), pause(plan, true), SETTLE, end);
       return fc.record({
         spec: fc.constantFrom({}, {}, {}, { paused: true }),
-        workload: inTurn(context, change, pause(plan, true), fc.oneof(rollout(plan), scale(plan)), end),
+        workload: fc.oneof(changed, changed, saturated),
       });
     },
   },

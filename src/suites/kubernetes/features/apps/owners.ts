@@ -4,6 +4,7 @@ import { fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { anyNode, type ClusterEpisodeContext, kubectl, objectRef, workloadRef } from "../../episode.ts";
 import { FIRST_POD_HELD_BACK, IMAGES, manifestsOf } from "../../workloads.ts";
+import { withTimeouts } from "../batch/disturbances.ts";
 import { controllerSettings, type FeatureTable, SERVING_KINDS } from "../feature.ts";
 import {
   anyPod,
@@ -51,7 +52,14 @@ export const OWNER_FEATURES: FeatureTable = {
     forWorkload: (plan, context) => {
       const limit = fc.record({ revisionHistoryLimit: weighted([1, 0], [3, 1], [1, 2]) });
       const change = fc.oneof(rollout(plan), rollout(plan), undo(plan), patchSpec(plan, limit));
-      return fc.record({ spec: limit, workload: inTurn(context, rollout(plan), change, change, change) });
+      const trimmed = fc.record({ spec: limit, workload: inTurn(context, rollout(plan), change, change, change) });
+      // The limit comes last, so that several revisions are beyond it at once.
+      const rollouts = ["app:v3", "app:v4", "app:v5"].map((image) => rollout(plan, fc.constant(image)));
+      const request = plan.kind === "Deployment" ? "delete replicasets" : "delete controllerrevisions";
+      return fc.oneof(
+        trimmed,
+        withTimeouts(context, [request], inTurn(context, ...rollouts, SETTLE, patchSpec(plan, limit))),
+      );
     },
   },
 
@@ -59,7 +67,11 @@ export const OWNER_FEATURES: FeatureTable = {
     kinds: ["Deployment", "StatefulSet", "DaemonSet"],
     weight: 1.5,
     forWorkload: (plan, context) =>
-      fc.record({ workload: inTurn(context, disturbance(plan), disturbance(plan), rollout(plan)) }),
+      withTimeouts(
+        context,
+        ["create pods", "delete pods"],
+        inTurn(context, disturbance(plan), disturbance(plan), rollout(plan)),
+      ),
   },
 
   minReadyChanges: {
@@ -113,7 +125,11 @@ export const OWNER_FEATURES: FeatureTable = {
       const object = kind === "ReplicaSet" ? anyPod(plan) : fc.oneof(anyPod(plan), fc.constant(owned));
       return object.chain((ref) => {
         const label = (app: string) => fc.constant<Step>((atMs, session) => kubectl.label(atMs, session, ref, { app }));
-        return fc.record({ workload: inTurn(context, label(`${name}-released`), label(name)) });
+        return withTimeouts(
+          context,
+          [`patch ${ref.resource}`],
+          inTurn(context, label(`${name}-released`), label(name)),
+        );
       });
     },
   },
@@ -185,6 +201,22 @@ export const OWNER_FEATURES: FeatureTable = {
       const to = (replicas: number) => scale(plan, fc.constant(replicas));
       const costs = patchPod(plan, cost);
       return fc.record({ workload: inTurn(context, to(4), SETTLE, costs, to(3), to(2), costs, to(1), scale(plan)) });
+    },
+  },
+
+  /** For a while, the template names a priority class that does not exist, so admission refuses its pods. */
+  refusedTemplate: {
+    kinds: SERVING_KINDS,
+    weight: 0.4,
+    forWorkload: (plan, context) => {
+      const name = `class-of-${plan.name}`;
+      const naming = (priorityClassName: string | null) =>
+        patchSpec(plan, fc.constant({ template: { spec: { priorityClassName } } }));
+      const priorityClass = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value: 0 };
+      const create = fc.constant<Step>((atMs, session) => kubectl.apply(atMs, session, [priorityClass]));
+      // After `null`, only an old ReplicaSet has a failure.
+      const change = fc.oneof(naming(null), naming(null), plan.kind === "DaemonSet" ? rollout(plan) : scale(plan));
+      return fc.record({ workload: inTurn(context, naming(name), fc.oneof(rollout(plan), change), change, create) });
     },
   },
 

@@ -13,8 +13,11 @@ import { anyRule, atRule, heldRequests, lateEvents } from "./disturbances.ts";
 
 const CRON_JOBS = ["CronJob"] as const;
 
-/** Runs begin on Thursday, 1 January, at midnight. These fire within minutes, except for the last two. */
-const SCHEDULES = ["* * * * *", "1-3 0 * jan *", "*/2 * 1 * mon", "* * 15 * thu", "* * * * fri", "@hourly"];
+/** Runs begin on Thursday, 1 January, at midnight. These fire within minutes. */
+const SOON = ["* * * * *", "1-3 0 * jan *", "*/2 * 1 * mon", "* * 15 * thu"];
+
+/** One field of each keeps it from firing. */
+const LATER = ["@hourly", "* 1 * * *", "* * 2 * *", "* * * feb *", "* * * * fri"];
 
 const historyLimits = fc.record({
   successfulJobsHistoryLimit: fc.constantFrom(0, 0, 1, 1, 2),
@@ -37,7 +40,7 @@ export const CRON_JOB_FEATURES: FeatureTable = {
     weight: 0.7,
     forWorkload: () =>
       fc
-        .record({ schedule: fc.constantFrom(...SCHEDULES), timeZone: fc.constantFrom(null, "Etc/UTC") })
+        .record({ schedule: fc.constantFrom(...SOON, ...SOON, ...LATER), timeZone: fc.constantFrom(null, "Etc/UTC") })
         .map((spec) => ({ spec })),
   },
   concurrencyPolicy: {

@@ -1,5 +1,6 @@
 /** Faults that wait for a rule of a controller. Jobs work for a few seconds only, so a random time seldom meets them. */
 import type { Note } from "../../../../../models/kernel/index.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import type { Fault } from "../../../../simulator/faults.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
@@ -22,6 +23,21 @@ export function anyRule(...rules: readonly Note[]): Arbitrary<Required<Trigger>>
 export function heldRequests({ cast }: FeatureContext, request: string, start: Trigger, durationMs: number): Fault[] {
   const messages = [`apiCall ${request}`];
   return cast.apiServers.map((to) => ({ kind: "clog", ...start, durationMs, from: "managerLeader", to, messages }));
+}
+
+/** In one case of four, these requests of the manager time out from one of the operations on, and take effect later. */
+export function withTimeouts(
+  context: FeatureContext,
+  requests: readonly string[],
+  operations: Arbitrary<readonly ClusterOperation[]>,
+) {
+  const durationMs = context.system.config.client.requestTimeoutMs + 2500;
+  return fc
+    .tuple(operations, fc.nat(99), fc.constantFrom(...requests), weighted([3, false], [1, true]))
+    .map(([workload, nth, request, fails]) => ({
+      workload,
+      faults: fails ? heldRequests(context, request, { atMs: workload[nth % workload.length]!.atMs }, durationMs) : [],
+    }));
 }
 
 /** One of these informers lags for longer than a controller collects changes. */

@@ -6,10 +6,11 @@ import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { mostly, weighted } from "../../../shared/arbitrary.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
-import { manifestsOf } from "../../workloads.ts";
+import { IMAGES, manifestsOf } from "../../workloads.ts";
+import { inTurn, patchSpec, SETTLE } from "../apps/steps.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { jobRef, pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
-import { anyRule } from "./disturbances.ts";
+import { anyRule, withTimeouts } from "./disturbances.ts";
 import { JOB_FAULT_FEATURES } from "./job-faults.ts";
 
 const JOBS = ["Job", "CronJob"] as const;
@@ -138,6 +139,13 @@ export const JOB_FEATURES: FeatureTable = {
       return withChanges(plan, context, fc.record({ parallelism: int(1, 5) }), upTo(3, parallelism, 1));
     },
   },
+  jobShrinks: {
+    kinds: ["Job"],
+    groups: ["image", "completions", "restartPolicy"],
+    weight: 1.5,
+    forWorkload: shrinking,
+  },
+  indexInterrupted: { kinds: ["Job"], groups: ["image", "completions"], weight: 1.5, forWorkload: interruptedIndex },
   workQueue: {
     kinds: JOBS,
     groups: ["completions"],
@@ -239,6 +247,56 @@ function withChanges(
   changes: Arbitrary<readonly ManifestSpec[]>,
 ) {
   return fc.record({ job, workload: specChanges(context, jobRef(plan), changes) });
+}
+
+/**
+ * A work queue gets its pods one by one, and then loses them one by one. They differ in their age, readiness and
+ * restarts, so that it matters which one goes.
+ */
+function shrinking(plan: WorkloadPlan, context: FeatureContext) {
+  const image = weighted([3, OVERRUNNING.image], [1, IMAGES.flaky], [1, IMAGES.slow]);
+  const sidecar = { initContainers: [{ name: "proxy", image: IMAGES.flaky, restartPolicy: "Always" }] };
+  const pod = weighted<ManifestSpec>([3, {}], [1, sidecar]);
+  const to = (parallelism: number) => patchSpec(plan, fc.constant({ parallelism }));
+  const steps = withTimeouts(
+    context,
+    ["delete pods", "patch pods"],
+    inTurn(context, to(2), SETTLE, to(4), to(3), to(2), to(1)),
+  );
+  return fc.tuple(image, pod, fc.boolean(), steps).map(([image, pod, isProbed, steps]) => ({
+    ...steps,
+    job: {
+      completions: null,
+      parallelism: 1,
+      backoffLimit: 20,
+      activeDeadlineSeconds: Math.ceil(context.chaosMs / 1000),
+    },
+    pod: { ...pod, restartPolicy: "OnFailure" },
+    container: { image, ...(isProbed && { readinessProbe: { httpGet: { path: "/", port: 80 }, periodSeconds: 2 } }) },
+    system: { images: [OVERRUNNING] },
+  }));
+}
+
+/** An indexed Job gets room for another pod while one terminates. The policy decides whether that index is free. */
+function interruptedIndex(plan: WorkloadPlan, context: FeatureContext) {
+  const { name, namespace } = plan;
+  return fc
+    .tuple(slowProgram, int(3000, 5500), int(0, 1), mostly(true), session)
+    .map(([program, atMs, index, waits, session]) => ({
+      container: { image: program.image },
+      pod: { terminationGracePeriodSeconds: 3 },
+      job: {
+        completionMode: "Indexed",
+        completions: 3,
+        parallelism: 2,
+        ...(waits && { podReplacementPolicy: "Failed" }),
+      },
+      system: { images: [program] },
+      workload: [
+        kubectl.delete(Math.min(atMs, context.chaosMs), session, objectRef("pods", namespace, `${name}-${index}-*`)),
+        kubectl.patch(Math.min(atMs, context.chaosMs), session, workloadRef(plan), { spec: { parallelism: 3 } }),
+      ],
+    }));
 }
 
 /** Deletes any pod of the Job, and then perhaps others, or those of certain indexes. */
