@@ -29,7 +29,7 @@ export interface Idle<O extends KubeObject> {
 /** How often a manager is checked at most. */
 const EVERY_US: Micros = 300_000;
 
-/** Times have whole seconds, and the clocks of a host may drift apart. */
+/** How much later than planned a timer may be set. */
 const TIMER_SLACK_US: Micros = 500_000;
 
 /**

@@ -75,3 +75,16 @@ test("a DaemonSet's new pod still counts if it is orphaned later in the same syn
   expect(written(pod)).toBeNull();
   expect(written(orphan)).not.toBeNull();
 });
+
+test("a rollout reports the ReplicaFailure of any of its sets", () => {
+  const failure = { type: "ReplicaFailure", status: "True", reason: "FailedCreate" };
+  const failing = { ...webSet(1, 0), status: { conditions: [failure] } };
+  const written = (...conditions: object[]) => {
+    const counts = { observedGeneration: 1, replicas: 3, updatedReplicas: 3, readyReplicas: 3, availableReplicas: 3 };
+    const status = { ...counts, conditions: [{ type: "Available", status: "True" }, ...conditions] };
+    const story = new SyncStory(statusesMatchTheView, web("Deployment"), [webSet(0, 0), failing, webSet(2, 3)]);
+    return story.updates(web("Deployment", {}, { status })).violated;
+  };
+  expect(written(failure)).toBeNull();
+  expect(written()).toBe("writes that ReplicaFailure is missing, but its sets report FailedCreate");
+});

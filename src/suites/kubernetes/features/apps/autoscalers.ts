@@ -171,7 +171,7 @@ export const AUTOSCALER_FEATURES: FeatureTable = {
   autoscaler: {
     kinds: ["Deployment", "ReplicaSet", "StatefulSet"],
     // One feature stands for a whole controller.
-    weight: 2,
+    weight: 1.5,
     groups: ["replicas"],
     forWorkload: (plan, context) =>
       weighted([2, changingLoad], [1, limitedRate]).chain((draw) => {
