@@ -7,7 +7,6 @@ import { mostly, weighted } from "../../../shared/arbitrary.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES, manifestsOf } from "../../workloads.ts";
-import { inTurn, patchSpec, SETTLE } from "../apps/steps.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { jobRef, pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
 import { anyRule, withTimeouts } from "./disturbances.ts";
@@ -250,19 +249,22 @@ function withChanges(
 }
 
 /**
- * A work queue gets its pods one by one, and then loses them one by one. They differ in their age, readiness and
+ * A work queue gets more pods in two steps, and then loses them one by one. They differ in their age, readiness and
  * restarts, so that it matters which one goes.
  */
 function shrinking(plan: WorkloadPlan, context: FeatureContext) {
   const image = weighted([3, OVERRUNNING.image], [1, IMAGES.flaky], [1, IMAGES.slow]);
   const sidecar = { initContainers: [{ name: "proxy", image: IMAGES.flaky, restartPolicy: "Always" }] };
   const pod = weighted<ManifestSpec>([3, {}], [1, sidecar]);
-  const to = (parallelism: number) => patchSpec(plan, fc.constant({ parallelism }));
-  const steps = withTimeouts(
-    context,
-    ["delete pods", "patch pods"],
-    inTurn(context, to(2), SETTLE, to(4), to(3), to(2), to(1)),
-  );
+  const changes = fc
+    .tuple(int(1500, 6000), int(2000, 4000), fc.constantFrom(20, 300, 1100, 2500, 4000), session)
+    .map(([fromMs, growsMs, everyMs, session]) =>
+      [2, 4, 3, 2, 1].map((parallelism, i) => {
+        const atMs = i === 0 ? fromMs : fromMs + growsMs + (i - 1) * everyMs;
+        return kubectl.patch(Math.min(atMs, context.chaosMs), session, workloadRef(plan), { spec: { parallelism } });
+      }),
+    );
+  const steps = withTimeouts(context, ["delete pods", "patch pods"], changes);
   return fc.tuple(image, pod, fc.boolean(), steps).map(([image, pod, isProbed, steps]) => ({
     ...steps,
     job: {
