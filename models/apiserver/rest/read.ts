@@ -86,6 +86,9 @@ function readPage(turn: ServerTurn, flight: FlightDraft, request: ListRequest, s
 /** The store has answered with the object of a get. */
 export function getAnswered(turn: ServerTurn, flight: Flight, response: CallOutcome): Next {
   if (response === null || response.kind !== "range") return refusal(storeFailure(response));
+  // etcd3/store.go, Get: validateMinimumResourceVersion.
+  const wanted = versionOf((flight.request as GetRequest).resourceVersion)!;
+  if (wanted > response.revision) return refusal(tooLargeResourceVersion(wanted, response.revision));
   const [kv] = response.kvs;
   return answer(answerOfGet(turn, flight.request as GetRequest, kv === undefined ? null : turn.decode(kv)));
 }
