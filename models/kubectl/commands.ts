@@ -4,6 +4,7 @@ import { drain } from "./drain.ts";
 import { readWrite, remove, single } from "./edit.ts";
 import { get } from "./get.ts";
 import type { CommandRules } from "./outcome.ts";
+import { raw } from "./raw.ts";
 import { undo } from "./rollout.ts";
 import type { Command } from "./types.ts";
 
@@ -36,6 +37,8 @@ function rules(kind: Command["kind"]) {
       return remove;
     case "get":
       return get;
+    case "raw":
+      return raw;
     case "drain":
       return drain;
     default:

@@ -5,6 +5,7 @@ import { failureOf } from "../machinery/status.ts";
 import { rulesOf } from "./commands.ts";
 import { note } from "./notes.ts";
 import { isTransient, type Outcome } from "./outcome.ts";
+import { isPrinted } from "./raw.ts";
 import { KubectlTurn } from "./turn.ts";
 import type { Command, KubectlConfig, KubectlState, KubectlTypes, Session, Work } from "./types.ts";
 
@@ -40,6 +41,7 @@ export function boot(
 
 export function step(state: KubectlState, input: Input<KubectlTypes>): Step<KubectlTypes> {
   const turn = new KubectlTurn(input, state);
+  if (input.kind === "receive" && isPrinted(input.message)) return turn.end();
   for (const { tag, response } of turn.api.take(input)?.answers ?? []) takeAnswer(turn, tag as number, response);
   if (input.kind === "timer" && input.name === TIMER) turn.state.wakeAt = 0;
   if (input.kind === "request") {
@@ -93,7 +95,7 @@ function outcomeOf(turn: KubectlTurn, work: Work, response: ApiResponse | null):
   const outcome = rulesOf(work.command).answered(work.command, work, response, turn);
   // Retry only failures that the server reports. A drain that runs out of time fails by itself.
   const isServers = outcome.kind === "failed" && outcome.status === failureOf(response);
-  if (!isServers || !isTransient(outcome.status)) return outcome;
+  if (!isServers || work.command.kind === "raw" || !isTransient(outcome.status)) return outcome;
   return { kind: "again", note: note.serverBusy };
 }
 

@@ -1,5 +1,5 @@
 import type { MachineTypes, Micros, RequestId } from "../kernel/index.ts";
-import type { ApiMessage, ApiRequest, NamespaceName, ResourceName, Status } from "../machinery/api.ts";
+import type { ApiMessage, ApiRequest, ApiWatchRequest, NamespaceName, ResourceName, Status } from "../machinery/api.ts";
 import type { ApiConfig, ApiState } from "../machinery/client/types.ts";
 import type { DeleteOptions, Json, KubeObject, StringMap, Taint, Uid } from "../machinery/kinds/index.ts";
 
@@ -67,6 +67,8 @@ export type Command =
       readonly fieldSelector: string;
       readonly chunkSize: number;
     }
+  /** Sends one request as it is, as `kubectl get --raw` does. */
+  | { readonly kind: "raw"; readonly request: ApiRequest | ApiWatchRequest }
   /** Reads the object and writes it back with these annotations, to compete with other writers. */
   | ({ readonly kind: "rewrite"; readonly annotations: StringMap } & ObjectName);
 

@@ -61,6 +61,8 @@ function flawOf(command: Command, exchanges: readonly Exchange[]): string | null
       return flawOfDrain(command, exchanges);
     case "get":
       return last.response.kind === "list" && last.response.continue === "" ? null : "has not read the last page";
+    case "raw":
+      return null;
     case "rolloutUndo":
       return flawOfUndo(command, exchanges);
     case "setImage":

@@ -223,6 +223,8 @@ function textWithoutUser(command: KubectlTypes["request"]["command"]): CommandTe
   if (command.kind === "drain" || command.kind === "taint")
     return { what: `kubectl ${command.kind} ${command.node}`, about: [command.node] };
   if (command.kind === "get") return { what: `kubectl get ${command.resource}`, about: [] };
+  if (command.kind === "raw")
+    return { what: `a request to ${command.request.verb} ${command.request.resource}`, about: [] };
   const { resource, namespace, name } = command;
   const key = namespace === "" ? name : `${namespace}/${name}`;
   const object = `${resource} ${key}`;

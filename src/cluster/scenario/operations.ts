@@ -143,6 +143,34 @@ export const OperationSchema = Schema.Union([
     },
     "kubectl get, for all objects that match the selectors",
   ),
+  command(
+    "raw",
+    {
+      ...named,
+      verb: Schema.Literals(["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"]),
+      name: Schema.optionalKey(named.name),
+      subresource: Schema.optionalKey(Schema.Literals(["status", "scale", "eviction"])),
+      labelSelector: Schema.optionalKey(Schema.String),
+      fieldSelector: Schema.optionalKey(Schema.String),
+      resourceVersion: Schema.optionalKey(
+        described(Schema.String, "Of a read. `versionOf/pods/default/web` means the present version of that object."),
+      ),
+      resourceVersionMatch: Schema.optionalKey(Schema.Literals(["Exact", "NotOlderThan"])),
+      limit: Schema.optionalKey(integer(0, 1_000_000)),
+      allowWatchBookmarks: Schema.optionalKey(Schema.Boolean),
+      sendInitialEvents: Schema.optionalKey(Schema.Boolean),
+      timeoutSeconds: Schema.optionalKey(integer(0, 1_000_000)),
+      object: Schema.optionalKey(described(ManifestSchema, "The body of a create or an update.")),
+      type: Schema.optionalKey(Schema.Literals(["merge", "strategic", "json", "apply"])),
+      patch: Schema.optionalKey(Schema.Union([ManifestSchema, Schema.Array(ManifestSchema)])),
+      options: Schema.optionalKey(described(ManifestSchema, "The DeleteOptions of a deletion.")),
+      dryRun: Schema.optionalKey(Schema.Boolean),
+      fieldManager: Schema.optionalKey(Schema.NonEmptyString),
+      fieldValidation: Schema.optionalKey(Schema.Literals(["Ignore", "Warn", "Strict"])),
+      force: Schema.optionalKey(Schema.Boolean),
+    },
+    "One request of the API, with the parameters of its verb. A watch runs in the background.",
+  ),
 ]);
 
 export type ClusterOperation = typeof OperationSchema.Type;

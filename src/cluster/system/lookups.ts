@@ -7,19 +7,20 @@ import type { ClusterOperation } from "../scenario/operations.ts";
 
 type View = ProcessView<ClusterTypes>;
 
-const UID_OF = "uidOf/";
+const LOOKUP = /^(uid|version)Of\/([^/]*)\/([^/]*)\/([^/]*)/;
 
 /**
  * Replaces the parts of an operation that a person would look up first, from the cache of a running API server. A
  * `name` that ends with `*` becomes that of the first object with this prefix. `uidOf/services/default/web` becomes the
- * UID of that object (`uidOf/namespaces//extra` if cluster-scoped). Without such an object, the text stays.
+ * UID of that object (`uidOf/namespaces//extra` if cluster-scoped), and `versionOf/…` its resourceVersion. Without
+ * such an object, the text stays.
  */
 export function resolveLookups(operation: ClusterOperation, processes: readonly View[]): ClusterOperation {
   const named =
-    "name" in operation && operation.name.endsWith("*")
-      ? { ...operation, name: firstName(operation, processes) ?? operation.name }
+    "name" in operation && operation.name?.endsWith("*")
+      ? { ...operation, name: firstName({ ...operation, name: operation.name }, processes) ?? operation.name }
       : operation;
-  return JSON.stringify(named).includes(UID_OF) ? (withUids(named, processes) as ClusterOperation) : named;
+  return JSON.stringify(named).includes("Of/") ? (withLookups(named, processes) as ClusterOperation) : named;
 }
 
 function firstName(
@@ -37,18 +38,19 @@ function firstName(
   return found;
 }
 
-function withUids(value: unknown, processes: readonly View[]): unknown {
-  if (typeof value === "string") return value.startsWith(UID_OF) ? (uidOf(value, processes) ?? value) : value;
-  if (Array.isArray(value)) return value.map((one) => withUids(one, processes));
+function withLookups(value: unknown, processes: readonly View[]): unknown {
+  if (typeof value === "string") return lookedUp(value, processes) ?? value;
+  if (Array.isArray(value)) return value.map((one) => withLookups(one, processes));
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withUids(inner, processes)]));
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withLookups(inner, processes)]));
 }
 
-function uidOf(text: string, processes: readonly View[]): string | null {
-  const [resource = "", namespace = "", name = ""] = text.slice(UID_OF.length).split("/");
+function lookedUp(text: string, processes: readonly View[]): string | null {
+  const [, field, resource = "", namespace = "", name = ""] = LOOKUP.exec(text) ?? [];
+  if (field === undefined) return null;
   const objects = cacheOf(resource, processes);
   const object = objects === null ? undefined : mapGet(objects, namespace === "" ? name : `${namespace}/${name}`);
-  return (object as KubeObject | undefined)?.metadata.uid ?? null;
+  return (object as KubeObject | undefined)?.metadata[field === "uid" ? "uid" : "resourceVersion"] ?? null;
 }
 
 function cacheOf(resource: string, processes: readonly View[]): ApiServerState["caches"][number]["objects"] | null {

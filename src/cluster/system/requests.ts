@@ -1,6 +1,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { unreachable } from "../../../models/kernel/index.ts";
 import type { Command } from "../../../models/kubectl/index.ts";
+import type { ApiRequest, ApiWatchRequest } from "../../../models/machinery/api.ts";
 import type { DeleteOptions, Json, KubeObject, Taint } from "../../../models/machinery/kinds/index.ts";
 import { requestId } from "../../harness/run.ts";
 import type { World } from "../../simulator/world.ts";
@@ -77,11 +78,33 @@ export function commandOf(operation: ClusterOperation): Command {
       const { resource, namespace, labelSelector, fieldSelector, chunkSize } = operation;
       return { kind: "get", resource, namespace, labelSelector, fieldSelector, chunkSize };
     }
+    case "raw":
+      return { kind: "raw", request: requestOf(operation) };
     case "rewrite":
       return { kind: "rewrite", ...nameOf(operation), ...rewriteMark(0, 0) };
     default:
       return unreachable(operation);
   }
+}
+
+const SELECTION = { labelSelector: "", fieldSelector: "" };
+const WRITE = { name: "", subresource: "", dryRun: false };
+
+/** The parameters of each verb that an operation may leave out. */
+const REQUEST_DEFAULTS = {
+  get: { name: "", subresource: "", resourceVersion: "" },
+  list: { ...SELECTION, resourceVersion: "", resourceVersionMatch: "", limit: 0, continue: "" },
+  watch: { ...SELECTION, resourceVersion: "", allowWatchBookmarks: false, timeoutSeconds: 0 },
+  create: WRITE,
+  update: WRITE,
+  patch: { ...WRITE, type: "merge", patch: {} },
+  delete: { name: "", options: {} },
+  deletecollection: { ...SELECTION, options: {} },
+};
+
+function requestOf(operation: Extract<ClusterOperation, { kind: "raw" }>): ApiRequest | ApiWatchRequest {
+  const { kind: _kind, atMs: _atMs, on: _on, session: _session, ...given } = operation;
+  return { ...REQUEST_DEFAULTS[given.verb], ...given } as ApiRequest | ApiWatchRequest;
 }
 
 function nameOf({ resource, namespace, name }: { resource: string; namespace: string; name: string }) {

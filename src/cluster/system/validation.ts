@@ -102,7 +102,17 @@ function operationContradiction(
       filesContradiction(operation.manifests, [...path, "manifests"])
     );
   if (operation.kind === "replace") return manifestContradiction(operation.object, [...path, "object"]);
-  return null;
+  return operation.kind === "raw" ? requestContradiction(operation, path) : null;
+}
+
+function requestContradiction(
+  { verb, name, object, type, patch }: Extract<ClusterOperation, { kind: "raw" }>,
+  path: readonly (string | number)[],
+): ScenarioError | null {
+  if (!name && ["get", "update", "patch", "delete"].includes(verb))
+    return { path: [...path, "name"], message: `Expected text: a ${verb} needs a name` };
+  if (verb === "create" || verb === "update") return manifestContradiction(object ?? {}, [...path, "object"]);
+  return type === "apply" ? manifestContradiction((patch ?? {}) as ManifestSpec, [...path, "patch"]) : null;
 }
 
 /** A resource has a plural name, and a custom one also its group: `widgets.example.com`. */
