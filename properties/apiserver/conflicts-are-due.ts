@@ -35,6 +35,8 @@ export const conflictsAreDue: ClusterProperty = {
 function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response: ApiResponse): string | null {
   const reason =
     response.kind === "status" && response.status.status === "Failure" ? response.status.reason : "Success";
+  const misjudged = whyWrongWithoutVersion(request, response, reason);
+  if (misjudged !== null) return misjudged;
   const isExplainedBy = explanationOf(request, reason);
   if (isExplainedBy === null) return null;
   const isPlaced = resourceNamed(request.resource).namespaced;
@@ -42,6 +44,27 @@ function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response:
   const fits = (version: Version) => isExplainedBy(version) || isAboutItsRole(request, response, version);
   if (versionsSince(ledger, request.resource, key, sentAt)?.some(fits) !== false) return null;
   return `with ${reason}, which fits no version of the object since revision ${sentAt}`;
+}
+
+/** Whether an update of a resource may leave out the version (AllowUnconditionalUpdate of its strategy). */
+const IS_UNCONDITIONAL: Readonly<Record<string, boolean>> = {
+  configmaps: true,
+  deployments: true,
+  poddisruptionbudgets: false,
+  pods: true,
+};
+
+function whyWrongWithoutVersion(request: ApiRequest, response: ApiResponse, reason: string): string | null {
+  if (request.verb !== "update" && request.verb !== "patch") return null;
+  const isAllowed = request.verb === "patch" || IS_UNCONDITIONAL[request.resource];
+  if (
+    isAllowed === true &&
+    response.kind === "status" &&
+    response.status.message.includes("must be specified for an update")
+  )
+    return "with the demand for a version, which it may leave out";
+  const isMissing = request.verb === "update" && Number(request.object.metadata.resourceVersion ?? 0) === 0;
+  return isAllowed === false && isMissing && reason === "Success" ? "with Success, although it names no version" : null;
 }
 
 /** A user's update of a binding is not found if the role is not (pkg/registry/rbac/rolebinding/policybased, Update). */
@@ -59,10 +82,12 @@ function explanationOf(request: ApiRequest, reason: string): ((version: Version)
   }
   const named = preconditionsOf(request);
   if (named === null) return null;
+  // In an object, version 0 is the same as none (registry/store.go, Update).
+  const isUnconditional = !named.resourceVersion || (named.resourceVersion === "0" && request.verb !== "delete");
   const holds = ({ object, revision }: Version) =>
     object !== null &&
     (!named.uid || named.uid === object.metadata.uid) &&
-    (!named.resourceVersion || Number(named.resourceVersion) === revision);
+    (isUnconditional || Number(named.resourceVersion) === revision);
   if (reason === "NotFound") return ({ object }) => object === null;
   if (reason === "Conflict") return (version) => !holds(version);
   return reason === "Success" ? holds : null;

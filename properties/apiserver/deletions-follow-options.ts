@@ -3,9 +3,10 @@ import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { DeleteOptions, Eviction, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import type { Change } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal } from "../cluster/objects.ts";
-import { filterOf, remember } from "./history.ts";
+import { type Change, type ClusterLedger, objectsAt } from "../cluster/ledger.ts";
+import { isDeleting, isTerminal, keyOf, same, uidOf } from "../cluster/objects.ts";
+import { remember } from "./history.ts";
+import { filterOf, whyWrongRefusal } from "./selections.ts";
 
 const FINALIZERS = { Orphan: "orphan", Foreground: "foregroundDeletion" } as const;
 
@@ -28,7 +29,7 @@ export const deletionsFollowOptions: ClusterProperty = {
       answered(call, response) {
         if (!open.has(call.id)) return;
         if (response.kind !== "status" || response.status.code < 500) open.delete(call.id);
-        const why = whyIgnored(call, response);
+        const why = whyIgnored(call, response) ?? whyWrongCollection(calls.ledger, call, response);
         if (why !== null) context.violate(`${call.request.resource} ${keyOfRequest(call.request)} ${why}`);
       },
     });
@@ -49,11 +50,31 @@ function optionsOf(request: ApiRequest): DeleteOptions | null {
 
 /** A successful delete leaves its object marked, with no more time than it asked for. */
 function whyIgnored({ request }: ApiCall, response: ApiResponse): string | null {
-  if (request.verb !== "delete" || response.kind !== "object" || response.object.kind !== "Pod") return null;
+  if (request.verb !== "delete" || request.dryRun || response.kind !== "object" || response.object.kind !== "Pod")
+    return null;
   const { deletionGracePeriodSeconds: left = 0 } = response.object.metadata;
   const { gracePeriodSeconds: asked = left } = request.options;
   if (!isDeleting(response.object)) return "is not marked after its deletion";
   return left > positive(asked) ? `keeps a grace period of ${left} s after a deletion with ${asked} s` : null;
+}
+
+/** A deletecollection deletes the objects that it selects at one revision (registry/store.go, DeleteCollection). */
+function whyWrongCollection(ledger: ClusterLedger, { request, sentAt }: ApiCall, response: ApiResponse): string | null {
+  if (request.verb !== "deletecollection") return null;
+  const misjudged = whyWrongRefusal(request, response.kind === "status" ? response.status : null, true);
+  if (misjudged !== null) return `are answered ${misjudged}`;
+  const filter = filterOf(request);
+  if (filter === null || response.kind !== "list") return null;
+  const { resource, options } = request;
+  const left = response.items.map((item) => ledger.byUid(uidOf(item))).find((one) => one && !isDeleting(one.object));
+  if (left !== undefined && options.preconditions === undefined) return `are deleted, but ${left.key} is not`;
+  const listed = response.items.map(keyOf).sort();
+  const later = ledger.changesBetween(resource, sentAt, ledger.revision).map(({ revision }) => revision);
+  const isSelectedAt = (revision: number) => {
+    const stored = objectsAt(ledger, resource, revision);
+    return stored === null || same(listed, [...stored.keys()].filter((key) => filter(stored.get(key)!.object)).sort());
+  };
+  return [sentAt, ...later].some(isSelectedAt) ? null : `are deleted as [${listed}], which are not the selected ones`;
 }
 
 function whyUnasked({ resource, key, before, after }: Change, open: ReadonlyMap<RequestId, ApiRequest>): string | null {
@@ -91,6 +112,7 @@ function whyUnasked({ resource, key, before, after }: Change, open: ReadonlyMap<
 function concerns(request: ApiRequest, key: string, object: KubeObject): boolean {
   // The labels of an object may change between the list of its collection and its deletion.
   if (request.verb === "deletecollection") return filterOf({ ...request, labelSelector: "" })?.(object) ?? true;
+  if ("dryRun" in request && request.dryRun) return false;
   const { uid = object.metadata.uid } = optionsOf(request)!.preconditions ?? {};
   const named = object.metadata.namespace === undefined ? { ...request, namespace: "" } : request;
   return keyOfRequest(named) === key && uid === object.metadata.uid;

@@ -2,6 +2,7 @@
 import type { ApiRequest, PatchRequest, UpdateRequest } from "../../models/machinery/api.ts";
 import type { Binding, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
+import { REGION_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { Change } from "../cluster/ledger.ts";
@@ -68,10 +69,19 @@ function isBound(binding: Binding, update: Update): boolean {
   const [before, after] = [update.before as Pod, update.after as Pod];
   return (
     isNamedBy(binding, update) &&
-    keeps(update, [], ["annotations"]) &&
+    keeps(update, [], ["annotations", "labels"]) &&
+    sameOrEmpty(
+      withoutTopology({ ...before.metadata.labels, ...binding.metadata.labels }),
+      withoutTopology(after.metadata.labels),
+    ) &&
     after.spec.nodeName === binding.target.name &&
     sameExcept(fieldsOf(before.spec), fieldsOf(after.spec), "nodeName")
   );
+}
+
+/** The admission plugin PodTopologyLabels adds these labels to a binding. */
+function withoutTopology({ [ZONE_LABEL]: _zone, [REGION_LABEL]: _region, ...others }: Fields = {}): Fields {
+  return others;
 }
 
 function isReplaced({ resource, subresource, object }: UpdateRequest, update: Update): boolean {

@@ -1,7 +1,7 @@
 /** What the store had while a request was on its way. */
 import type { ProcessId } from "../../models/kernel/index.ts";
-import type { ResourceName, Selection } from "../../models/machinery/api.ts";
-import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
+import type { ResourceName } from "../../models/machinery/api.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
@@ -33,39 +33,6 @@ export function versionsSince<O extends KubeObject>(
 export function cachedRevisionOf({ processes }: ClusterContext, server: ProcessId): Revision {
   const state = processes.find(({ id }) => id === server)?.state;
   return state?.kind === "apiServer" ? state.reflector.revision : 0;
-}
-
-export type Filter = (object: KubeObject) => boolean;
-
-const FIELDS: Readonly<Record<string, (object: KubeObject) => string>> = {
-  "metadata.name": ({ metadata }) => metadata.name,
-  "metadata.namespace": ({ metadata }) => metadata.namespace ?? "",
-  "spec.nodeName": (pod) => (pod as Pod).spec.nodeName ?? "",
-  "status.phase": (pod) => (pod as Pod).status?.phase ?? "",
-};
-
-/** The filter of a list or watch. Null: it has a selector other than `=` and `!=`, or of a field that is not above. */
-export function filterOf(request: Selection & { readonly namespace: string }): Filter | null {
-  const { namespace, labelSelector, fieldSelector } = request;
-  const filters = [
-    ...termsOf(labelSelector, (name) => (object) => object.metadata.labels?.[name]),
-    ...termsOf(fieldSelector, (name) => FIELDS[name]),
-  ];
-  if (filters.includes(null)) return null;
-  return (object) =>
-    (namespace === "" || (object.metadata.namespace ?? namespace) === namespace) &&
-    filters.every((filter) => filter!(object));
-}
-
-function termsOf(
-  selector: string,
-  readerOf: (name: string) => ((object: KubeObject) => string | undefined) | undefined,
-): readonly (Filter | null)[] {
-  return (selector === "" ? [] : selector.split(",")).map((term) => {
-    const [, name, operator, value] = /^([\w./-]+)(==?|!=)([\w.-]*)$/.exec(term) ?? [];
-    const read = name === undefined ? undefined : readerOf(name);
-    return read === undefined ? null : (object) => (read(object) === value) === (operator !== "!=");
-  });
 }
 
 /** Sets a key of a map that keeps only its newest entries: requests whose answer never comes must not pile up. */

@@ -11,6 +11,7 @@ import { deleteDecidedOnThatUid } from "./delete-decided-on-that-uid.ts";
 import { deletionIsFinal } from "./deletion-is-final.ts";
 import { deletionsFollowOptions } from "./deletions-follow-options.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
+import { fieldsHaveTheirManagers } from "./fields-have-their-managers.ts";
 import { finalizersHold } from "./finalizers-hold.ts";
 import { fullRangesAreFull } from "./full-ranges-are-full.ts";
 import { generationCountsChanges } from "./generation-counts-changes.ts";
@@ -23,6 +24,7 @@ import { noLostUpdate } from "./no-lost-update.ts";
 import { observedGenerationNotAhead } from "./observed-generation-not-ahead.ts";
 import { oneControllerOwner } from "./one-controller-owner.ts";
 import { onlyLeadersWrite } from "./only-leaders-write.ts";
+import { patchesAreExact } from "./patches-are-exact.ts";
 import { podSecurityIsEnforced } from "./pod-security-is-enforced.ts";
 import { quotaUsageConverges } from "./quota-usage-converges.ts";
 import { quotaUsageIsCounted } from "./quota-usage-is-counted.ts";
@@ -76,6 +78,8 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   definitionsOutliveTheirObjects,
   definitionsSettle,
   compactionsAreDue,
+  patchesAreExact,
+  fieldsHaveTheirManagers,
   ...admissionProperties,
   ...apiServerSituations,
 ];

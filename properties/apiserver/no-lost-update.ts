@@ -35,5 +35,5 @@ function versionNamed(request: ApiRequest): string | null {
   const body = request.verb === "update" ? request.object : request.patch;
   const version = (body as { readonly metadata?: { readonly resourceVersion?: unknown } } | null)?.metadata
     ?.resourceVersion;
-  return typeof version === "string" && version !== "" ? version : null;
+  return typeof version === "string" && version !== "" && version !== "0" ? version : null;
 }

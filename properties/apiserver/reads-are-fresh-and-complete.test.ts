@@ -37,7 +37,7 @@ test("the pages of a list have one version, and are complete together", () => {
         kind: "list",
         ...response,
       });
-    page("", { items: [at(podA, 4)], resourceVersion: "4", continue: "next" }).put(podA);
+    page("", { items: [at(podA, 4)], resourceVersion: "4", continue: "next", remainingItemCount: 1 }).put(podA);
     return page("next", { items, resourceVersion, continue: "" }).violated;
   };
   expect(second("4", [at(podB, 3)])).toBeNull();

@@ -1,11 +1,13 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiResponse, GetRequest, ListRequest } from "../../models/machinery/api.ts";
+import type { Deployment, KubeObject, Scale } from "../../models/machinery/kinds/index.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import type { Revision } from "../../models/store/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
 import { joinKey, keyOf } from "../cluster/objects.ts";
-import { filterOf, remember, versionsSince } from "./history.ts";
+import { remember, versionsSince } from "./history.ts";
+import { filterOf, whyWrongRefusal } from "./selections.ts";
 
 /** The pages of a list so far. */
 interface Pages {
@@ -51,12 +53,35 @@ export const readsAreFreshAndComplete: ClusterProperty = {
 
 function whyWrongGet(ledger: ClusterLedger, request: GetRequest, oldest: Revision, response: ApiResponse) {
   const isMissing = response.kind === "status" && response.status.code === 404;
+  if (response.kind === "status" && response.status.code === 400 && /^\d*$/.test(request.resourceVersion))
+    return "with 400, although it is valid";
+  if (response.kind === "object" && request.subresource === "scale" && !showsWorkload(ledger, request, response.object))
+    return "with a scale that does not show its workload";
   if (oldest === 0 || (response.kind !== "object" && !isMissing)) return null;
   const key = joinKey(resourceNamed(request.resource).namespaced ? request.namespace : "", request.name);
   const told = response.kind === "object" ? Number(response.object.metadata.resourceVersion) : null;
   const versions = versionsSince(ledger, request.resource, key, oldest);
   if (versions?.some(({ object, revision }) => (object === null ? null : revision) === told) !== false) return null;
   return `with ${told === null ? "no" : `version ${told} of`} ${key}, which was out of date at revision ${oldest}`;
+}
+
+/** A scale has the identity, the replicas and the selector of its workload (apps/deployment/storage, scaleFromDeployment). */
+function showsWorkload(ledger: ClusterLedger, { resource }: GetRequest, object: KubeObject): boolean {
+  const { kind, metadata, spec, status } = object as Scale;
+  const stored = ledger.changeOf(resource, keyOf(object), Number(metadata.resourceVersion))?.after as Deployment | null;
+  if (!stored || resource.includes(".")) return true;
+  const labelSelector = status?.selector ?? "";
+  const filter = filterOf({ resource: "pods", namespace: "", labelSelector, fieldSelector: "" });
+  const selects = (labels = {}) => filter?.({ ...stored, metadata: { name: "", labels } });
+  return (
+    kind === "Scale" &&
+    metadata.uid === stored.metadata.uid &&
+    metadata.creationTimestamp === stored.metadata.creationTimestamp &&
+    spec.replicas === stored.spec.replicas &&
+    status?.replicas === (stored.status?.replicas ?? 0) &&
+    labelSelector !== "" &&
+    selects(stored.spec.template.metadata?.labels) === true
+  );
 }
 
 function whyWrongList(
@@ -66,6 +91,12 @@ function whyWrongList(
   oldest: Revision,
   response: ApiResponse,
 ) {
+  const misjudged = whyWrongRefusal(
+    request,
+    response.kind === "status" ? response.status : null,
+    isWellFormed(request),
+  );
+  if (misjudged !== null) return misjudged;
   if (response.kind === "status") {
     // A server whose cache lags must read the store instead (cacher/delegator.go, GetList).
     const isTooLarge = response.status.details?.causes?.some(({ reason }) => reason === "ResourceVersionTooLarge");
@@ -75,6 +106,12 @@ function whyWrongList(
   if (response.kind !== "list") return null;
   const version = Number(response.resourceVersion);
   if (version < oldest) return `with version ${version}, where at least ${oldest} is due`;
+  if (isExact(request) && version !== oldest) return `with version ${version}, where exactly ${oldest} is due`;
+  // The cache answers for any version, and has no pages.
+  const limit = request.resourceVersion === "0" ? 0 : request.limit;
+  if (limit > 0 && response.items.length > limit) return `with more than its limit of ${limit} objects`;
+  if (response.continue !== "" && response.items.length !== request.limit)
+    return `with a page of ${response.items.length} objects, where its limit is ${request.limit}`;
   const { resource, namespace, labelSelector, fieldSelector } = request;
   const keyOfToken = (token: string) => [resource, namespace, labelSelector, fieldSelector, token].join(" ");
   const earlier = request.continue === "" ? { version, keys: [] } : pages.get(keyOfToken(request.continue));
@@ -99,9 +136,27 @@ function whyWrongList(
   if (earlier === undefined) return null;
   if (response.continue !== "") {
     remember(pages, keyOfToken(response.continue), { version, keys: listed });
-    return response.items.length > request.limit ? `with more than its limit of ${request.limit} objects` : null;
+    if (labelSelector !== "" || fieldSelector !== "")
+      return response.remainingItemCount < 0 ? null : "with a count of the remaining objects, despite a selector";
+    const left = [...stored.values()].filter(({ object }) => filter(object)).length - listed.size;
+    return response.remainingItemCount === left
+      ? null
+      : `with ${response.remainingItemCount} objects to come, of ${left}`;
   }
   for (const [key, { object }] of stored)
     if (!listed.has(key) && filter(object)) return `without ${key}, which belongs to the list at version ${version}`;
   return null;
+}
+
+/** Null: it has a token, which only the server can read. */
+function isWellFormed({ resourceVersion, resourceVersionMatch, continue: token }: ListRequest): boolean | null {
+  if (token !== "" || (resourceVersionMatch !== "" && resourceVersion === "")) return null;
+  return /^\d*$/.test(resourceVersion) && (resourceVersionMatch !== "Exact" || resourceVersion !== "0");
+}
+
+/** A first page that names a version without saying how to match it is exact, too. */
+function isExact({ resourceVersion, resourceVersionMatch, limit }: ListRequest): boolean {
+  return (
+    Number(resourceVersion) > 0 && (resourceVersionMatch === "Exact" || (resourceVersionMatch === "" && limit > 0))
+  );
 }

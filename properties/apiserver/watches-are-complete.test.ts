@@ -6,7 +6,11 @@ import { watchesAreComplete } from "./watches-are-complete.ts";
 
 test("each selected change comes once, with its type", () => {
   const watched = (...events: readonly (readonly [type: string, revision: number])[]) => {
-    const request = { ...listRequest("pods", { fieldSelector: "spec.nodeName=node-1" }), resourceVersion: "1" };
+    const request = {
+      ...listRequest("pods", { fieldSelector: "spec.nodeName=node-1" }),
+      resourceVersion: "1",
+      allowWatchBookmarks: true,
+    };
     const sent = events.map(([type, revision]) => ({ type, object: at(podA, revision) }));
     return new ClusterDrill(watchesAreComplete)
       .put(podOf("a"))

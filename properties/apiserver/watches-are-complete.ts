@@ -1,17 +1,21 @@
-import type { ResourceName, WatchEvent, WatchId } from "../../models/machinery/api.ts";
+import type { Micros } from "../../models/kernel/index.ts";
+import type { ApiWatchRequest, WatchEvent, WatchId } from "../../models/machinery/api.ts";
+import { INITIAL_EVENTS_END_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { Revision } from "../../models/store/types.ts";
 import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
-import { type Change, type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { type Filter, filterOf, remember } from "./history.ts";
+import { type Change, type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
+import { keyOf, same } from "../cluster/objects.ts";
+import { remember } from "./history.ts";
+import { type Filter, filterOf, whyWrongRefusal } from "./selections.ts";
 
 interface Watch {
-  readonly resource: ResourceName;
-  readonly filter: Filter;
-  /** It has been told of everything up to this revision. */
+  readonly request: ApiWatchRequest;
+  readonly filter: Filter | null;
+  /** It has been told of everything up to this revision; 0: it waits for the existing objects. */
   revision: Revision;
 }
 
-/** A watch that begins with the existing objects names no version to compare with, and is left out. */
+/** A watch that begins with the existing objects gets those of its server's cache, in its first message. */
 export const watchesAreComplete: ClusterProperty = {
   id: "apiserver/watches-are-complete",
   kind: "always",
@@ -22,52 +26,92 @@ export const watchesAreComplete: ClusterProperty = {
   monitor(context) {
     const ledger = clusterLedgerOf(context);
     const watches = new Map<WatchId, Watch>();
+    let areClocksSteady = true;
     return ledger.with({
       concerns: { changes: [], messages: ["apiWatch", "apiWatchEvents", "apiWatchEnd"], notes: [] },
+      onFault(kind) {
+        if (kind === "clockRate") areClocksSteady = false;
+      },
       onSend({ id, state }, client, message) {
-        if (message.kind === "apiWatchEvents") {
-          const watch = watches.get(message.watchId);
-          if (watch === undefined) return;
-          for (const event of message.events) {
-            const why = whyWrong(ledger, watch, event);
-            if (why !== null) context.violate(`${id} sends ${client} ${event.type} for ${watch.resource} ${why}`);
-          }
-        } else if (message.kind === "apiWatch") {
+        if (message.kind === "apiWatch") {
           const { request, watchId } = message;
-          const [filter, revision] = [filterOf(request), Number(request.resourceVersion)];
-          if (filter !== null && revision > 0 && request.sendInitialEvents !== true)
-            remember(watches, watchId, { resource: request.resource, filter, revision });
-        } else if (message.kind === "apiWatchEnd") {
-          const watch = watches.get(message.watchId);
-          watches.delete(message.watchId);
-          if (watch !== undefined && message.status?.code === 410 && hasAllSince(ledger, state, watch))
-            context.violate(
-              `${id} tells ${client} that version ${watch.revision} of ${watch.resource} has expired, although it must have all later changes`,
-            );
+          const revision = request.sendInitialEvents === true ? 0 : Number(request.resourceVersion);
+          remember(watches, watchId, { request, filter: filterOf(request), revision });
+          return;
         }
+        if (message.kind !== "apiWatchEvents" && message.kind !== "apiWatchEnd") return;
+        const watch = watches.get(message.watchId);
+        if (watch === undefined || state.kind !== "apiServer") return;
+        const { request } = watch;
+        const report = (why: string | null) => {
+          if (why !== null) context.violate(`${id} answers a watch of ${request.resource} by ${client} ${why}`);
+        };
+        const status = message.kind === "apiWatchEnd" ? message.status : null;
+        if (status !== null || (message.kind === "apiWatchEvents" && message.sequence === 0))
+          report(whyWrongRefusal(request, status, /^\d*$/.test(request.resourceVersion)));
+        if (message.kind === "apiWatchEnd") {
+          watches.delete(message.watchId);
+          if (status?.code === 410 && hasAllSince(ledger, state, watch, areClocksSteady ? context.now() : Infinity))
+            report(`with 410 for version ${watch.revision}, although it must have all later changes`);
+        } else if (watch.revision === 0) report(whyWrongStart(ledger, state, watch, message.events));
+        else for (const event of message.events) report(whyWrong(ledger, watch, event));
       },
     });
   },
 };
 
-/** A server has the changes since its own list, up to the least capacity of its cache. */
-function hasAllSince(ledger: ClusterLedger, server: ClusterState, { resource, revision }: Watch): boolean {
-  if (server.kind !== "apiServer" || revision < Math.max(server.reflector.listRevision, ledger.knownFrom)) return false;
-  return ledger.changesBetween(resource, revision, server.reflector.revision).length < server.config.ringEventsMin;
+type Server = Extract<ClusterState, { readonly kind: "apiServer" }>;
+
+/**
+ * A server has the changes since its own list, up to the least capacity of its cache. Up to the greatest capacity, it
+ * also has those within its history window (watch_cache.go, resizeCacheLocked). Half of the window allows for drift.
+ */
+function hasAllSince(ledger: ClusterLedger, { reflector, config }: Server, watch: Watch, now: Micros): boolean {
+  const { revision, request } = watch;
+  if (revision === 0) return true;
+  if (revision < Math.max(reflector.listRevision, ledger.knownFrom)) return false;
+  const { length } = ledger.changesBetween(request.resource, revision, reflector.revision);
+  if (length < config.ringEventsMin) return true;
+  const seen = ledger.changesBetween(request.resource, 0, revision).at(-1);
+  return seen !== undefined && length < config.ringEventsMax && now - seen.atUs < config.historyUs / 2;
+}
+
+function whyWrongStart(ledger: ClusterLedger, server: Server, watch: Watch, events: readonly WatchEvent[]) {
+  const { filter, request } = watch;
+  const { revision } = server.reflector;
+  watch.revision = Math.max(revision, Number(request.resourceVersion));
+  const stored = objectsAt(ledger, request.resource, revision);
+  // A conversion webhook delays the first message.
+  if (filter === null || stored === null || request.apiVersion !== undefined) {
+    watch.revision = Number.NaN;
+    return null;
+  }
+  const due = [...stored].flatMap(([key, one]) => (filter(one.object) ? [`ADDED ${key} ${one.revision}`] : []));
+  if (request.sendInitialEvents === true) due.push(`BOOKMARK true ${revision}`);
+  const sent = events.map(({ type, object: { metadata }, object }) => {
+    const what = type === "BOOKMARK" ? metadata.annotations?.[INITIAL_EVENTS_END_ANNOTATION] : keyOf(object);
+    return `${type} ${what} ${metadata.resourceVersion}`;
+  });
+  return same(sent.sort(), due.sort()) ? null : `with [${sent}] at first, where [${due}] are due`;
 }
 
 function whyWrong(ledger: ClusterLedger, watch: Watch, { type, object }: WatchEvent): string | null {
+  const { filter, request } = watch;
+  if (filter === null || Number.isNaN(watch.revision)) return null;
+  if (type === "BOOKMARK" && !request.allowWatchBookmarks) return "with a bookmark, which it does not allow";
   const [from, to] = [watch.revision, Number(object.metadata.resourceVersion)];
   watch.revision = to;
-  if (type === "BOOKMARK" ? to < from : to <= from) return `at version ${to}, after version ${from}`;
+  if (type === "BOOKMARK" ? to < from : to <= from) return `with ${type} at version ${to}, after version ${from}`;
   if (from < ledger.knownFrom - 1) return null;
   let due: WatchEvent["type"] | null = null;
-  for (const change of ledger.changesBetween(watch.resource, from, to)) {
-    due = typeOf(watch.filter, change);
+  for (const change of ledger.changesBetween(request.resource, from, to)) {
+    due = typeOf(filter, change);
     if (due !== null && (change.revision < to || type === "BOOKMARK"))
-      return `at version ${to}, and skips the change of ${change.key} at version ${change.revision}`;
+      return `with ${type} at version ${to}, and skips the change of ${change.key} at version ${change.revision}`;
   }
-  return type === "BOOKMARK" || type === due ? null : `at version ${to}, where ${due ?? "no event"} is due`;
+  return type === "BOOKMARK" || type === due
+    ? null
+    : `with ${type} at version ${to}, where ${due ?? "no event"} is due`;
 }
 
 /** An object that begins to pass the filter is added, and one that stops is deleted. */

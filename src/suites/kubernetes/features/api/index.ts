@@ -4,6 +4,7 @@ import { attributesClasses, growingClaims, ingressClasses, PROTECTION_WORK } fro
 import { authorization, certificates, escalation, parameterAccess } from "./permissions.ts";
 import { placedPods, preemptionPolicies, runtimeClasses, serviceAccounts } from "./pods.ts";
 import { admissionPolicies, validationRules } from "./policies.ts";
+import { verbs } from "./verbs.ts";
 
 /** The features of runs without workloads, in which all default admission plugins are on. */
 export const API_FEATURES: FeatureTable = {
@@ -19,5 +20,6 @@ export const API_FEATURES: FeatureTable = {
   placedPods: { forCluster: placedPods },
   growingClaims: { forCluster: growingClaims },
   ingressClasses: { forCluster: ingressClasses },
+  verbs: { weight: 6, forCluster: verbs },
   ...perturbed(PROTECTION_WORK, { attributesClasses: { weight: 2, forCluster: attributesClasses } }),
 };

@@ -85,7 +85,7 @@ interface Rounds {
 const ROUNDS = 4;
 
 /** A fault that begins with a round. */
-function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<readonly Fault[]> {
+export function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<readonly Fault[]> {
   return fc
     .tuple(fc.integer({ min: 100, max: 2500 }), fc.integer({ min: 1, max: 6 }))
     .chain(([durationMs, nth]) =>

@@ -1,0 +1,41 @@
+/** The writes of ConfigMaps by a scenario's kubectl. A ConfigMap has no defaults, so each result is known exactly. */
+import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterContext } from "../cluster/cluster-property.ts";
+import { hasWebhooks } from "./admissions.ts";
+import { versionsSince } from "./history.ts";
+
+/** Why an answer is wrong if the request has met this version of its object (null: none), or null. */
+type Judge = (request: ApiRequest, before: KubeObject | null, response: ApiResponse) => string | null;
+
+/** A monitor that wants each answer to be right for some version of the object since the request was sent. */
+export function judgeConfigMapWrites(context: ClusterContext, judge: Judge) {
+  const calls = callLedgerOf(context);
+  /** The calls during which another one may have written the same object. */
+  const racing = new WeakSet<ApiCall>();
+  calls.listen({
+    resources: ["configmaps"],
+    called(call) {
+      for (const other of calls.unsettled()) if (other !== call && mayMeet(call, other)) racing.add(call).add(other);
+    },
+    answered(call, response) {
+      const { from, server, request, sentAt } = call;
+      if (context.processes.find(({ id }) => id === from)?.config.kind !== "kubectl") return;
+      if (request.verb === "delete" || request.verb === "deletecollection" || hasWebhooks(calls.ledger)) return;
+      const key = keyOfRequest(request);
+      const all = versionsSince(calls.ledger, "configmaps", key, sentAt) ?? [];
+      // Most patches change nothing the second time, so the request's own write would explain a wrong result.
+      const versions = racing.has(call) ? all : all.slice(-1);
+      const reasons = versions.map(({ object }) => judge(request, request.verb === "create" ? null : object, response));
+      if (reasons.length > 0 && !reasons.includes(null))
+        context.violate(`${server} answers a ${request.verb} of configmaps ${key} ${reasons.at(-1)}`);
+    },
+  });
+  return calls.with();
+}
+
+function mayMeet({ request: one }: ApiCall, { request: two }: ApiCall): boolean {
+  if (one.resource !== two.resource) return false;
+  return one.verb === "deletecollection" || two.verb === "deletecollection" || keyOfRequest(one) === keyOfRequest(two);
+}

@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { patchRequest } from "../../models/machinery/client/requests.ts";
+import { failure, objectResponse, statusResponse } from "../../models/machinery/status.ts";
+import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { fieldsHaveTheirManagers } from "./fields-have-their-managers.ts";
+
+/** A ConfigMap, with the keys that each manager has applied. */
+function managed(data: Loose, owners: Readonly<Record<string, readonly string[]>>) {
+  const managedFields = Object.entries(owners).map(([manager, keys]) => ({
+    manager,
+    operation: "Apply",
+    fieldsV1: { "f:data": Object.fromEntries(keys.map((key) => [`f:${key}`, {}])) },
+  }));
+  return objectOf("ConfigMap", "a", { metadata: { managedFields }, data });
+}
+
+const CONFLICT = statusResponse(failure("Conflict", 409, "", { causes: [{ reason: "FieldManagerConflict" }] }));
+
+/** The manager `one` applies these data. `after` null: there is a conflict. */
+function violation(data: Loose, after: Loose, force = false) {
+  const run = new ClusterDrill(fieldsHaveTheirManagers).put(managed({ x: "1", y: "1" }, { one: ["x"], two: ["y"] }));
+  const patch = patchRequest("configmaps", "default", "a", objectOf("ConfigMap", "a", { data }));
+  const id = run.call("kubectl", { ...patch, type: "apply", fieldManager: "one", force });
+  return run.answer(id, after === null ? CONFLICT : objectResponse(after)).violated;
+}
+
+test("an apply removes what only its manager had, and shares what it leaves unchanged", () => {
+  expect(violation({ y: "1" }, managed({ y: "1" }, { one: ["y"], two: ["y"] }))).toBeNull();
+  expect(violation({ y: "1" }, managed({ x: "1", y: "1" }, { one: ["y"], two: ["y"] }))).toMatch(/f:x/);
+  expect(violation({ y: "1" }, managed({ y: "1" }, { one: ["y"] }))).toMatch(/manager Apply two/);
+  expect(violation({ y: "1" }, null)).toMatch(/with 1 conflicts/);
+});
+
+test("only force changes a field of another manager", () => {
+  const taken = managed({ y: "2" }, { one: ["y"] });
+  expect(violation({ y: "2" }, null)).toBeNull();
+  expect(violation({ y: "2" }, taken)).toMatch(/with 0 conflicts/);
+  expect(violation({ y: "2" }, taken, true)).toBeNull();
+});

@@ -1,0 +1,109 @@
+import type { ApiRequest, ApiResponse, PatchRequest } from "../../models/machinery/api.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { type Fields, same } from "../cluster/objects.ts";
+import { judgeConfigMapWrites } from "./config-map-writes.ts";
+
+/** The values of an object by path: the entries of its maps and the elements of its lists. */
+type Leaves = Readonly<Record<string, unknown>>;
+
+/** The paths of each manager, by operation and name. */
+type Owners = Readonly<Record<string, readonly string[]>>;
+
+const HOLDER = /^(\.data|\.metadata\.\w+)$/;
+
+/** Requests that name no manager are left out, and so is the manager `kubectl`, which has rules of its own. */
+export const fieldsHaveTheirManagers: ClusterProperty = {
+  id: "apiserver/fields-have-their-managers",
+  kind: "always",
+  summary:
+    "A server-side apply to a ConfigMap sets its fields, removes those that only it had before, and conflicts exactly where it changes a field of another manager. Any other write takes over the fields that it changes.",
+  source: "kubernetes reference, Server-Side Apply: Field management, Conflicts, Transferring ownership",
+  monitor: (context) => judgeConfigMapWrites(context, whyWrong),
+};
+
+function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiResponse): string | null {
+  const manager = "fieldManager" in request ? request.fieldManager : undefined;
+  if (manager === undefined || manager === "kubectl") return null;
+  if (request.verb === "patch" && request.type === "apply") return whyWrongApply(request, before, response);
+  if (response.kind !== "object") return null;
+  if ((before === null) !== (request.verb === "create")) return "for another version of the object";
+  if (before?.metadata.deletionTimestamp !== undefined) return null;
+  // An object without managers gets them by an apply.
+  if (before !== null && before.metadata.managedFields === undefined) return whyWrongOwners({}, response.object);
+  const [old, now] = [leavesOf(before), leavesOf(response.object)];
+  const owners = keeping(ownersOf(before), (path) => same(old[path], now[path]));
+  const changed = Object.keys(now).filter((path) => !same(old[path], now[path]));
+  const own = `Update ${manager}`;
+  return whyWrongOwners({ ...owners, [own]: [...(owners[own] ?? []), ...changed] }, response.object);
+}
+
+function whyWrongApply(request: PatchRequest, before: KubeObject | null, response: ApiResponse): string | null {
+  const causes = response.kind === "status" ? (response.status.details?.causes ?? []) : [];
+  // A write that is not decoded may leave an empty map or list, which is then a field of its own.
+  const conflicts = causes.filter(
+    ({ reason, field = "" }) => reason === "FieldManagerConflict" && !HOLDER.test(field),
+  ).length;
+  if ((response.kind !== "object" && conflicts === 0) || before?.metadata.deletionTimestamp !== undefined) return null;
+  const [old, wanted] = [leavesOf(before), leavesOf(request.patch as unknown as KubeObject)];
+  const own = `Apply ${request.fieldManager}`;
+  const { [own]: last = [], ...others } =
+    before?.metadata.managedFields === undefined ? { "Update before-first-apply": Object.keys(old) } : ownersOf(before);
+  const isChanged = (path: string) => path in wanted && !same(old[path], wanted[path]);
+  const ofOthers = Object.values(others).flat();
+  const due = request.force ? [] : ofOthers.filter(isChanged);
+  if (conflicts !== due.length) return `with ${conflicts} conflicts, where [${due}] are due`;
+  if (response.kind !== "object") return null;
+  const kept = Object.entries(old).filter(([path]) => !last.includes(path) || ofOthers.includes(path));
+  const [values, now] = [{ ...Object.fromEntries(kept), ...wanted }, leavesOf(response.object)];
+  const wrong = Object.keys({ ...values, ...now }).find((path) => !same(values[path], now[path]));
+  if (wrong !== undefined) return `with ${wrong} ${JSON.stringify(now[wrong])}, not ${JSON.stringify(values[wrong])}`;
+  return whyWrongOwners(
+    { ...keeping(others, (path) => !isChanged(path)), [own]: Object.keys(wanted) },
+    response.object,
+  );
+}
+
+function keeping(owners: Owners, isKept: (path: string) => boolean): Owners {
+  return Object.fromEntries(Object.entries(owners).map(([manager, paths]) => [manager, paths.filter(isKept)]));
+}
+
+function whyWrongOwners(due: Owners, object: KubeObject): string | null {
+  const owners = ownersOf(object);
+  for (const manager of Object.keys({ ...due, ...owners })) {
+    const [wanted, got] = [due, owners].map((one) => (one[manager] ?? []).toSorted());
+    if (!same(wanted, got)) return `with [${got}] for the manager ${manager}, where [${wanted}] are due`;
+  }
+  return null;
+}
+
+/** The paths are those of `fieldsV1`. An owner reference is atomic. */
+function leavesOf(object: KubeObject | null): Leaves {
+  const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = object?.metadata ?? {};
+  const { data = {} } = (object ?? {}) as { readonly data?: Fields };
+  return Object.fromEntries([
+    ...Object.entries({ data, labels, annotations }).flatMap(([name, map]) =>
+      Object.entries(map).map(([key, value]) => [`f:${name} f:${key}`, value]),
+    ),
+    ...finalizers.map((one) => [`f:finalizers v:"${one}"`, true]),
+    ...ownerReferences.map((one) => [`f:ownerReferences k:{"uid":"${one.uid}"}`, one]),
+  ]);
+}
+
+interface Entry {
+  readonly operation: string;
+  readonly manager: string;
+  readonly fieldsV1: Readonly<Record<string, Fields | undefined>>;
+}
+
+function ownersOf(object: KubeObject | null): Owners {
+  const entries = (object?.metadata.managedFields ?? []) as unknown as readonly Entry[];
+  return Object.fromEntries(
+    entries.map(({ operation, manager, fieldsV1 }) => [
+      `${operation} ${manager}`,
+      Object.entries({ "f:data": fieldsV1["f:data"], ...fieldsV1["f:metadata"] }).flatMap(([name, parts]) =>
+        Object.keys(parts ?? {}).flatMap((part) => (part === "." ? [] : [`${name} ${part}`])),
+      ),
+    ]),
+  );
+}

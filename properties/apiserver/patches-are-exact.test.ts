@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { patchRequest } from "../../models/machinery/client/requests.ts";
+import { failure, objectResponse, statusResponse } from "../../models/machinery/status.ts";
+import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { patchesAreExact } from "./patches-are-exact.ts";
+
+const having = (...finalizers: readonly string[]) => objectOf("ConfigMap", "a", { metadata: { finalizers } });
+
+/** `after` null: the patch is unprocessable. */
+function violation(type: Loose, patch: Loose, after: Loose) {
+  const run = new ClusterDrill(patchesAreExact).put(having("a", "b"));
+  const id = run.call("kubectl", patchRequest("configmaps", "default", "a", patch, { type }));
+  return run.answer(id, after === null ? statusResponse(failure("Invalid", 422, "")) : objectResponse(after)).violated;
+}
+
+test("a JSON patch is applied if all its operations can be", () => {
+  const move = (to: string) => [{ op: "move", from: "/metadata/finalizers/0", path: `/metadata/finalizers/${to}` }];
+  expect(violation("json", move("-"), having("b", "a"))).toBeNull();
+  expect(violation("json", move("-"), having("a", "b", "a"))).toMatch(/where the json patch gives/);
+  expect(violation("json", move("1"), null)).toMatch(/can be applied/);
+  expect(violation("json", move("2"), null)).toBeNull();
+  expect(violation("json", move("2"), having("b", "a"))).toMatch(/cannot be applied/);
+});
+
+test("a merge patch replaces a list, and a strategic one merges it in order", () => {
+  const patch = { metadata: { finalizers: ["b", "c"] } };
+  expect(violation("merge", patch, having("b", "c"))).toBeNull();
+  expect(violation("strategic", patch, having("a", "b", "c"))).toBeNull();
+  expect(violation("strategic", patch, having("b", "c", "a"))).not.toBeNull();
+});

@@ -1,0 +1,50 @@
+import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { type Fields, same } from "../cluster/objects.ts";
+import { judgeConfigMapWrites } from "./config-map-writes.ts";
+import { sameOrEmpty } from "./effects.ts";
+import { afterJsonPatch, afterMergePatch, afterStrategicPatch } from "./patching.ts";
+
+const PATCHERS = { json: afterJsonPatch, merge: afterMergePatch, strategic: afterStrategicPatch };
+const METADATA = ["labels", "annotations", "finalizers", "ownerReferences"];
+
+export const patchesAreExact: ClusterProperty = {
+  id: "apiserver/patches-are-exact",
+  kind: "always",
+  summary:
+    "A JSON, merge or strategic patch of a ConfigMap gives exactly the result that its standard defines. A JSON patch is unprocessable if one of its operations fails, and only then.",
+  source: "RFC 6902; RFC 7386; kubernetes apimachinery util/strategicpatch; apiserver endpoints/handlers/patch.go",
+  monitor: (context) => judgeConfigMapWrites(context, whyWrong),
+};
+
+function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiResponse): string | null {
+  if (request.verb !== "patch" || request.type === "apply") return null;
+  // Validation and admission name the object that they refuse.
+  const isUnprocessable = response.kind === "status" && response.status.code === 422 && !response.status.details;
+  if (response.kind !== "object" && !isUnprocessable) return null;
+  if (before === null) return "although it does not exist";
+  const due = PATCHERS[request.type]("fieldValidation" in request ? withoutEmpty(before) : before, request.patch) as
+    | Fields
+    | undefined;
+  if (response.kind !== "object") return due === undefined ? null : "with 422, although the patch can be applied";
+  if (due === undefined) return "with success, although the patch cannot be applied";
+  const [wanted, got] = [due, response.object as unknown as Fields].map(contentOf) as [Fields, Fields];
+  // The update that removes the last finalizer may answer with the object as it was.
+  if (before.metadata.deletionTimestamp !== undefined && same(got, contentOf(before as unknown as Fields))) return null;
+  const wrong = Object.keys(wanted).find((name) => !sameOrEmpty(wanted[name], got[name]));
+  return wrong === undefined
+    ? null
+    : `with ${wrong} ${JSON.stringify(got[wrong])}, where the ${request.type} patch gives ${JSON.stringify(wanted[wrong])}`;
+}
+
+/** A patch over http meets the object as Go encodes it, without empty maps and lists. */
+function withoutEmpty(object: object): Fields {
+  const isKept = ([, value]: [string, unknown]) => typeof value !== "object" || !sameOrEmpty(value, undefined);
+  const { metadata, ...rest } = Object.fromEntries(Object.entries(object).filter(isKept));
+  return metadata === undefined ? rest : { ...rest, metadata: withoutEmpty(metadata) };
+}
+
+function contentOf({ data, metadata }: Fields): Fields {
+  return { data, ...Object.fromEntries(METADATA.map((name) => [name, (metadata as Fields | undefined)?.[name]])) };
+}

@@ -1,0 +1,130 @@
+/** A second, naive version of the three kinds of patch. */
+import { type Fields, same } from "../cluster/objects.ts";
+
+type Holder = Record<string, unknown>;
+
+function isMap(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** RFC 7386, section 2. */
+export function afterMergePatch(target: unknown, patch: unknown): unknown {
+  if (!isMap(patch)) return patch;
+  const result: Holder = isMap(target) ? { ...target } : {};
+  for (const [name, value] of Object.entries(patch))
+    if (value === null) delete result[name];
+    else result[name] = afterMergePatch(result[name], value);
+  return result;
+}
+
+/** RFC 6902, section 4. Undefined: an operation fails. */
+export function afterJsonPatch(target: unknown, patch: unknown): unknown {
+  const root: Holder = { "": copyOf(target) };
+  return Array.isArray(patch) && patch.every((operation) => perform(root, operation)) ? root[""] : undefined;
+}
+
+function copyOf(value: unknown): unknown {
+  return value === undefined ? undefined : JSON.parse(JSON.stringify(value));
+}
+
+/** Two differences of evanphx/json-patch v4: `replace` may add a field, and a missing field tests as null. */
+function perform(root: Holder, { op, path, from, value }: Fields): boolean {
+  const at = () => placeOf(root, path);
+  switch (op) {
+    case "add":
+      return at()?.add(copyOf(value)) ?? false;
+    case "remove":
+      return at()?.remove() ?? false;
+    case "replace":
+      return at()?.replace(copyOf(value)) ?? false;
+    case "test":
+      return typeof path === "string" && /^(\/|$)/.test(path) && same(at()?.value ?? null, value ?? null);
+    case "copy":
+    case "move": {
+      const source = placeOf(root, from);
+      if (source?.value === undefined) return false;
+      if (op === "move") source.remove();
+      return at()?.add(copyOf(source.value)) ?? false;
+    }
+    default:
+      return false;
+  }
+}
+
+/** The place that a JSON pointer names (RFC 6901), or null if nothing could hold a value there. */
+function placeOf(root: Holder, pointer: unknown) {
+  if (typeof pointer !== "string") return null;
+  const names = pointer.split("/").map((name) => name.replace(/~[01]/g, (code) => (code === "~0" ? "~" : "/")));
+  if (names[0] !== "") return null;
+  const last = names.pop()!;
+  const holder = names.reduce<unknown>(
+    (value, name) => (isMap(value) || Array.isArray(value) ? (value as Holder)[name] : undefined),
+    root,
+  );
+  if (Array.isArray(holder)) return placeInList(holder, last === "-" ? holder.length : Number(last));
+  if (!isMap(holder)) return null;
+  const set = (value: unknown) => value !== undefined && Reflect.set(holder, last, value);
+  return {
+    value: holder[last],
+    add: set,
+    replace: set,
+    remove: () => last in holder && Reflect.deleteProperty(holder, last),
+  };
+}
+
+function placeInList(list: unknown[], index: number) {
+  const splice = (removed: number, ...added: unknown[]) => {
+    if (!(index >= 0 && index + removed <= list.length) || added.includes(undefined)) return false;
+    list.splice(index, removed, ...added);
+    return true;
+  };
+  return {
+    value: list[index],
+    add: (value: unknown) => splice(0, value),
+    replace: (value: unknown) => splice(1, value),
+    remove: () => splice(1),
+  };
+}
+
+/** The two lists of a ConfigMap, with what identifies an element. Both are merged. */
+const IDENTITIES: Readonly<Record<string, (element: unknown) => unknown>> = {
+  finalizers: (element) => element,
+  ownerReferences: (element) => (element as Fields)["uid"],
+};
+
+/** A strategic merge patch of a ConfigMap (community, contributors/devel/sig-api-machinery/strategic-merge-patch.md). */
+export function afterStrategicPatch(target: unknown, patch: unknown): unknown {
+  if (!isMap(patch)) return patch;
+  if (patch["$patch"] === "delete") return {};
+  const old = isMap(target) && patch["$patch"] !== "replace" ? target : {};
+  const retained = (patch["$retainKeys"] ?? Object.keys(old)) as readonly string[];
+  const result: Holder = Object.fromEntries(Object.entries(old).filter(([name]) => retained.includes(name)));
+  for (const [name, value] of Object.entries(patch))
+    if (value === null) delete result[name];
+    else if (!name.startsWith("$") && !(name in IDENTITIES)) result[name] = afterStrategicPatch(result[name], value);
+  for (const name of Object.keys(IDENTITIES))
+    if (patch[name] !== null && (name in result || name in patch)) result[name] = mergedList(name, result, patch);
+  return result;
+}
+
+function mergedList(name: string, target: Fields, patch: Fields): readonly unknown[] {
+  const idOf = IDENTITIES[name]!;
+  const [old = [], given = [], dropped = [], order = given] = [
+    target[name],
+    patch[name],
+    patch[`$deleteFromPrimitiveList/${name}`],
+    patch[`$setElementOrder/${name}`],
+  ] as (readonly unknown[] | undefined)[];
+  const having = (directive: unknown) => given.filter((one) => (isMap(one) ? one["$patch"] : undefined) === directive);
+  if (having("replace").length > 0) return having(undefined);
+  const elements = new Map(old.map((one) => [idOf(one), one]));
+  for (const one of having(undefined)) elements.set(idOf(one), afterMergePatch(elements.get(idOf(one)), one));
+  for (const one of [...having("delete"), ...dropped]) elements.delete(idOf(one));
+  // The named elements are in the order of the patch. Another one goes before a named one that it was before.
+  const [was, named] = [old.map(idOf), order.map(idOf).filter((id) => elements.has(id))];
+  const others = [...elements.keys()].filter((id) => !named.includes(id));
+  const ids: unknown[] = [];
+  while (named.length > 0 && others.length > 0)
+    ids.push(was.indexOf(others[0]) < was.indexOf(named[0]) ? others.shift() : named.shift());
+  return [...ids, ...named, ...others].map((id) => elements.get(id));
+}
