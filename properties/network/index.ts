@@ -2,9 +2,11 @@ import { reading } from "../../src/checkers/state-format.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { CLUSTER_STATE } from "../cluster/state-format.ts";
 import { podAddressesAreUnique } from "../node/pod-addresses-are-unique.ts";
+import { endpointsAreMirrored } from "../workloads/endpoints-are-mirrored.ts";
 import { commandsTakeEffect } from "../workloads/kubectl/commands-take-effect.ts";
 import { slicesAreMadeOnce } from "../workloads/slices-are-made-once.ts";
 import { clientsStayWithTheirEndpoint } from "./clients-stay-with-their-endpoint.ts";
+import { endpointsMatchTheView } from "./endpoints-match-the-view.ts";
 import { flowsLastWhileTheyServe } from "./flows-last-while-they-serve.ts";
 import { givenBlocksStayTaken } from "./given-blocks-stay-taken.ts";
 import { heldIsTaken } from "./held-is-taken.ts";
@@ -12,6 +14,7 @@ import { idleSlicesAreDone } from "./idle-slices-are-done.ts";
 import { loadBalancersFollowServices } from "./load-balancers-follow-services.ts";
 import { loadIsSpread } from "./load-is-spread.ts";
 import { localTrafficStays } from "./local-traffic-stays.ts";
+import { mirroredSlicesMatchTheView } from "./mirrored-slices-match-the-view.ts";
 import { namesMatchTheView } from "./names-match-the-view.ts";
 import { nodeBlocksAreDisjoint } from "./node-blocks-are-disjoint.ts";
 import { nothingIsLeaked } from "./nothing-is-leaked.ts";
@@ -29,8 +32,13 @@ import { servicesGetWhatTheyNeed } from "./services-get-what-they-need.ts";
 import { sliceWritesMatchTheView } from "./slice-writes-match-the-view.ts";
 import { networkSituations } from "./sometimes/index.ts";
 
-/** Properties of the EndpointSlice controller, which also runs in a cluster without proxies. */
-export const sliceProperties: readonly ClusterProperty[] = [sliceWritesMatchTheView, idleSlicesAreDone];
+/** Properties of the controllers of EndpointSlices and Endpoints, which also run in a cluster without proxies. */
+export const sliceProperties: readonly ClusterProperty[] = [
+  sliceWritesMatchTheView,
+  idleSlicesAreDone,
+  endpointsMatchTheView,
+  mirroredSlicesMatchTheView,
+];
 
 /** Properties of addresses and ports, of the proxies' rules and flows, and of the clients of services. */
 export const networkProperties: readonly ClusterProperty[] = reading(CLUSTER_STATE, [
@@ -57,6 +65,7 @@ export const networkProperties: readonly ClusterProperty[] = reading(CLUSTER_STA
   namesMatchTheView,
   rulesFollowSlices,
   servicesAnswer,
+  endpointsAreMirrored,
   nothingIsLeaked,
   loadBalancersFollowServices,
   ...networkSituations,

@@ -103,7 +103,7 @@ function hintsFor(distribution = "", node?: string, zone?: string): Endpoint["hi
 }
 
 /** A named port is looked up in the containers and then in the sidecars. It is left out if the pod lacks it. */
-function portsFor({ spec }: Service, pod: Pod): readonly Fields[] {
+export function portsFor({ spec }: Service, pod: Pod): readonly Fields[] {
   const sidecars = (pod.spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always");
   const declared = [...pod.spec.containers, ...sidecars].flatMap(({ ports }) => ports ?? []);
   return (spec.ports ?? []).flatMap(({ name = "", protocol = "TCP", appProtocol, targetPort, port: own }) => {

@@ -1,5 +1,5 @@
 import type { Endpoints, Pod, Service } from "../../models/machinery/kinds/index.ts";
-import { ENDPOINTS_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
+import { ENDPOINTS_MANAGED_BY_LABEL, OVER_CAPACITY_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf } from "../cluster/containers.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
@@ -20,6 +20,8 @@ export const endpointsObjectsFollowPods: ClusterProperty = {
         if (!runsController(context, "endpoints")) return null;
         for (const [service, wanted] of wantedIn(ledger, isListed)) {
           const stored = ledger.get<Endpoints>("endpoints", service);
+          // `network/endpoints-match-the-view` says which addresses truncated Endpoints keep.
+          if (stored?.object.metadata.annotations?.[OVER_CAPACITY_ANNOTATION] !== undefined) continue;
           const why =
             stored === undefined
               ? `service ${service} has no Endpoints`

@@ -11,6 +11,7 @@ const MANAGER = "controller-manager-1";
 const WATCHED = [
   ...RESOURCES.map(({ name }) => name),
   "serviceaccounts",
+  "endpoints",
   CLUSTER_ROLES,
   "volumeattachments.storage.k8s.io",
   "volumeattributesclasses.storage.k8s.io",

@@ -1,0 +1,37 @@
+/** Endpoints and EndpointSlices may group their addresses in any way, so they are compared as rows of address and port. */
+import type { EndpointAddress, EndpointSlice, Endpoints } from "../../models/machinery/kinds/index.ts";
+import type { Fields } from "../cluster/objects.ts";
+
+/** One text for each port, or one without a port if there are none. */
+export function rowsOf(address: EndpointAddress, isReady: boolean, ports: readonly object[]): readonly string[] {
+  const { ip, hostname, nodeName, targetRef: ref } = address;
+  const details = [hostname, nodeName, ref && `${ref.kind} ${ref.namespace}/${ref.name} ${ref.uid}`];
+  return (ports.length === 0 ? [null] : ports).map((port) =>
+    [ip, port && portText(port as Fields), ...details, isReady ? "ready" : "unready"].filter(Boolean).join(" "),
+  );
+}
+
+function portText({ name, port, protocol = "TCP", appProtocol }: Fields): string {
+  return [name, port, protocol, appProtocol].filter(Boolean).join("/");
+}
+
+export function rowsOfEndpoints({ subsets = [] }: Endpoints): readonly string[] {
+  return subsets.flatMap(({ addresses = [], notReadyAddresses = [], ports = [] }) => [
+    ...addresses.flatMap((address) => rowsOf(address, true, ports)),
+    ...notReadyAddresses.flatMap((address) => rowsOf(address, false, ports)),
+  ]);
+}
+
+export function rowsOfSlice({ endpoints, ports }: EndpointSlice): readonly string[] {
+  return (endpoints ?? []).flatMap(({ addresses: [ip = ""], conditions, ...rest }) =>
+    rowsOf({ ip, ...rest }, conditions?.ready ?? true, ports ?? []),
+  );
+}
+
+/** Names a row that is surplus or missing, as in "lacks …"; null: each wanted row is there once. */
+export function wrongRow(actual: readonly string[], wanted: readonly string[]): string | null {
+  const surplus = actual.find((row, at) => !wanted.includes(row) || actual.indexOf(row) !== at);
+  if (surplus !== undefined) return `has the surplus address "${surplus}"`;
+  const missing = wanted.find((row) => !actual.includes(row));
+  return missing === undefined ? null : `lacks the address "${missing}"`;
+}

@@ -1,0 +1,117 @@
+import type { Endpoints, Pod, Service } from "../../models/machinery/kinds/index.ts";
+import {
+  ENDPOINTS_MANAGED_BY_LABEL,
+  HEADLESS_LABEL,
+  OVER_CAPACITY_ANNOTATION,
+} from "../../models/machinery/well-known.ts";
+import { keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isDeleting, isReady, keyOf, same } from "../cluster/objects.ts";
+import { expectInTime } from "../workloads/lifecycle/duties.ts";
+import { eachTerm } from "../workloads/lifecycle/terms.ts";
+import type { Views } from "../workloads/lifecycle/views.ts";
+import { rowsOf, rowsOfEndpoints, wrongRow } from "./address-rows.ts";
+import { hasSlices, podsBehind, portsFor } from "./wanted-endpoints.ts";
+
+const CONTROLLER = "endpoints";
+
+/** The controller does not react to updates of Endpoints. After one, only the next change of the service is due. */
+export const endpointsMatchTheView: ClusterProperty = {
+  id: "network/endpoints-match-the-view",
+  kind: "always",
+  summary:
+    "Endpoints are written exactly when a service or its pods change, with the addresses, ports and labels that the controller's caches call for.",
+  source:
+    "kubernetes concepts, Service: Endpoints, Over-capacity endpoints; pkg/controller/endpoint/endpoints_controller.go, syncService, truncateEndpoints",
+  monitor: eachTerm((term) => {
+    if (term.slot(CONTROLLER) === undefined) return;
+    const addressesMax = term.setting(CONTROLLER, "addressesMax", 1000);
+    term.judge(CONTROLLER, (request, { views }) => {
+      const isWrite = request.verb === "create" || request.verb === "update";
+      const key = isWrite ? keyOf(request.object) : keyOfRequest(request);
+      const service = views.get<Service>("services", key);
+      if (!isWrite)
+        return service === undefined ? null : `${request.verb}s the Endpoints of service ${key}, which exists`;
+      if (service === undefined || !hasSlices(service)) return `writes the Endpoints ${key}, which are not its own`;
+      const [written, cached] = [request.object as Endpoints, views.get<Endpoints>("endpoints", key)];
+      const wrong = wrongEndpoints(written, wantedFor(views, service), addressesMax);
+      if (wrong !== null) return `writes an Endpoints object ${key} that ${wrong}`;
+      return cached && same(contentOf(cached), contentOf(written)) ? `writes the unchanged Endpoints ${key}` : null;
+    });
+    /** By service: what was wanted when its Endpoints were last seen to change. */
+    const settled = new Map<string, Wanted>();
+    term.onSeen("endpoints", (key, _before, after) => {
+      const service = term.views.get<Service>("services", key);
+      if (after === undefined || service === undefined) settled.delete(key);
+      else settled.set(key, wantedFor(term.views, service));
+    });
+    expectInTime(term, CONTROLLER, ["services", "pods", "endpoints"], function* () {
+      const { views, ledger } = term;
+      for (const service of views.all<Service>("services").filter(hasSlices)) {
+        const [key, wanted] = [keyOf(service), wantedFor(views, service)];
+        const namespace = ledger.get("namespaces", service.metadata.namespace ?? "")?.object;
+        if (same(settled.get(key), wanted) || (namespace && isDeleting(namespace))) continue;
+        const present = views.get<Endpoints>("endpoints", key);
+        const wrong = present === undefined ? "is missing" : wrongEndpoints(present, wanted, addressesMax);
+        if (wrong === null) continue;
+        const withinUs = term.setting(CONTROLLER, "updatesBatchUs", 0);
+        yield {
+          what: `written the Endpoints object ${key}, which ${wrong}`,
+          version: JSON.stringify(wanted),
+          withinUs,
+        };
+      }
+    });
+  }),
+};
+
+interface Wanted {
+  readonly labels: object;
+  /** The pods that have an address in the Endpoints. */
+  readonly pods: readonly { readonly isReady: boolean; readonly rows: readonly string[] }[];
+}
+
+function contentOf(endpoints: Endpoints): unknown {
+  const { labels, annotations } = endpoints.metadata;
+  return [labels, annotations?.[OVER_CAPACITY_ANNOTATION] ?? "", rowsOfEndpoints(endpoints).toSorted()];
+}
+
+function wantedFor(views: Views, service: Service): Wanted {
+  const { publishNotReadyAddresses = false, clusterIP, ports: declared = [] } = service.spec;
+  const { [HEADLESS_LABEL]: _, ...own } = service.metadata.labels ?? {};
+  const headless = clusterIP === "None" ? { [HEADLESS_LABEL]: "" } : {};
+  const pods = podsBehind(views, service).flatMap((pod) => {
+    const ports = portsFor(service, pod);
+    if (isDeleting(pod) && !publishNotReadyAddresses) return [];
+    if (ports.length === 0 && (declared.length > 0 || clusterIP !== "None")) return [];
+    const ready = publishNotReadyAddresses || isReady(pod);
+    return { isReady: ready, rows: rowsOf(addressOf(service, pod), ready, ports) };
+  });
+  return { labels: { ...own, ...headless, [ENDPOINTS_MANAGED_BY_LABEL]: "endpoint-controller" }, pods };
+}
+
+function addressOf(service: Service, { metadata: { name, namespace = "", uid = "" }, spec, status }: Pod) {
+  return {
+    ip: status?.podIP ?? "",
+    nodeName: spec.nodeName ?? "",
+    hostname: spec.subdomain === service.metadata.name ? (spec.hostname ?? "") : "",
+    targetRef: { kind: "Pod", namespace, name, uid },
+  };
+}
+
+/** If there are too many pods, any of them may be left out, but no ready one for one that is not ready. */
+function wrongEndpoints(endpoints: Endpoints, { labels, pods }: Wanted, addressesMax: number): string | null {
+  if (!same(endpoints.metadata.labels, labels)) return "has other labels than its service calls for";
+  const isOver = pods.length > addressesMax;
+  if (endpoints.metadata.annotations?.[OVER_CAPACITY_ANNOTATION] !== (isOver ? "truncated" : undefined))
+    return isOver ? "is not marked as truncated" : "is marked as truncated";
+  const actual = rowsOfEndpoints(endpoints);
+  const kept = isOver ? pods.filter(({ rows }) => actual.includes(rows[0]!)) : pods;
+  if (isOver && kept.length !== addressesMax) return `has ${kept.length} of its pods instead of ${addressesMax}`;
+  if (kept.some((pod) => !pod.isReady) && pods.some((pod) => pod.isReady && !kept.includes(pod)))
+    return "leaves out a ready pod for one that is not ready";
+  return wrongRow(
+    actual,
+    kept.flatMap(({ rows }) => rows),
+  );
+}

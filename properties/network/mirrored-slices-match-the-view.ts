@@ -1,0 +1,105 @@
+import type { ApiRequest } from "../../models/machinery/api.ts";
+import type { EndpointSlice, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
+import {
+  LAST_APPLIED_ANNOTATION,
+  LEADER_ANNOTATION,
+  SERVICE_NAME_LABEL,
+  SKIP_MIRROR_LABEL,
+  SLICE_MANAGED_BY_LABEL,
+  TRIGGER_TIME_ANNOTATION,
+} from "../../models/machinery/well-known.ts";
+import { keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects.ts";
+import { type Duty, expectInTime } from "../workloads/lifecycle/duties.ts";
+import { eachTerm, type Term } from "../workloads/lifecycle/terms.ts";
+import { type Views, versionOf } from "../workloads/lifecycle/views.ts";
+import { rowsOfEndpoints, rowsOfSlice, wrongRow } from "./address-rows.ts";
+import { serviceOfSlice } from "./slices.ts";
+
+const CONTROLLER = "endpointslice-mirroring";
+const MANAGER = "endpointslicemirroring-controller.k8s.io";
+
+/** `workloads/endpoints-are-mirrored` covers a controller that keeps failing. */
+export const mirroredSlicesMatchTheView: ClusterProperty = {
+  id: "network/mirrored-slices-match-the-view",
+  kind: "always",
+  summary:
+    "Exactly the Endpoints that are to be mirrored have slices, at once, with their addresses, ports, labels and annotations.",
+  source:
+    "kubernetes concepts, EndpointSlices: EndpointSlice mirroring; pkg/controller/endpointslicemirroring: syncEndpoints, reconcile, newEndpointSlice",
+  monitor: eachTerm((term) => {
+    term.judge(CONTROLLER, (request, { views }) => {
+      const cached = views.get<EndpointSlice>("endpointslices", keyOfRequest(request));
+      const why = wrongRequest(views, request, cached);
+      return why === null ? null : `${request.verb}s a mirrored slice, but ${why}`;
+    });
+    expectInTime(term, CONTROLLER, ["services", "endpoints", "endpointslices"], () => dutiesOf(term));
+  }),
+};
+
+function isMirrored({ metadata }: EndpointSlice): boolean {
+  return metadata.labels?.[SLICE_MANAGED_BY_LABEL] === MANAGER;
+}
+
+/** The Endpoints of a service, if they are to be mirrored. */
+function sourceOf(views: Views, key: string): Endpoints | undefined {
+  const [service, endpoints] = [views.get<Service>("services", key), views.get<Endpoints>("endpoints", key)];
+  const { labels, annotations } = endpoints?.metadata ?? {};
+  const optsOut = labels?.[SKIP_MIRROR_LABEL] === "true" || annotations?.[LEADER_ANNOTATION] !== undefined;
+  return service === undefined || service.spec.selector !== undefined || optsOut ? undefined : endpoints;
+}
+
+/** An address that is listed both as ready and as not ready is not ready (RepackSubsets). */
+function wantedRows(source: Endpoints): readonly string[] {
+  const rows = new Set(rowsOfEndpoints(source));
+  return [...rows].filter((row) => !row.endsWith(" ready") || !rows.has(row.replace(/ready$/, "unready")));
+}
+
+function wrongRequest(views: Views, request: ApiRequest, cached: EndpointSlice | undefined): string | null {
+  if (cached !== undefined && !isMirrored(cached)) return "somebody else manages it";
+  if (request.verb !== "create" && request.verb !== "update") return null;
+  const slice = request.object as EndpointSlice;
+  const key = serviceOfSlice(slice);
+  const source = sourceOf(views, key);
+  if (source === undefined) return `the Endpoints ${key} are not to be mirrored`;
+  if (request.verb === "create" && isDeleting(source)) return `the Endpoints ${key} are being deleted`;
+  const contentOf = (one: EndpointSlice) => [one.endpoints, one.metadata.labels, one.metadata.annotations ?? {}];
+  if (cached !== undefined && same(contentOf(cached), contentOf(slice))) return "nothing changes";
+  const wrong = wrongSlice(slice, source);
+  return wrong === null ? null : `that slice of ${key} ${wrong}`;
+}
+
+function wrongSlice(slice: EndpointSlice, source: Endpoints): string | null {
+  const { name, labels, annotations } = source.metadata;
+  const { [TRIGGER_TIME_ANNOTATION]: _time, [LAST_APPLIED_ANNOTATION]: _applied, ...copied } = annotations ?? {};
+  if (controllerOf(slice)?.uid !== uidOf(source)) return "has another owner";
+  if (!same(slice.metadata.labels, { ...labels, [SERVICE_NAME_LABEL]: name, [SLICE_MANAGED_BY_LABEL]: MANAGER }))
+    return "has other labels";
+  if (!same(slice.metadata.annotations ?? {}, copied)) return "has other annotations";
+  const [rows, wanted] = [rowsOfSlice(slice), wantedRows(source)];
+  if (rows.length === 0) return "is empty";
+  if (slice.endpoints.some(({ addresses }) => addresses[0]!.includes(":") !== (slice.addressType === "IPv6")))
+    return `has an address that is not ${slice.addressType}`;
+  const stray = rows.find((row) => !wanted.includes(row));
+  return stray === undefined ? null : `has the surplus address "${stray}"`;
+}
+
+function* dutiesOf(term: Term): Iterable<Duty> {
+  const { views, ledger } = term;
+  const slices = views.all<EndpointSlice>("endpointslices").filter((one) => isMirrored(one) && !isDeleting(one));
+  for (const slice of slices) {
+    const source = sourceOf(views, serviceOfSlice(slice));
+    const wrong = source === undefined ? "mirrors nothing" : wrongSlice(slice, source);
+    if (wrong !== null) yield { what: `corrected slice ${keyOf(slice)}, which ${wrong}`, version: versionOf(slice) };
+  }
+  for (const endpoints of views.all<Endpoints>("endpoints")) {
+    const key = keyOf(endpoints);
+    const namespace = ledger.get("namespaces", endpoints.metadata.namespace ?? "")?.object;
+    if (sourceOf(views, key) === undefined || isDeleting(endpoints) || (namespace && isDeleting(namespace))) continue;
+    const wanted = wantedRows(endpoints);
+    if (wanted.length > term.setting(CONTROLLER, "maxEndpointsPerSlice", 1000)) continue;
+    const wrong = wrongRow(slices.filter((one) => serviceOfSlice(one) === key).flatMap(rowsOfSlice), wanted);
+    if (wrong !== null) yield { what: `completed the mirror of ${key}, which ${wrong}`, version: versionOf(endpoints) };
+  }
+}
