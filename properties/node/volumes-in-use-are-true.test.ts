@@ -31,3 +31,7 @@ test("a change is reported in the next round", () => {
   expect(listing().violated).toBeNull();
   expect(listing().tick(1).violated).toBe("kubelet-1 does not report whether claim default/data is in use");
 });
+
+test("no volume is in use in a cluster that attaches none", () => {
+  expect(reports(new KubeletDrill(volumesInUseAreTrue, { volumes }), "default/data")).toMatch(/nothing is attached$/);
+});

@@ -1,5 +1,6 @@
 import { mapEach, mapGet } from "../../models/kernel/index.ts";
 import type { KubeletState } from "../../models/kubelet/types.ts";
+import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { claimKeys } from "../scheduler/naive/storage.ts";
@@ -11,11 +12,17 @@ export const volumesInUseAreTrue: ClusterProperty = {
   id: "node/volumes-in-use-are-true",
   kind: "always",
   summary:
-    "A node lists as in use the volumes of exactly the pods that may still run, within one round of its status, and releases none before its kubelet knows what runs.",
+    "A node lists as in use the attachable volumes of exactly the pods that may still run, within one round of its status, and releases none before its kubelet knows what runs.",
   source: "kubernetes pkg/kubelet/volumemanager/volume_manager.go, GetVolumesInUse, ReconcilerStatesHasBeenSynced",
   monitor: (context) =>
     watchKubelets(context, (kubelet) => {
-      if (!kubelet.config.awaitsVolumes) return {};
+      if (!kubelet.config.awaitsVolumes)
+        return {
+          calls(request) {
+            const [claim] = listedBy(request) ?? [];
+            if (claim !== undefined) kubelet.violate(`reports claim ${claim} as in use, although nothing is attached`);
+          },
+        };
       /** Counts the changes of pods and the requests about the node. After each, the kubelet has another round. */
       let changes = 0;
       return {
@@ -34,13 +41,18 @@ export const volumesInUseAreTrue: ClusterProperty = {
         calls(request) {
           if (request.verb !== "patch" || request.resource !== "nodes") return;
           changes += 1;
-          const listed = (request.patch as unknown as Node).status?.volumesInUse;
+          const listed = listedBy(request);
           const wrong = listed && wrongIn(kubelet, listed);
           if (wrong) kubelet.violate(`reports the volume of claim ${wrong}`);
         },
       };
     }),
 };
+
+function listedBy(request: ApiRequest): readonly string[] | undefined {
+  const isOfNode = request.verb === "patch" && request.resource === "nodes";
+  return isOfNode ? (request.patch as unknown as Node).status?.volumesInUse : undefined;
+}
 
 /** A pod may terminate, and an orphan be found, in the step of the report, before or after it. */
 function wrongIn(kubelet: KubeletView, listed: readonly string[]): string | null {

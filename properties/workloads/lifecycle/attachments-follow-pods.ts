@@ -33,9 +33,24 @@ export const attachmentsFollowPods: ClusterProperty = {
     if (term.slot(CONTROLLER) === undefined) return;
     /** By attachment: since when no pod needs it, at the earliest. */
     const unneededSince = new Map<Uid, Micros>();
-    const deletedNodes = new Map<string, Node>();
+    const deletedNodes = new Map<string, readonly Node[]>();
+    /** The attachments whose node was deleted while it did not have their volume mounted. */
+    const abandoned = new Set<Uid>();
     term.onSeen<Node>("nodes", (name, before, after) => {
-      if (before !== undefined && after === undefined) deletedNodes.set(name, before);
+      if (before !== undefined && after !== undefined) return;
+      // One batch of events may show the last status of a node and its deletion.
+      const last = term.ledger.lastChanges("nodes").get(name)?.before as Node | null | undefined;
+      const versions = after === undefined ? [before!, ...(last ? [last] : [])] : [];
+      deletedNodes.set(name, versions);
+      const isSure = last && before && uidOf(last) === uidOf(before) && term.slot(CONTROLLER)!.started;
+      for (const attachment of term.views.all<VolumeAttachment>(ATTACHMENTS)) {
+        const { nodeName, source } = attachment.spec;
+        if (nodeName !== name) continue;
+        const isUnmounted =
+          isSure && !versions.some((node) => hasMounted(term.views, node, source.persistentVolumeName));
+        if (isUnmounted) abandoned.add(uidOf(attachment));
+        else abandoned.delete(uidOf(attachment));
+      }
     });
     let [changes, lookedAt] = [0, 0];
     for (const resource of [ATTACHMENTS, CLAIMS, VOLUMES, "pods"])
@@ -53,9 +68,12 @@ export const attachmentsFollowPods: ClusterProperty = {
     });
     term.judge(
       CONTROLLER,
-      (request, sync) => whyWrong(term, request, unneededSince, deletedNodes) ?? whyUnverified(term, request, sync),
+      (request, sync) =>
+        whyWrong(term, request, unneededSince, deletedNodes) ??
+        whyUnverified(term, request, sync) ??
+        wrongAttacher(term, request),
     );
-    expectInTime(term, CONTROLLER, RESOURCES, () => dutiesOf(term, changes));
+    expectInTime(term, CONTROLLER, RESOURCES, () => dutiesOf(term, changes, abandoned));
   }),
 };
 
@@ -107,7 +125,7 @@ function whyWrong(
   term: Term,
   request: ApiRequest,
   unneededSince: ReadonlyMap<Uid, Micros>,
-  deletedNodes: ReadonlyMap<string, Node>,
+  deletedNodes: ReadonlyMap<string, readonly Node[]>,
 ): string | null {
   const { views } = term;
   if (request.verb === "create") {
@@ -127,10 +145,22 @@ function whyWrong(
   // The last status of a deleted node counts.
   const { nodeName, source } = attachment.spec;
   const last = views.get<Node>("nodes", nodeName) === undefined ? deletedNodes.get(nodeName) : undefined;
-  if (last !== undefined && !hasMounted(views, last, source.persistentVolumeName)) return null;
+  if (last?.some((node) => !hasMounted(views, node, source.persistentVolumeName))) return null;
   const waitedUs = term.nowUs - (unneededSince.get(uidOf(attachment)) ?? term.nowUs);
   if (waitedUs >= detachWaitOf(term, attachment)) return null;
   return `${detaches}, which may still have it mounted, ${Math.round(waitedUs / 1_000)} ms after its last use`;
+}
+
+/** A CSI volume is attached by its driver, unless that needs no attachment (pkg/volume/csi/csi_plugin.go, CanAttach). */
+function wrongAttacher(term: Term, request: ApiRequest): string | null {
+  if (request.verb !== "create") return null;
+  const { attacher, source } = (request.object as VolumeAttachment).spec;
+  const { spec } = term.views.get<Volume>(VOLUMES, source.persistentVolumeName) ?? {};
+  const driver = (spec as { readonly csi?: { readonly driver?: string } } | undefined)?.csi?.driver;
+  if (driver === undefined) return null;
+  const isAttachless = term.setting<readonly string[]>(CONTROLLER, "attachlessDrivers", []).includes(driver);
+  if (attacher === (isAttachless ? NO_ATTACHER : driver)) return null;
+  return `names ${attacher} as the attacher of volume ${source.persistentVolumeName}`;
 }
 
 /** The API must confirm what the cache says of an unmounted volume (verifyVolumeIsSafeToDetach). */
@@ -146,7 +176,7 @@ function whyUnverified({ views }: Term, request: ApiRequest, sync: Sync): string
 }
 
 /** @param version counts what the informers have shown. Any pod may need a volume for a moment, and a wait then begins again. */
-function* dutiesOf(term: Term, version: number): Iterable<Duty> {
+function* dutiesOf(term: Term, version: number, abandoned: ReadonlySet<Uid>): Iterable<Duty> {
   const { views } = term;
   for (const attachment of views.all<VolumeAttachment>(ATTACHMENTS)) {
     const { attacher, nodeName, source } = attachment.spec;
@@ -154,8 +184,10 @@ function* dutiesOf(term: Term, version: number): Iterable<Duty> {
     const driverUs = (setting: string) => (attacher === NO_ATTACHER ? 0 : term.setting(CONTROLLER, setting, 5_000_000));
     const what = `detached volume ${name} from ${nodeName}`;
     if (isDeleting(attachment)) yield { what, version, withinUs: driverUs("detachUs") };
-    else if (!isNeeded(views, attachment)) yield { what, version, withinUs: detachWaitOf(term, attachment) };
-    else if (attachment.status?.attached !== true && attachmentsOf(views, name).length === 1)
+    else if (!isNeeded(views, attachment)) {
+      const withinUs = abandoned.has(uidOf(attachment)) ? 0 : detachWaitOf(term, attachment);
+      yield withinUs === 0 ? { what } : { what, version, withinUs };
+    } else if (attachment.status?.attached !== true && attachmentsOf(views, name).length === 1)
       yield { what: `finished attaching volume ${name} to ${nodeName}`, version, withinUs: driverUs("attachUs") };
   }
   for (const volume of views.all<Volume>(VOLUMES)) {

@@ -1,9 +1,9 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ResourceName } from "../../../models/machinery/api.ts";
-import type { Namespace, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Namespace, Pod } from "../../../models/machinery/kinds/index.ts";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, isTrue, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { conditionOf, isDeleting, isTrue, keyOf, same, uidOf } from "../../cluster/objects.ts";
 import { type Duty, expectInTime } from "./duties.ts";
 import { isSuccess, type Sync } from "./sync.ts";
 import { eachTerm, type Term } from "./terms.ts";
@@ -51,7 +51,7 @@ export const namespacesEmptyInOrder: ClusterProperty = {
       const withinUs = Math.max(graceUs, (longestSeconds / 2 + 1) * 1_000_000);
       for (const namespace of term.views.all<Namespace>("namespaces")) {
         const isHeld = isDeleting(namespace) && namespace.spec?.finalizers?.includes(FINALIZER) === true;
-        const duty = isHeld ? nextStep(term, namespace.metadata.name, resources) : null;
+        const duty = isHeld ? nextStep(term, namespace, resources) : null;
         if (duty !== null) yield { what: duty.what, version: `${uidOf(namespace)} ${duty.version}`, withinUs };
       }
     });
@@ -59,7 +59,8 @@ export const namespacesEmptyInOrder: ClusterProperty = {
 };
 
 /** The next thing that is due in a terminating namespace; null: it waits for objects that are being deleted. */
-function nextStep({ ledger }: Term, namespace: string, resources: readonly ResourceName[]): Duty | null {
+function nextStep({ ledger }: Term, { metadata, status }: Namespace, resources: readonly ResourceName[]): Duty | null {
+  const namespace = metadata.name;
   const inside = (resource: ResourceName) =>
     [...ledger.all(resource).values()].filter(({ object }) => object.metadata.namespace === namespace);
   const left = inside("pods").length > 0 ? inside("pods") : resources.flatMap(inside);
@@ -70,7 +71,9 @@ function nextStep({ ledger }: Term, namespace: string, resources: readonly Resou
   const version = Math.max(0, ...resources.flatMap(lastChange));
   if (left.length === 0) return { what: `finalized the empty namespace ${namespace}`, version };
   const kept = left.find(({ object }) => !isDeleting(object));
-  return kept === undefined ? null : { what: `deleted ${kept.resource} ${kept.key} with its namespace`, version };
+  if (kept !== undefined) return { what: `deleted ${kept.resource} ${kept.key} with its namespace`, version };
+  const isReported = isTrue(status?.conditions, "NamespaceContentRemaining");
+  return isReported ? null : { what: `reported what remains in namespace ${namespace}`, version };
 }
 
 /** Judges the finalization of a namespace, and its conditions, by the lists that the sync has made. */
@@ -88,12 +91,33 @@ function whyUntrue(request: ApiRequest & { verb: "update" }, sync: Sync, all: re
   }
   if (lists.length === 0) return null;
   const hasFailed = sync.exchanges.some(({ request: r, response }) => r.namespace === name && !isSuccess(response));
-  const facts = [
-    ["NamespaceDeletionDiscoveryFailure", false],
-    ["NamespaceDeletionContentFailure", hasFailed],
-    ["NamespaceContentRemaining", left.length > 0],
-    ["NamespaceFinalizersRemaining", left.some(({ metadata }) => (metadata.finalizers ?? []).length > 0)],
+  for (const [type, holds, reason] of conditionsFor(left, hasFailed)) {
+    const condition = conditionOf(status?.conditions, type);
+    const reports = `reports ${type} of namespace ${name}`;
+    if (condition?.status !== (holds ? "True" : "False")) return `${reports} as ${condition?.status ?? "absent"}`;
+    if (condition.reason !== reason) return `${reports} with the reason ${condition.reason}`;
+  }
+  const counted = (type: string) =>
+    conditionOf(status?.conditions, type)?.message?.match(/\d+(?= resource instances)/g);
+  const sumOf = (type: string) => (counted(type) ?? []).reduce((sum: number, count) => sum + Number(count), 0);
+  if (sumOf("NamespaceContentRemaining") !== left.length) return `miscounts the objects in namespace ${name}`;
+  return sumOf("NamespaceFinalizersRemaining") === finalizersOf(left).length
+    ? null
+    : `miscounts the finalizers in namespace ${name}`;
+}
+
+function finalizersOf(objects: readonly KubeObject[]): readonly string[] {
+  return objects.flatMap(({ metadata }) => metadata.finalizers ?? []);
+}
+
+/** The type of each condition, whether it holds, and its reason (deletion/status_condition_utils.go). */
+function conditionsFor(left: readonly KubeObject[], hasFailed: boolean) {
+  const [remains, isHeld] = [left.length > 0, finalizersOf(left).length > 0];
+  return [
+    ["NamespaceDeletionContentFailure", hasFailed, hasFailed ? "ContentDeletionFailed" : "ContentDeleted"],
+    ["NamespaceContentRemaining", remains, remains ? "SomeResourcesRemain" : "ContentRemoved"],
+    ["NamespaceFinalizersRemaining", isHeld, isHeld ? "SomeFinalizersRemain" : "ContentHasNoFinalizers"],
+    ["NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered"],
+    ["NamespaceDeletionGroupVersionParsingFailure", false, "ParsedGroupVersions"],
   ] as const;
-  const wrong = facts.find(([type, holds]) => isTrue(status?.conditions, type) !== holds);
-  return wrong === undefined ? null : `reports ${wrong[0]} of namespace ${name} as ${wrong[1] ? "False" : "True"}`;
 }

@@ -65,6 +65,12 @@ describe("pod-readiness-follows-nodes", () => {
     expect(marks(story())).toBe("marks pod default/web as not ready, but its node a is ready");
   });
 
+  test("a pod that is ready again is not marked again while its node stays as it is", () => {
+    const failed = () => story().put(nodeOf("a", "False")).asks("update", unready).after(1).put(unready, pod).after(3);
+    expect(marks(failed())).toMatch(/has not changed, and has no new pod$/);
+    expect(marks(failed().put(podOf("new", { node: "a" })))).toBeNull();
+  });
+
   test("violated when they stay ready", () => {
     expect(story().put(nodeOf("a", "False")).after(5).violated).toMatch(/^has not marked pod default\/web/);
   });

@@ -103,13 +103,24 @@ describe("namespaces-empty-in-order", () => {
   });
 
   test("its conditions say whether a request has failed", () => {
-    const conditions = [{ type: "NamespaceDeletionContentFailure", status: "True" }];
+    const conditions = [
+      { type: "NamespaceDeletionContentFailure", status: "True", reason: "ContentDeletionFailed" },
+      { type: "NamespaceContentRemaining", status: "False", reason: "ContentRemoved" },
+      { type: "NamespaceFinalizersRemaining", status: "False", reason: "ContentHasNoFinalizers" },
+      { type: "NamespaceDeletionDiscoveryFailure", status: "False", reason: "ResourcesDiscovered" },
+      { type: "NamespaceDeletionGroupVersionParsingFailure", status: "False", reason: "ParsedGroupVersions" },
+    ];
     const reports = (run: TermStory) =>
       run.asks("update", { ...namespace, status: { conditions } }, { subresource: "status" }).violated;
     const failure = { kind: "status", status: { status: "Failure", reason: "InternalError" } };
     const read = () => story(5).asks("get", namespace);
     expect(reports(read().asks("list", owner, { resource: "pods", namespace: "team" }, failure))).toBeNull();
     expect(reports(read().lists("pods", "team", []))).toMatch(/ContentFailure of namespace team as True/);
+  });
+
+  test("it must report objects that remain", () => {
+    const held = withMeta(deleting(owner, "example.com/hold"), { namespace: "team" });
+    expect(story(0).put(held).after(15).violated).toMatch(/^has not reported what remains in namespace team/);
   });
 
   test("it is finalized in time, after every resource was found empty", () => {

@@ -3,7 +3,7 @@ import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isReady, keyOf, uidOf } from "../../cluster/objects.ts";
 import { expectInTime } from "./duties.ts";
-import { NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, readinessOf } from "./node-health.ts";
+import { NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, type Readiness, readinessOf } from "./node-health.ts";
 import { isSuccess, type Sync } from "./sync.ts";
 import { eachTerm, type Term } from "./terms.ts";
 
@@ -12,18 +12,21 @@ export const podReadinessFollowsNodes: ClusterProperty = {
   id: "workloads/lifecycle/pod-readiness-follows-nodes",
   kind: "always",
   summary:
-    "Pods are marked as not ready when their node fails or falls silent, or a new leader finds it so; those of healthy nodes never.",
+    "Pods are marked as not ready when their node fails or falls silent, or a new leader finds it so; not again while it stays so, and those of healthy nodes never.",
   source:
     "kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, monitorNodeHealth, processPod; kubernetes#112733",
   monitor: eachTerm((term) => {
     const health = nodeHealthOf(term);
+    const hasCause = followCauses(term, health);
     term.judge(NODE_LIFECYCLE, (request, sync) => {
       if (request.verb !== "update" || request.resource !== "pods") return null;
       const pod = request.object as Pod;
       const { nodeName = "" } = pod.spec;
       if (isReady(pod)) return `writes the status of pod ${keyOf(pod)} on ${nodeName}, and leaves it ready`;
-      if (!sync.isFirstRequest || health.mayBe(nodeName, "False", "Unknown")) return null;
-      return `marks pod ${keyOf(pod)} as not ready, but its node ${nodeName} is ready`;
+      if (!sync.isFirstRequest) return null;
+      const marks = `marks pod ${keyOf(pod)} as not ready, but its node ${nodeName}`;
+      if (!health.mayBe(nodeName, "False", "Unknown")) return `${marks} is ready`;
+      return sync.isRetry || hasCause(nodeName) ? null : `${marks} has not changed, and has no new pod`;
     });
     const unmarked = followUnmarkedPods(term, health);
     expectInTime(term, NODE_LIFECYCLE, ["nodes", "pods"], function* () {
@@ -37,6 +40,33 @@ export const podReadinessFollowsNodes: ClusterProperty = {
     });
   }),
 };
+
+const STATES: readonly Readiness[] = ["True", "False", "Unknown", "none"];
+
+/** Returns whether something has happened recently for which the controller may mark the pods of a node. */
+function followCauses(term: Term, health: NodeHealth): (node: string) => boolean {
+  /** By node: when it last got a pod, or was new. */
+  const changedAt = new Map<string, Micros>();
+  term.onSeen<Pod>("pods", (_key, before, after) => {
+    const nodeName = after?.spec.nodeName;
+    if (nodeName !== undefined && before?.spec.nodeName !== nodeName) changedAt.set(nodeName, term.awakeUs);
+  });
+  term.onSeen("nodes", (name, before, after) => {
+    if (before?.metadata.uid !== after?.metadata.uid) changedAt.set(name, term.awakeUs);
+  });
+  // An answer may lead to more work, long after its cause.
+  let [isBusy, busyAt] = [true, 0];
+  term.onStep(() => {
+    if (isBusy) busyAt = term.awakeUs;
+    isBusy = !term.isIdle(NODE_LIFECYCLE);
+  });
+  return (node) =>
+    busyAt === term.awakeUs ||
+    term.awakeUs - (changedAt.get(node) ?? 0) <= 2 * health.periodUs ||
+    STATES.filter((state) => health.mayBe(node, state)).length > 1 ||
+    !health.knowsZones(node) ||
+    health.mayBeFullDisruption();
+}
 
 /** A pod that was ready when its node failed, and has been ready since. */
 interface Unmarked {

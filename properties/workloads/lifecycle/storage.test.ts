@@ -92,6 +92,12 @@ describe("attachments-follow-pods", () => {
     expect(detaches("True", 20)).toMatch(/may still have it mounted/);
   });
 
+  test("a disk leaves a deleted node at once, unless the node had it mounted", () => {
+    const without = (node: Loose) => story(node).putTogether(attachment).remove(node).after(5).violated;
+    expect(without(nodeOf("a", "Unknown"))).toMatch(/^has not detached volume of-2Gi from a/);
+    expect(without(mounting("Unknown"))).toBeNull();
+  });
+
   test("an unmounted disk is detached when the API has confirmed that", () => {
     const node = nodeOf("a", "True");
     const detaches = (run: TermStory) => run.asks("delete", attachment).violated;
