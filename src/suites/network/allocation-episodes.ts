@@ -98,6 +98,33 @@ export const blockPatchFails: EpisodeGenerator<NetworkEpisodeContext> = (context
   });
 
 /**
+ * A Node without a kubelet is deleted while a request about its block is held up, perhaps until it times out. Another
+ * Node may take its name for a while.
+ */
+export const transientNode: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 12_000, 4000),
+    heldMs: fc.constantFrom(500, 4500),
+    staysMs: fc.constantFrom(100, 100, 4200),
+    isReplaced: fc.boolean(),
+    holdsReads: fc.boolean(),
+  }).map(({ atMs, heldMs, staysMs, isReplaced, holdsReads }) => {
+    const node = { apiVersion: "v1", kind: "Node", metadata: { name: "transient" } };
+    const life = (fromMs: number, forMs: number) => [
+      create(fromMs, 2, node),
+      kubectl.delete(fromMs + forMs, 2, objectRef("nodes", "", "transient")),
+    ];
+    const hold = (name: string, durationMs: number) =>
+      context.cast.apiServers.map(
+        (to): Fault => ({ kind: "clog", atMs, durationMs, from: "managerLeader", to, messages: [name] }),
+      );
+    return {
+      faults: [...hold("apiCall patch nodes", heldMs), ...(holdsReads ? hold("apiCall get nodes", heldMs + 300) : [])],
+      workload: [...life(atMs + 1, staysMs), ...(isReplaced ? life(atMs + 1 + staysMs, 1500) : [])],
+    };
+  });
+
+/**
  * A node joins late, or is deleted and registers again, while another controller manager takes over and has to learn
  * which node has which block of addresses. While a node is missing, a pod behind the services is replaced.
  */

@@ -13,7 +13,13 @@ import {
   session,
 } from "../kubernetes/episode.ts";
 import { episodeGenerator, outage } from "../shared/episode.ts";
-import { blockPatchFails, competingServices, nodeJoinsLate, serviceChurn } from "./allocation-episodes.ts";
+import {
+  blockPatchFails,
+  competingServices,
+  nodeJoinsLate,
+  serviceChurn,
+  transientNode,
+} from "./allocation-episodes.ts";
 import { foreignSliceManifest } from "./manual-slices.ts";
 import { type NetworkEpisodeContext, PORT_BY_PROTOCOL, type ServicePlan, serviceManifest } from "./services.ts";
 
@@ -266,6 +272,7 @@ const KINDS = {
   nodeComesLate: nodeJoinsLate,
   blockPatchFails,
   zoneChanges,
+  transientNode,
 } as const satisfies Record<string, EpisodeGenerator<NetworkEpisodeContext>>;
 
 export type NetworkEpisodeKind = keyof typeof KINDS;

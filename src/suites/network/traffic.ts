@@ -48,13 +48,15 @@ export function trafficFor(context: NetworkEpisodeContext): Arbitrary<TrafficPla
         fc.tuple(...fromNodes),
         some(plansOf(externalTrafficPlans), 5),
         some(lookupsFor(context), 8),
+        some(oddLookupsFor(context), 6),
       )
-      .map(([named, external, fromOutside, lookups]) => ({
+      .map(([named, external, fromOutside, lookups, odd]) => ({
         onNodes: [...named.slice(0, 1), ...named.slice(1).map(short(8)), ...external.flat().map(short(4))],
         outside: [
           ...fromOutside.slice(0, 1),
           ...fromOutside.slice(1).map(short(14)),
           ...lookups.map(lookupPlan).map(short(6)),
+          ...odd.map((lookup, i) => short(2)(lookupPlan(lookup, lookups.length + i))),
         ],
       }));
   });
@@ -77,6 +79,27 @@ function lookupPlan(lookup: Lookup, i: number): TrafficPlanSpec {
     times: 0,
     requestsPerFlow: 1,
   };
+}
+
+/** Names that are written in another way, that nearly exist, or that are outside of the cluster's domain. */
+function oddLookupsFor({ services, backends }: NetworkEpisodeContext): readonly Lookup[] {
+  const [{ name }] = services as [ServicePlan];
+  const inDomain = (type: Lookup["type"], fronts: readonly string[]) =>
+    fronts.map((front): Lookup => ({ type, name: `${front}.cluster.local` }));
+  return [
+    ...inDomain("A", ["svc", "default.svc", `${name}.default.other`, `${name}.default.pod`, "10-0-0-1.x.default.pod"]),
+    ...inDomain("A", [`a.b.host-0.${MANUAL_SERVICE}.default.svc`, `x.metrics-${backends[0]!.name}.default.svc`]),
+    ...[name, MANUAL_SERVICE].flatMap((one) =>
+      inDomain(
+        "SRV",
+        ["_udp._udp", "_tcp._udp", "_tcp.xtcp", "host-0"].map((front) => `${front}.${one}.default.svc`),
+      ),
+    ),
+    ...inDomain("A", [`_tcp._tcp.${name}.default.svc`]),
+    { type: "A", name: `${name.toUpperCase()}.default.svc.cluster.local.` },
+    { type: "A", name: `${name}.default.svc.example.com` },
+    { type: "PTR", name: "0.96.10.in-addr.arpa" },
+  ];
 }
 
 function lookupsFor({ services, backends, podAddresses = [] }: NetworkEpisodeContext): readonly Lookup[] {

@@ -7,6 +7,7 @@ import { episodeStart, kubectl, objectRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
 import { IMAGES } from "../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable, SERVING_KINDS } from "./feature.ts";
+import { mirroredEndpoints } from "./services-endpoints.ts";
 
 const SINGLE_STACK = { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" };
 
@@ -15,6 +16,7 @@ function serviceSpecs(index: number): readonly object[] {
   return [
     SINGLE_STACK,
     { clusterIP: "None", clusterIPs: ["None"] },
+    { clusterIP: "None", ports: null },
     { type: "LoadBalancer", allocateLoadBalancerNodePorts: false },
     { type: "LoadBalancer", loadBalancerClass: "example.com/other" },
     { type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort: 30_050 + index },
@@ -34,6 +36,7 @@ const ENDPOINT_SPECS: readonly object[] = [
   { trafficDistribution: "PreferSameNode" },
   { ports: [{ name: "web", port: 80, targetPort: 8080 }] },
   { ports: [{ name: "web", port: 80, targetPort: "metrics" }] },
+  { ports: [{ name: "web", port: 80, appProtocol: "http" }] },
 ];
 
 /** Changes that the slices of a service must follow. Each begins at a time, and has a second step after a while. */
@@ -56,6 +59,7 @@ const SERVICE_CHANGES = {
     kubectl.apply(at[0], 0, [serviceOf(plan, service.name, {})]),
     kubectl.label(at[1], 0, service, { changed: "again" }),
   ],
+  endpointsDeleted: (at, service) => [kubectl.delete(at[0], 0, { ...service, resource: "endpoints" })],
   sliceEdited: (at, { name, namespace }) => [
     kubectl.patch(at[0], 0, objectRef("endpointslices", namespace, `${name}-*`), {
       endpoints: [{ addresses: ["192.0.2.1"] }],
@@ -126,6 +130,7 @@ export const SERVICE_FEATURES: FeatureTable = {
       }));
     },
   },
+  mirroredEndpoints: { forCluster: mirroredEndpoints },
   smallSlices: {
     forCluster: () =>
       fc

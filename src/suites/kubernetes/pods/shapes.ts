@@ -95,11 +95,11 @@ const admission = fc.oneof(
 
 /**
  * Generates any pod that a kubelet may be given. `moreImages` must have behaviours in the run. A pod with everything
- * seldom gets as far as its probes, so half of the pods are small, and fail in one way.
+ * seldom gets as far as its probes, so most pods are small, and fail in one way.
  */
 export function podShape(moreImages: readonly string[]): Arbitrary<PodShape> {
   const any = anyPod(moreImages);
-  return fc.oneof(any, any, any, probedPod, probedPod, crashingPod);
+  return fc.oneof(any, any, any, probedPod, probedPod, crashingPod, mixedPod);
 }
 
 /** A main container, or a sidecar beside one. */
@@ -144,6 +144,35 @@ const crashingPod: Arbitrary<PodShape> = fc.record({
     ),
   ),
 });
+
+/** Its containers soon end, and have policies of their own: one restarts while another must stay down. */
+const mixedPod: Arbitrary<PodShape> = fc
+  .tuple(
+    fc.constantFrom(job, failingJob),
+    fc.constantFrom(flaky, flaky, failingJob),
+    fc.constantFrom("Always", "OnFailure"),
+    policy,
+  )
+  .chain(([once, again, own, restartPolicy]) =>
+    fc
+      .shuffledSubarray(
+        [
+          { image: once, restartPolicy: "Never" },
+          { image: again, restartPolicy: own },
+        ],
+        { minLength: 2 },
+      )
+      .map(([first, second]) => ({
+        spec: {
+          restartPolicy,
+          terminationGracePeriodSeconds: 2,
+          containers: [
+            { name: "main", ...first },
+            { name: "main-2", ...second },
+          ],
+        },
+      })),
+  );
 
 function anyPod(moreImages: readonly string[]): Arbitrary<PodShape> {
   const image = fc.constantFrom(...USUAL_IMAGES, ...moreImages);

@@ -21,6 +21,17 @@ const CONTENTS: readonly (readonly [resource: string, manifest: ManifestSpec])[]
   ["leases", { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: {} }],
 ];
 
+/** Settings of the namespace controller: the resources that optional controllers fill. */
+export const OTHER_CONTENTS = { customResources: ["serviceaccounts", "endpoints"] };
+
+/** Requests that are held up until the controller manager has given them up. */
+const failingRequest = fc.constantFrom(
+  "list pods",
+  "list secrets",
+  "deletecollection pods",
+  "deletecollection configmaps",
+);
+
 function namespaceWith(finalizers: readonly string[]): ManifestSpec {
   return { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE }, spec: { finalizers } };
 }
@@ -42,8 +53,9 @@ export const NAMESPACE_FEATURES: FeatureTable = {
           finalizers: weighted<readonly string[]>([7, ["kubernetes"]], [1, [HOLD, "kubernetes"]]),
           isCustom: fc.boolean(),
           finalizerEstimateSeconds: fc.constantFrom(1, 4),
+          failing: fc.option(failingRequest, { freq: 2 }),
         })
-        .map(({ atMs, contents, held, heldMs, lateMs, finalizers, isCustom, finalizerEstimateSeconds }) => {
+        .map(({ atMs, contents, held, heldMs, lateMs, finalizers, isCustom, finalizerEstimateSeconds, failing }) => {
           const namespace = namespaceWith(finalizers);
           const objects = contents.map(([resource, manifest]) =>
             held.includes(resource) ? { ...manifest, metadata: { ...metadata, finalizers: [HOLD] } } : manifest,
@@ -53,7 +65,15 @@ export const NAMESPACE_FEATURES: FeatureTable = {
             : [];
           const late = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "late" } };
           const releasedAt = Math.min(context.chaosMs, atMs + heldMs);
+          const clog = {
+            kind: "clog",
+            atMs,
+            durationMs: 6000,
+            from: "managerLeader",
+            messages: [`apiCall ${failing}`],
+          } as const;
           return {
+            faults: failing === null ? [] : context.cast.apiServers.map((to) => ({ ...clog, to })),
             objects: [namespace, ...objects, ...custom],
             system: controllerSettings({ namespace: { finalizerEstimateSeconds, discovers: isCustom } }),
             workload: [
@@ -82,7 +102,7 @@ export const NAMESPACE_FEATURES: FeatureTable = {
       const system = controllerSettings({
         serviceaccount: {},
         "root-ca-certificate-publisher": { authority: "certificate" },
-        namespace: { customResources: ["serviceaccounts"] },
+        namespace: OTHER_CONTENTS,
       });
       // Each change stands alone for a while, because the next one may cause its repair.
       return fc

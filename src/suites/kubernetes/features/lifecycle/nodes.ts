@@ -98,7 +98,7 @@ function unscheduledPod(context: FeatureContext, name: string): Arbitrary<Cluste
 function podOfAbsentNode(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
   const { cast, chaosMs, graceMs } = context;
   const node = { apiVersion: "v1", kind: "Node", metadata: { name: "absent" } };
-  return fc.tuple(episodeStart(context, 2 * graceMs), weighted([2, false], [1, true])).map(([atMs, comes]) => {
+  return fc.tuple(episodeStart(context, 2 * graceMs), fc.boolean()).map(([atMs, comes]) => {
     const creation = kubectl.apply(atMs, SESSION, [barePod({ name }, { nodeName: "absent" })]);
     if (!comes) return { workload: [creation] };
     const comesAt = atMs + graceMs;

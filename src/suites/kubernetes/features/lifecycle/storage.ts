@@ -26,6 +26,7 @@ const attachSettings = fc
     unmountUs: fc.constantFrom(1_000_000, 3_000_000, 10_000_000, 40_000_000),
     attachUs: fc.constantFrom(100_000, 500_000, 2_000_000),
     detachUs: fc.constantFrom(100_000, 500_000, 2_000_000),
+    attachlessDrivers: weighted<readonly string[]>([7, []], [1, [DRIVER]]),
   })
   .map((settings) => controllerSettings({ "persistentvolume-attach-detach": settings }));
 
@@ -166,12 +167,28 @@ function poolClass(context: FeatureContext, name: string, provisioner: string, v
     );
 }
 
+/** A node shuts down, and is deleted. Just before, it gets a pod whose disk is attached, but never mounted. */
+function retiredNode({ graceMs }: FeatureContext, node: string, atMs: number): ClusterPart {
+  const resources = { requests: { storage: "1Gi" } };
+  const visitor = podWith("disk-user-3", "unmounted", { nodeName: node }, IMAGES.v1);
+  return {
+    objects: [claimOf("unmounted", { storageClassName: "shared-disk", accessModes: ["ReadWriteOnce"], resources })],
+    faults: [outage("crash", { atMs }, node, 2 * graceMs)],
+    workload: [
+      ...create(visitor)(atMs + 100),
+      ...remove(objectRef("nodes", "", node))(atMs + 3000),
+      { ...kubectl.delete(atMs + 3500, SESSION, objectRef("pods", "default", "disk-user-3")), gracePeriodSeconds: 0 },
+    ],
+  };
+}
+
 /** What happens to the node that has a disk, before its pod is deleted. */
 function nodeLoss(context: FeatureContext, node: string, atMs: number): Arbitrary<ClusterPart> {
   return weighted<ClusterPart>(
     [3, {}],
     [3, { faults: [outage("partition", { atMs }, node, 2 * context.graceMs)] }],
     [1, outOfService(context, node, atMs, context.graceMs)],
+    [3, retiredNode(context, node, atMs)],
   );
 }
 
@@ -190,11 +207,11 @@ function diskHandover(context: FeatureContext, claim: string, [first, second]: r
         next: weighted<string | undefined>([4, nodes[(at + 1) % nodes.length]], [1, undefined]),
         wantedMs: fc.constantFrom(-3000, -3000, 0, 1000),
       })
-      .map(({ loss: { faults = [], workload = [] }, isForced, image, next, wantedMs }): ClusterPart => {
+      .map(({ loss: { objects = [], faults = [], workload = [] }, isForced, image, next, wantedMs }): ClusterPart => {
         const deletedAt = atMs + (faults.length > 0 ? graceMs : 0);
         const deletion = kubectl.delete(deletedAt, SESSION, objectRef("pods", "default", first));
         return {
-          objects: [user(first, nodes[at], image)],
+          objects: [...objects, user(first, nodes[at], image)],
           faults,
           workload: [
             ...workload,
