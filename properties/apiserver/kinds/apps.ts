@@ -22,6 +22,7 @@ import {
   flag,
   immutable,
   isZero,
+  main,
   manifest,
   oneOf,
   partsOfCount,
@@ -163,7 +164,7 @@ export const DAEMON_SET: KindRules = {
 const retention = withDefault(oneOf("Delete", "Retain"), "Retain");
 const claimTemplate = { metadata: { name: "data" }, spec: claimSpec.sample };
 const mounting = {
-  template: { spec: { containers: [{ name: "a", image: "a:1", volumeMounts: [{ name: "data", mountPath: "/a" }] }] } },
+  template: { spec: { containers: [{ ...main, volumeMounts: [{ name: "data", mountPath: "/a" }] }] } },
 };
 
 const MUTABLE = [

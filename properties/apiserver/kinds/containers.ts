@@ -24,6 +24,7 @@ import {
   dnsLabel,
   isQualified,
   long,
+  main,
   needing,
   notEmpty,
   oneOf,
@@ -228,7 +229,7 @@ const isLatest = ({ image = "" }: Value) => !image.includes("@") && !/:(?!latest
 
 /** The sample has a restart policy, without which no restart rule is valid. */
 export const container: Shape = object(
-  { name: "a", image: "a:1", restartPolicy: "Never" },
+  { ...main, restartPolicy: "Never" },
   {
     name: required(briefly(dnsLabel, "a.b", "-a", long(63), long(64))),
     image: required(

@@ -1,12 +1,10 @@
 /** A custom resource whose schema has each kind of constraint (kubernetes tasks, Extend the Kubernetes API with CustomResourceDefinitions). */
 
-import { completedBy, satisfies } from "./schemas.ts";
+import { completedBy, listOf, objectWith, satisfies } from "./schemas.ts";
 import { type KindRules, rule, type Shape, type Value } from "./shape.ts";
 import { manifest, subdomain } from "./values.ts";
 
 const [integer, string] = [{ type: "integer" }, { type: "string" }];
-const objectWith = (properties: object, more: object = {}) => ({ type: "object", properties, ...more });
-const listOf = (items: object, more: object = {}) => ({ type: "array", items, ...more });
 const [positive, even] = [{ minimum: 1 }, { multipleOf: 2 }];
 
 /** The fields of the spec, each with its schema and its examples. */

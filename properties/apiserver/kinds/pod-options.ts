@@ -17,6 +17,7 @@ import {
   flag,
   isSubdomain,
   long,
+  main,
   needing,
   oneOf,
   sizeOf,
@@ -84,7 +85,6 @@ export const OPTION_FIELDS: Readonly<Record<string, Shape>> = {
   ),
 };
 
-const main = { name: "a", image: "a:1" };
 const claiming = (...claims: readonly object[]) => ({
   resourceClaims: [claim],
   containers: [{ ...main, resources: { claims } }],

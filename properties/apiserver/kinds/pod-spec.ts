@@ -22,6 +22,7 @@ import {
   between,
   dnsLabel,
   flag,
+  main,
   notEmpty,
   oneOf,
   qualifiedName,
@@ -33,7 +34,6 @@ import {
 } from "./values.ts";
 import { VOLUME_RULES, volume } from "./volumes.ts";
 
-const main = { name: "a", image: "a:1" };
 const other = { name: "b", image: "a:1" };
 const onPort = (one: object, more: object = {}) => ({ ...one, ports: [{ containerPort: 80, hostPort: 80, ...more }] });
 

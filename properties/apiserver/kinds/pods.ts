@@ -5,8 +5,9 @@ import { containersOf, restartsAfter } from "../../cluster/containers.ts";
 import { podAffinityTermsOf, same } from "../../cluster/objects.ts";
 import { ANNOTATION_RULES } from "./pod-options.ts";
 import { podSpec } from "./pod-spec.ts";
+import { exists, REQUIRED } from "./scheduling.ts";
 import { extended, type KindRules, prepared, rule, type Shape, type Value } from "./shape.ts";
-import { sizeOf, subdomain, withSpec } from "./values.ts";
+import { main, sizeOf, subdomain, withSpec } from "./values.ts";
 
 /** The defaults that a pod has and its template has not, with those of admission that need no other object. */
 function withDefaultsOfPod(spec: Value): Value {
@@ -66,8 +67,6 @@ const spreadBy = (key: string) => ({
   },
 });
 
-const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
-const exists = (key: string) => ({ key, operator: "Exists" });
 const placedBy = (...nodeSelectorTerms: readonly object[]) => ({
   spec: { affinity: { nodeAffinity: { [REQUIRED]: { nodeSelectorTerms } } } },
 });
@@ -94,7 +93,6 @@ function fixedPartOf(spec: Value, isGated: boolean): object {
   };
 }
 
-const main = { name: "a", image: "a:1" };
 const gate = { name: "example.com/hold" };
 const toleration = { key: "a", effect: "NoExecute", tolerationSeconds: 1 };
 /** The container of the subject, and that of generated workloads. */
@@ -140,7 +138,7 @@ export const POD: KindRules = {
       () => true,
       ...[{}, { cpu: "500m" }].map((requests) => ({
         spec: {
-          containers: [{ name: "a", image: "a:1", resources: { requests, limits: { cpu: "1", memory: "1Mi" } } }],
+          containers: [{ ...main, resources: { requests, limits: { cpu: "1", memory: "1Mi" } } }],
         },
       })),
       { status: { phase: "Running" } },

@@ -70,7 +70,7 @@ export const nodeSelector: Shape = object(
 );
 
 const withApp = { labelSelector: labelSelector.sample };
-const requirementOf = (key: string) => ({ key, operator: "Exists" });
+export const exists = (key: string) => ({ key, operator: "Exists" });
 
 /** The rules for the label keys of a term or a constraint. */
 function withLabelKeys(shape: Shape): Shape {
@@ -88,7 +88,7 @@ function withLabelKeys(shape: Shape): Shape {
       ({ labelSelector = {}, matchLabelKeys = [], mismatchLabelKeys = [] }) =>
         !matchLabelKeys.some((key: string) => mismatchLabelKeys.includes(key) || isRepeated(labelSelector, key)),
       ...["app", "b"].map((key) => ({
-        labelSelector: { matchExpressions: [requirementOf(key)] },
+        labelSelector: { matchExpressions: [exists(key)] },
         matchLabelKeys: [key],
       })),
     ),
@@ -120,7 +120,7 @@ function preferred(name: string, term: Shape): Shape {
   return list(object({ weight: 1, [name]: term.sample }, { weight: required(between(1, 100)), [name]: term }));
 }
 
-const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+export const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 
 const podAffinity = object(

@@ -6,6 +6,9 @@ import { flawOf } from "./judge.ts";
 import type { Value } from "./shape.ts";
 import { isAddress, isDnsLabel, isQualified, pathSegment, sizeOf } from "./values.ts";
 
+export const objectWith = (properties: object, more: object = {}) => ({ type: "object", properties, ...more });
+export const listOf = (items: object, more: object = {}) => ({ type: "array", items, ...more });
+
 function isDate(text: string): boolean {
   const [year = 0, month = 0, day = 0] = /^\d{4}-\d\d-\d\d$/.test(text) ? text.split("-").map(Number) : [];
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);

@@ -9,6 +9,7 @@ import {
   flag,
   isDnsLabel,
   long,
+  main,
   oneOf,
   relativePath,
   statedIn,
@@ -129,7 +130,6 @@ export const podSecurity: Shape = object(
   },
 );
 
-const main = { name: "a", image: "a:1" };
 const secured = (securityContext: object) => ({ containers: [{ ...main, securityContext }] });
 const contextsOf = (spec: Value): readonly Value[] => containersOf(spec).map((one: Value) => one.securityContext ?? {});
 

@@ -2,7 +2,7 @@
 
 import { isObject } from "../../../src/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
-import { completedBy, isResource, satisfies } from "./schemas.ts";
+import { completedBy, isResource, listOf, objectWith, satisfies } from "./schemas.ts";
 import { type Rule, rule, type Shape, type Value } from "./shape.ts";
 import { eachOf, sizeOf } from "./values.ts";
 
@@ -15,9 +15,7 @@ const MAP_TYPE = "x-kubernetes-map-type";
 const TYPES = ["object", "array", "string", "integer", "number", "boolean"];
 
 const [string, integer] = [{ type: "string" }, { type: "integer" }];
-const having = (properties: object, more: object = {}) => ({ type: "object", properties, ...more });
-const field = (a: object) => having({ a });
-const arrayOf = (items: object, more: object = {}) => ({ type: "array", items, ...more });
+const field = (a: object) => objectWith({ a });
 
 const partsOf = ({ items, additionalProperties, properties = {} }: Value): readonly Value[] =>
   [items, additionalProperties, ...Object.values(properties)].filter(isObject);
@@ -103,7 +101,7 @@ function hasValidKeys({ items, [KEYS]: keys = [] }: Value): boolean {
 }
 
 const keyed = (key: object, keys: readonly string[], more: object = { required: ["a"] }) =>
-  arrayOf(having({ a: key }, more), { [LIST_TYPE]: "map", [KEYS]: keys });
+  listOf(objectWith({ a: key }, more), { [LIST_TYPE]: "map", [KEYS]: keys });
 const isAtomic = (node: Value) =>
   node.type === "object" ? node[MAP_TYPE] === "atomic" : (node[LIST_TYPE] ?? "atomic") === "atomic";
 
@@ -143,15 +141,15 @@ const RULES: readonly Rule[] = [
       { type: "number" },
       { type: "boolean" },
     ],
-    ...[arrayOf({}), { type: "object", additionalProperties: {} }],
+    ...[listOf({}), { type: "object", additionalProperties: {} }],
   ),
   everywhere(
     "must give each array one schema of items",
     (node) => node.type !== "array" || isObject(node.items),
     ...[
       { type: "array" },
-      arrayOf(string),
-      arrayOf([string]),
+      listOf(string),
+      listOf([string]),
       { type: "array", [LIST_TYPE]: "map", [KEYS]: ["a"] },
       { type: "array", [LIST_TYPE]: "set" },
     ],
@@ -169,7 +167,7 @@ const RULES: readonly Rule[] = [
   everywhere(
     "must not restrict other fields beside named ones",
     ({ properties, additionalProperties = true }) => sizeOf(properties) === 0 || additionalProperties === true,
-    ...[true, false, string].map((additionalProperties) => having({ a: string }, { additionalProperties })),
+    ...[true, false, string].map((additionalProperties) => objectWith({ a: string }, { additionalProperties })),
     { type: "object", additionalProperties: string },
   ),
   everywhere(
@@ -185,8 +183,8 @@ const RULES: readonly Rule[] = [
     ...["allOf", "anyOf", "oneOf"].flatMap((name) =>
       [string, { minLength: 1 }, { id: "a" }].map((one) => ({ ...string, [name]: [one] })),
     ),
-    ...[{ properties: { a: string } }, { not: string }].map((not) => having({ a: string }, { not })),
-    arrayOf(string, { not: { items: string } }),
+    ...[{ properties: { a: string } }, { not: string }].map((not) => objectWith({ a: string }, { not })),
+    listOf(string, { not: { items: string } }),
     ...[
       [integer, string],
       [string, integer],
@@ -202,7 +200,7 @@ const RULES: readonly Rule[] = [
       (node[MAP_TYPE] === undefined || (node.type === "object" && ["atomic", "granular"].includes(node[MAP_TYPE]))) &&
       (node[LIST_TYPE] === undefined || (node.type === "array" && ["atomic", "set", "map"].includes(node[LIST_TYPE]))),
     ...["atomic", "granular", "other"].map((type) => ({ type: "object", [MAP_TYPE]: type })),
-    ...["atomic", "other"].map((type) => arrayOf(string, { [LIST_TYPE]: type })),
+    ...["atomic", "other"].map((type) => listOf(string, { [LIST_TYPE]: type })),
     ...[MAP_TYPE, LIST_TYPE].flatMap((name) => [string, { [FREE]: true }].map((one) => ({ ...one, [name]: "atomic" }))),
   ),
   everywhere(
@@ -213,15 +211,15 @@ const RULES: readonly Rule[] = [
       { ...string, nullable: true },
       { type: "object" },
       { type: "object", [MAP_TYPE]: "atomic" },
-      arrayOf(string),
-      arrayOf(string, { [LIST_TYPE]: "set" }),
-    ].map((items) => arrayOf(items, { [LIST_TYPE]: "set" })),
+      listOf(string),
+      listOf(string, { [LIST_TYPE]: "set" }),
+    ].map((items) => listOf(items, { [LIST_TYPE]: "set" })),
   ),
   everywhere(
     "must key the lists of type map, and only those, by scalar fields that are always present",
     (node) => (node[LIST_TYPE] === "map" ? hasValidKeys(node) : sizeOf(node[KEYS]) === 0),
     ...[["a"], [], ["b"], ["a", "a"]].map((keys) => keyed(string, keys)),
-    ...[{ type: "object" }, arrayOf(string), { ...string, nullable: true }].map((key) => keyed(key, ["a"])),
+    ...[{ type: "object" }, listOf(string), { ...string, nullable: true }].map((key) => keyed(key, ["a"])),
     ...[string, { ...string, default: "a" }].map((key) => keyed(key, ["a"], {})),
     ...eachOf({ [LIST_TYPE]: "atomic", items: string }).map((more) => ({ ...keyed(string, ["a"]), ...more })),
     { ...keyed(string, ["a"]), [LIST_TYPE]: null },
@@ -239,7 +237,7 @@ const RULES: readonly Rule[] = [
       ...embedded,
       ...more,
     })),
-    ...heads.map((properties) => having(properties, { [EMBEDDED]: true })),
+    ...heads.map((properties) => objectWith(properties, { [EMBEDDED]: true })),
   ),
   rule(
     "must have defaults that are valid and have no unknown fields",
@@ -251,11 +249,11 @@ const RULES: readonly Rule[] = [
       ),
     ...[
       ...[1, 0, "1"].map((value) => ({ ...integer, minimum: 1, default: value })),
-      ...[{ a: "a" }, { a: 1 }, { b: "a" }].map((value) => having({ a: string }, { default: value })),
-      ...["a", 1].map((value) => arrayOf({ ...string, default: value })),
+      ...[{ a: "a" }, { a: 1 }, { b: "a" }].map((value) => objectWith({ a: string }, { default: value })),
+      ...["a", 1].map((value) => listOf({ ...string, default: value })),
       ...[resource, { kind: "A" }].map((value) => ({ ...embedded, default: value })),
     ].map(field),
-    ...[resource, { b: 1 }].map((value) => having({ a: string }, { default: value })),
+    ...[resource, { b: 1 }].map((value) => objectWith({ a: string }, { default: value })),
   ),
   rule(
     "must be an object with named fields at its root",
@@ -271,7 +269,7 @@ const RULES: readonly Rule[] = [
       { type: "object", nullable: true },
       { type: "object", additionalProperties: string },
     ],
-    ...heads.map((properties) => having(properties)),
+    ...heads.map((properties) => objectWith(properties)),
   ),
   rule(
     "must restrict only the name of its metadata, and give its head no defaults",
@@ -292,10 +290,10 @@ const RULES: readonly Rule[] = [
         { name: string, generateName: string },
         { name: string, uid: string },
         { name: { ...string, default: "a" } },
-      ].map((one) => having(one)),
+      ].map((one) => objectWith(one)),
       { type: "object", required: ["name"] },
-    ].map((metadata) => having({ metadata })),
-    having({ kind: { ...string, default: "A" } }),
+    ].map((metadata) => objectWith({ metadata })),
+    objectWith({ kind: { ...string, default: "A" } }),
   ),
   rule(
     "must declare each field that its root constrains",
@@ -303,9 +301,11 @@ const RULES: readonly Rule[] = [
     ...["a", "b"]
       .map((name) => ({ properties: { [name]: { minLength: 1 } } }))
       .flatMap((one) =>
-        [{ not: one }, { allOf: [one] }, { anyOf: [{ oneOf: [one] }] }].map((more) => having({ a: string }, more)),
+        [{ not: one }, { allOf: [one] }, { anyOf: [{ oneOf: [one] }] }].map((more) => objectWith({ a: string }, more)),
       ),
-    ...[string, arrayOf(string)].map((a) => having({ a }, { not: { properties: { a: { items: { minLength: 1 } } } } })),
+    ...[string, listOf(string)].map((a) =>
+      objectWith({ a }, { not: { properties: { a: { items: { minLength: 1 } } } } }),
+    ),
   ),
 ];
 

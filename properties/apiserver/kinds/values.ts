@@ -71,6 +71,9 @@ export const protocol: Shape = oneOf("TCP", "UDP", "SCTP");
 const labels: Shape = map(qualifiedName, labelValue);
 export const someLabels: Shape = briefly(labels, { "a b": "c" });
 
+/** The container of most examples. */
+export const main = { name: "a", image: "a:1" };
+
 export const portOrName: Shape = {
   type: "any",
   sample: 80,

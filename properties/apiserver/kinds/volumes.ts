@@ -22,6 +22,7 @@ import {
   dnsLabel,
   downwardPath,
   flag,
+  main,
   needing,
   oneOf,
   quantity,
@@ -184,7 +185,7 @@ const using = (volumeDevices: readonly object[], volumeMounts: readonly object[]
     claimed("disk"),
     { name: "own", ephemeral: { volumeClaimTemplate: claimTemplate.sample } },
   ],
-  containers: [{ name: "a", image: "a:1", volumeDevices, volumeMounts }],
+  containers: [{ ...main, volumeDevices, volumeMounts }],
 });
 
 function hasOwnDevices({ volumeDevices = [], volumeMounts = [] }: Value): boolean {
