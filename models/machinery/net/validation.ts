@@ -1,5 +1,5 @@
 /** The API's messages about addresses and blocks that it refuses (apimachinery pkg/util/validation/ip.go). */
-import { formatAddress, isIPv4Mapped, parseAddress, parseAddressSloppy } from "./address.ts";
+import { formatAddress, isIPv4Mapped, parseAddress, parseAddressSloppy, unmapped } from "./address.ts";
 import { formatCidr, parseCidrSloppy, parsePrefix } from "./cidr.ts";
 
 const NOT_AN_IP = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
@@ -45,5 +45,15 @@ export function cidrFlaws(value: string): readonly string[] {
   const legacy = legacyCidrFlaws(value);
   if (legacy.length > 0) return legacy;
   const canonical = formatCidr(parseCidrSloppy(value)!.cidr);
+  return canonical === value ? NONE : [`must be in canonical form (${JSON.stringify(canonical)})`];
+}
+
+/** Checks an address with the prefix length of its network, which must have the canonical form (IsValidInterfaceAddress). */
+export function interfaceAddressFlaws(value: string): readonly string[] {
+  const sloppy = parseCidrSloppy(value);
+  if (sloppy === null) return ["must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"];
+  const { address, cidr } = sloppy;
+  const prefix = isIPv4Mapped(address) && cidr.prefix > 32 ? cidr.prefix - 96 : cidr.prefix;
+  const canonical = `${formatAddress(unmapped(address))}/${prefix}`;
   return canonical === value ? NONE : [`must be in canonical form (${JSON.stringify(canonical)})`];
 }

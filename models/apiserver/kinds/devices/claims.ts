@@ -1,6 +1,8 @@
 /** DeviceClasses, ResourceClaims and their templates (kubernetes pkg/apis/resource). `selectors.ts` compiles their CEL. */
+
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { KubeObject, NodeSelector } from "../../../machinery/kinds/index.ts";
+import { interfaceAddressFlaws } from "../../../machinery/net/validation.ts";
 import { type KindRules, specChanged, withMetaForStatus } from "../base.ts";
 import { isExtendedResource, validateConditions, validateDriverName, validateTemplateMeta } from "../common.ts";
 import { type Fields, filled, mappedAt } from "../fill.ts";
@@ -51,10 +53,11 @@ export const RESOURCE_CLAIM_TEMPLATE: KindRules = {
   validateUpdate: immutableFields("spec"),
 };
 
-/** By default, a request is for one device (SetDefaults_ExactDeviceRequest, SetDefaults_DeviceSubRequest). */
+/** By default, a request is for one device, and a toleration compares values (resource/v1, defaults.go and types.go). */
 function requestDefaults(request: Fields): Fields {
   const complete = (part: Fields) => {
-    const typed = filled(part, { allocationMode: "ExactCount" });
+    const tolerant = mappedAt(part, "tolerations.*", (toleration) => filled(toleration, { operator: "Equal" }));
+    const typed = filled(tolerant, { allocationMode: "ExactCount" });
     return typed["allocationMode"] === "ExactCount" ? filled(typed, { count: 1 }) : typed;
   };
   return mappedAt(mappedAt(request, "exactly", complete), "firstAvailable.*", complete);
@@ -189,6 +192,7 @@ function validateClaimStatus(claim: Place, old: Place): void {
       device.invalid("must be an allocated device in the claim", deviceId(device));
     if (device.at("conditions").maxItems(8)) validateConditions(device.at("conditions"));
     if (device.at("data").isSet) validateData(device.at("data"));
+    validateNetworkData(device.at("networkData"));
   }
   const isNew = ({ value }: Place) => !old.at("reservedFor").items.some((one) => deepEqual(one.value, value));
   if (!consumers.isEmpty && !allocation.isSet) consumers.forbid("may not be specified when `allocated` is not set");
@@ -197,6 +201,13 @@ function validateClaimStatus(claim: Place, old: Place): void {
   if (!allocation.isSet) return;
   if (old.at("allocation").isSet) allocation.immutable(old.at("allocation"));
   else validateAllocation(allocation, requestNames(claim.at("spec").at("devices")));
+}
+
+/** validateNetworkDeviceData. */
+function validateNetworkData(data: Place): void {
+  data.at("interfaceName").maxBytes(256);
+  data.at("hardwareAddress").maxBytes(128);
+  for (const address of limited(data.at("ips"), 16, byText)) address.check(interfaceAddressFlaws);
 }
 
 function validateDevice(device: Place): void {

@@ -90,7 +90,9 @@ function validateCounters(owner: Place, name: string): void {
     for (const [key] of counters.entries) counters.holding(key).check(dnsLabel);
 }
 
-const SEMVER = /^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}(-[\da-zA-Z-]+(\.[\da-zA-Z-]+)*)?(\+[\da-zA-Z-]+(\.[\da-zA-Z-]+)*)?$/;
+/** A numeric part of a pre-release has no leading zero. */
+const SEMVER =
+  /^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}(-(?!([^+]*\.)?0\d+(\.|\+|$))[\da-zA-Z-]+(\.[\da-zA-Z-]+)*)?(\+[\da-zA-Z-]+(\.[\da-zA-Z-]+)*)?$/;
 
 /** validateDevice. */
 function validateDevice(device: Place): void {
