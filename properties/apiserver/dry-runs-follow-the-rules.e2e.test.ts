@@ -1,4 +1,5 @@
 /** The rules and the model must agree on every example, or runs would raise false alarms. */
+
 import { expect, test } from "vitest";
 import { apiServer, apiServerConfig } from "../../models/apiserver/index.ts";
 import { withoutVersion } from "../../models/apiserver/storage/codec.ts";
@@ -8,6 +9,7 @@ import { createRequest, patchRequest } from "../../models/machinery/client/reque
 import { raftRules } from "../../models/raft/index.ts";
 import { storeMember } from "../../models/store/index.ts";
 import { testConfig } from "../../models/store/testing/cluster.ts";
+import { API_SERVER_WITH_CEL } from "../../src/cluster/system/api-server-machine.ts";
 import { ClusterDrill } from "../cluster/testing.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
 import { KINDS, manifestsOfRules, patchesOf, resourceOfRules, subjectOf } from "./kinds/index.ts";
@@ -54,9 +56,10 @@ const STATES: Readonly<Record<string, readonly object[]>> = {
 test.each(KINDS)("the model answers each example of a $kind as the rules say", (rules) => {
   const world = new ServerWorld();
   world.start("m1", storeMember(raftRules), testConfig("m1", ["m1"], { watchWindow: 1000 }));
-  world.start("a", apiServer, apiServerConfig("a", ["m1"]));
+  world.start("a", rules.needsCel ? API_SERVER_WITH_CEL : apiServer, apiServerConfig("a", ["m1"]));
   world.advance(5_000_000);
   const run = new ClusterDrill(dryRunsFollowTheRules);
+  if (rules.needsCel) Object.assign(run.process("api-1").config, { disableAdmissionPlugins: [] });
   if (rules.definition !== undefined) {
     const definition = withoutVersion(world.object("a", createRequest(rules.definition)));
     run.write(
@@ -80,7 +83,7 @@ test.each(KINDS)("the model answers each example of a $kind as the rules say", (
   for (const [i, state] of [{}, ...(STATES[rules.kind] ?? [])].entries()) {
     if (patchesOf(rules).length === 0) break;
     const { status, ...manifest } = merged(merged(subjectOf(rules, "default") ?? manifests[0], state), {
-      metadata: { name: `s${i}` },
+      metadata: i === 0 ? {} : { name: `s${i}` },
     });
     const { name, namespace = "" } = manifest.metadata;
     const created = world.object("a", createRequest(manifest));

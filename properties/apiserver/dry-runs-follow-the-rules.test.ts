@@ -28,6 +28,25 @@ test("an invalid object must be refused, and a valid one accepted with its defau
   expect(judge(createRequest(secret()), REFUSED)).toMatch("although it is valid");
 });
 
+test("the refusal of an example must name the field with the flaw", () => {
+  const request = createRequest(secret({ metadata: { name: "A", namespace: "default" } }));
+  const refusedAt = (field: string, sent = request) => {
+    const run = new ClusterDrill(dryRunsFollowTheRules);
+    const status = { code: 422, message: "no", details: { causes: [{ field }] } };
+    return run.answer(run.call("kubectl", { ...sent, dryRun: true }), { kind: "status", status } as never).violated;
+  };
+  expect(refusedAt("metadata.name")).toBeNull();
+  expect(refusedAt("name")).toMatch("with a refusal for the fields [name], although metadata.name must be");
+  expect(refusedAt("name", createRequest(secret({ metadata: { name: "B", namespace: "default" } })))).toBeNull();
+});
+
+test("partial rules judge only their examples", () => {
+  const runtimeClass = (name: string) =>
+    createRequest({ apiVersion: "node.k8s.io/v1", kind: "RuntimeClass", metadata: { name }, handler: "a" } as Loose);
+  expect(judge(runtimeClass("sample"), REFUSED)).toMatch("although it is valid");
+  expect(judge(runtimeClass("other"), REFUSED)).toBeNull();
+});
+
 test("a refusal may be about a field that the rules do not know", () => {
   expect(judge(createRequest(secret({ other: 1 })), REFUSED)).toBeNull();
 });

@@ -6,8 +6,17 @@ import type { ClusterLedger } from "../cluster/ledger.ts";
 import { namespaceOf, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { cachedRevisionOf, versionsSince } from "./history.ts";
+import { namesFlaw } from "./kinds/causes.ts";
 import { firstStatusFlawOf } from "./kinds/first-status.ts";
-import { KINDS, resourceOfRules, type Verdict, verdictOfCreate, verdictOfPatch } from "./kinds/index.ts";
+import {
+  KINDS,
+  manifestsOfRules,
+  patchesOf,
+  resourceOfRules,
+  type Verdict,
+  verdictOfCreate,
+  verdictOfPatch,
+} from "./kinds/index.ts";
 import { differenceOf } from "./kinds/judge.ts";
 import type { KindRules, Value } from "./kinds/shape.ts";
 
@@ -19,7 +28,7 @@ const RULES = new Map(KINDS.map((rules) => [resourceOfRules(rules).name, rules])
 /**
  * A dry run takes the way of a real write up to the store, and disturbs nothing, so a run can make hundreds. This judges
  * the creates and merge patches of a scenario's kubectl. A refusal counts as wrong only if the rules cover all fields of
- * the request.
+ * the request. The refusal of an example of a new object must also name the field with the flaw.
  */
 export const dryRunsFollowTheRules: ClusterProperty = {
   id: "apiserver/dry-runs-follow-the-rules",
@@ -47,11 +56,13 @@ export const dryRunsFollowTheRules: ClusterProperty = {
         if ((request.verb !== "create" && request.verb !== "patch") || !request.dryRun) return;
         if (context.processes.find(({ id }) => id === call.from)?.config.kind !== "kubectl") return;
         const rules = RULES.get(request.resource)!;
-        if ((rules.definition !== undefined && !defined.has(call)) || isChangedByOthers(context, request)) return;
+        if (rules.definition !== undefined && !defined.has(call)) return;
+        // Webhooks and policies never see the objects that register them.
+        if (rules.needsCel ? !hasCel(context) : isChangedByOthers(context, request)) return;
         const reasons = verdictsOf(calls.ledger, rules, call, request).map(
-          (due) => due && whyWrong(rules, due, response, request.verb === "create"),
+          (due) => due && whyWrong(rules, due, request, response),
         );
-        if (reasons.length > 0 && !reasons.includes(null))
+        if (reasons.length > 0 && !reasons.includes(null) && (!rules.isPartial || isExample(rules, request)))
           context.violate(
             `${server} answers a dry run of a ${request.verb} of ${request.resource} ${keyOfRequest(request)} ${reasons[0]}`,
           );
@@ -60,6 +71,10 @@ export const dryRunsFollowTheRules: ClusterProperty = {
     return calls.with();
   },
 };
+
+function hasCel({ processes }: ClusterContext): boolean {
+  return processes.some(({ config }) => config.kind === "apiServer" && config.disableAdmissionPlugins !== undefined);
+}
 
 /** Webhooks may change any object, limit ranges and some plugins a new pod, and a default class a new Ingress. */
 function isChangedByOthers(
@@ -90,9 +105,26 @@ function verdictsOf(
   );
 }
 
-function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse, isNew: boolean): string | null {
+function isExample(rules: KindRules, request: CreateRequest | PatchRequest): boolean {
+  return request.verb === "create"
+    ? manifestsOfRules(rules, request.namespace).some((one) => same(one, request.object))
+    : patchesOf(rules).some(({ patch }) => same(patch, request.patch));
+}
+
+function whyWrong(
+  rules: KindRules,
+  due: Verdict,
+  request: CreateRequest | PatchRequest,
+  response: ApiResponse,
+): string | null {
   if (response.kind === "status") {
-    const { code, message } = response.status;
+    const { code, message, details } = response.status;
+    // Upstream's paths have many exceptions, and only those of the examples are known.
+    if (code === 422 && request.verb === "create" && due.kind === "invalid" && due.path !== undefined) {
+      const fields = details?.causes?.map(({ field = "" }) => field) ?? [];
+      if (namesFlaw(fields, due.path) || !isExample(rules, request)) return null;
+      return `with a refusal for the fields [${fields.join(", ")}], although ${due.flaw}`;
+    }
     const isRefused = code === 400 || code === 422;
     return isRefused && due.kind === "valid" && due.isCertain
       ? `with a refusal, although it is valid: ${message}`
@@ -102,6 +134,7 @@ function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse, isN
   if (due.kind === "invalid") return `with success, although ${due.flaw}`;
   if (due.object === null) return null;
   const difference =
-    differenceOf(shape, due.object, response.object) ?? (isNew ? firstStatusFlawOf(response.object) : null);
+    differenceOf(rules.shape, due.object, response.object) ??
+    (request.verb === "create" ? firstStatusFlawOf(response.object) : null);
   return difference === null ? null : `with an object in which ${difference}`;
 }

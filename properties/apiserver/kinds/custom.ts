@@ -1,5 +1,6 @@
 /** A custom resource whose schema has each kind of constraint (kubernetes tasks, Extend the Kubernetes API with CustomResourceDefinitions). */
 
+import { FORMATS } from "./formats.ts";
 import { completedBy, listOf, objectWith, satisfies } from "./schemas.ts";
 import { type KindRules, rule, type Shape, type Value } from "./shape.ts";
 import { manifest, subdomain } from "./values.ts";
@@ -14,17 +15,9 @@ const FIELDS: Readonly<Record<string, readonly [schema: object, ...examples: Val
   word: [{ ...string, minLength: 2, maxLength: 3, pattern: "^[a-z]*$" }, "a", "ab", "abc", "abcd", "A1", 1],
   choice: [{ ...string, enum: ["a", "b"] }, "b", "c"],
   flag: [{ type: "boolean", nullable: true }, false, null, "true"],
-  address: [{ ...string, format: "ipv4" }, "192.0.2.1", "a"],
-  address6: [{ ...string, format: "ipv6" }, "2001:db8::1", "192.0.2.1"],
-  day: [{ ...string, format: "date" }, "2024-02-29", "2026-02-29", "2026-12-31", "2026-13-01", "2026-01-00"],
-  time: [
-    { ...string, format: "date-time" },
-    ...["23:59:59Z", "24:00:00Z", "00:60:00Z", "00:00:60Z", "00:00:00.5+01:00", "00:00:00"].map(
-      (time) => `2026-01-01T${time}`,
-    ),
-    "2026-04-31T00:00:00Z",
-  ],
-  id: [{ ...string, format: "uuid" }, "01234567-89ab-cdef-0123-456789abcdef", "01234567"],
+  ...Object.fromEntries(
+    Object.entries(FORMATS).map(([format, [, ...texts]]) => [format, [{ ...string, format }, ...texts] as const]),
+  ),
   unchecked: [{ ...string, format: "other" }, "a"],
   // Upstream truncates the factor if the value is an integer, so these examples are fractions.
   half: [{ type: "number", multipleOf: 0.5, minimum: -1.5, maximum: 1.5 }, -2.5, -1.5, 1.25, 1.5, 2.5],

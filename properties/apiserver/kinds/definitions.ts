@@ -1,6 +1,17 @@
 /** CustomResourceDefinitions (apiextensions-apiserver pkg/apis/apiextensions/validation). */
 
-import { briefly, type KindRules, list, object, required, rule, type Value, withDefault, withRules } from "./shape.ts";
+import {
+  briefly,
+  type KindRules,
+  list,
+  object,
+  required,
+  rule,
+  type Shape,
+  type Value,
+  withDefault,
+  withRules,
+} from "./shape.ts";
 import { rootSchema } from "./structural.ts";
 import {
   anything,
@@ -22,8 +33,11 @@ import {
 } from "./values.ts";
 
 const version = { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: rootSchema.sample } };
-const isWord = (name: string) => isDnsLabel(name) && /^[a-z]/.test(name);
-const lowerWord = text("other", rule("must be a DNS label that begins with a letter", isWord, "a.b", "1a", "A"));
+export const isWord = (name: string) => isDnsLabel(name) && /^[a-z]/.test(name);
+export const lowerWord: Shape = text(
+  "other",
+  rule("must be a DNS label that begins with a letter", isWord, "a.b", "1a", "A"),
+);
 const word = text(
   "Other",
   rule("must be such a label in lower case", (name) => isWord(name.toLowerCase()), "a.b"),
@@ -156,7 +170,7 @@ const service = needing(
     ),
   },
 );
-const clientConfig = object(
+export const clientConfig: Shape = object(
   { service: service.sample },
   {
     service,
@@ -174,21 +188,22 @@ const clientConfig = object(
     })),
   ),
 );
+export const reviewVersions: Shape = briefly(
+  list(
+    lowerWord,
+    unique("a version", String),
+    rule("must have a known version", (all) => all.includes("v1") || all.includes("v1beta1")),
+  ),
+  ["v1beta1"],
+  ["v2", "v1"],
+  ["v1", "v1"],
+  ["v1", "V"],
+);
 const webhook = needing(
   { clientConfig: clientConfig.sample, conversionReviewVersions: ["v1"] },
   {
     clientConfig,
-    conversionReviewVersions: briefly(
-      list(
-        lowerWord,
-        unique("a version", String),
-        rule("must have a known version", (all) => all.includes("v1") || all.includes("v1beta1")),
-      ),
-      ["v1beta1"],
-      ["v2", "v1"],
-      ["v1", "v1"],
-      ["v1", "V"],
-    ),
+    conversionReviewVersions: reviewVersions,
   },
 );
 const conversion = object(

@@ -1,20 +1,26 @@
 /** The answer that a dry run must get, and the dry runs that are worth a try. */
+
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { same } from "../../cluster/objects.ts";
 import { CONTROLLER_REVISION, DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET } from "./apps.ts";
 import { AUTOSCALER } from "./autoscaler.ts";
 import { CRON_JOB, JOB } from "./batch.ts";
+import { SIGNING_REQUEST } from "./certificates.ts";
 import { CONFIG_MAP, LEASE, NAMESPACE, NODE, SECRET } from "./core.ts";
 import { CSI_KINDS } from "./csi.ts";
 import { CUSTOM_RESOURCE } from "./custom.ts";
 import { DEFINITION } from "./definitions.ts";
-import { completed, examplesOf, flawOf, isCovered, merged, mistypedIn } from "./judge.ts";
+import { DEVICE_KINDS } from "./devices.ts";
+import { FLOW_CONTROL_KINDS } from "./flow-control.ts";
+import { completed, examplesOf, type Flaw, flawOf, isCovered, merged, mistypedIn } from "./judge.ts";
 import { ENDPOINT_SLICE, INGRESS, SERVICE } from "./network.ts";
 import { NETWORK_POLICY } from "./network-policy.ts";
 import { POD } from "./pods.ts";
 import { BUDGET, LIMIT_RANGE, PRIORITY_CLASS, QUOTA } from "./policies.ts";
 import { RBAC_KINDS } from "./rbac.ts";
+import { REGISTRATION_KINDS } from "./registration.ts";
 import { type KindRules, rule, type Value } from "./shape.ts";
+import { SMALL_KINDS } from "./small-kinds.ts";
 import { CLAIM, STORAGE_CLASS, VOLUME } from "./storage.ts";
 
 export const KINDS: readonly KindRules[] = [
@@ -23,6 +29,10 @@ export const KINDS: readonly KindRules[] = [
   ...[QUOTA, LIMIT_RANGE, BUDGET, PRIORITY_CLASS, AUTOSCALER],
   ...[CONFIG_MAP, SECRET, NAMESPACE, NODE, LEASE, DEFINITION, CUSTOM_RESOURCE],
   ...[...RBAC_KINDS, ...CSI_KINDS, NETWORK_POLICY],
+  ...[SIGNING_REQUEST, ...SMALL_KINDS, ...FLOW_CONTROL_KINDS, ...DEVICE_KINDS, ...REGISTRATION_KINDS].map((rules) => ({
+    ...rules,
+    isPartial: true,
+  })),
 ];
 
 export function resourceOfRules({ apiVersion, kind }: KindRules): ReturnType<typeof resourceOfKind> {
@@ -31,16 +41,21 @@ export function resourceOfRules({ apiVersion, kind }: KindRules): ReturnType<typ
 
 /** What the rules say about a request. */
 export type Verdict =
-  | { readonly kind: "invalid"; readonly flaw: string }
+  /** `path`: the field with the flaw, if a rule of the shape has found it. */
+  | { readonly kind: "invalid"; readonly flaw: string; readonly path?: string }
   /** `isCertain`: the rules cover all that the request states. `object`: the result, or null for a status. */
   | { readonly kind: "valid"; readonly object: Value; readonly isCertain: boolean };
+
+function invalidAt({ path, text }: Flaw): Verdict {
+  return { kind: "invalid", flaw: `${path || "it"} ${text}`, path };
+}
 
 export function verdictOfCreate({ shape }: KindRules, sent: Value): Verdict {
   const mistyped = mistypedIn(shape, sent);
   if (mistyped !== null) return { kind: "invalid", flaw: mistyped };
   const object = completed(shape, sent);
   const flaw = flawOf(shape, object);
-  return flaw === null ? { kind: "valid", object, isCertain: isCovered(shape, sent) } : { kind: "invalid", flaw };
+  return flaw === null ? { kind: "valid", object, isCertain: isCovered(shape, sent) } : invalidAt(flaw);
 }
 
 const NO_NEW_FINALIZER = rule(
@@ -61,8 +76,10 @@ export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, is
   if (mistyped !== null) return { kind: "invalid", flaw: mistyped };
   const patched = isOfStatus ? merged(old, { status: status ?? {} }) : completed(shape, merged(stored, rest));
   const object = isOfStatus ? patched : (prepareUpdate?.(patched, old) ?? patched);
-  const flaw = (isOfStatus ? null : flawOf(shape, object)) ?? ofChange.find(({ holds }) => !holds(object, old))?.text;
-  if (flaw !== undefined) return { kind: "invalid", flaw };
+  const flaw = isOfStatus ? null : flawOf(shape, object);
+  if (flaw !== null) return invalidAt(flaw);
+  const broken = ofChange.find(({ holds }) => !holds(object, old));
+  if (broken !== undefined) return { kind: "invalid", flaw: broken.text };
   // A status has no shape, so only the examples are known to be covered.
   const isCertain = isOfStatus ? patchesOf(rules).some((one) => same(one.patch, patch)) : isCovered(shape, rest);
   return { kind: "valid", object: isOfStatus ? null : object, isCertain };

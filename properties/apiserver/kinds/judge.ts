@@ -1,7 +1,7 @@
 /** Applies the rules of a shape to a value. */
 import { isObject } from "../../../src/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
-import type { Shape, Value } from "./shape.ts";
+import { type Rule, rule, type Shape, type Value } from "./shape.ts";
 
 /** RFC 7386. */
 export function merged(target: Value, patch: Value): Value {
@@ -58,16 +58,22 @@ export function completed(shape: Shape, value: Value): Value {
   return prepare?.(result) ?? result;
 }
 
+/** A broken rule, and the field that breaks it. The path of the whole value is empty. */
+export interface Flaw {
+  readonly path: string;
+  readonly text: string;
+}
+
 /** The first rule that a completed value breaks, or null. An object's own rules may rely on its fields being valid. */
-export function flawOf(shape: Shape, value: Value, path = ""): string | null {
+export function flawOf(shape: Shape, value: Value, path = ""): Flaw | null {
   for (const [step, part, inner] of partsOf(shape, value)) {
     const isAbsent = shape.type === "object" && (inner === undefined || inner === "");
     const at = pathOf(path, shape, step);
-    const found = isAbsent ? (part.isRequired ? `${at} is required` : null) : flawOf(part, inner, at);
+    const found = isAbsent ? (part.isRequired ? { path: at, text: "is required" } : null) : flawOf(part, inner, at);
     if (found !== null) return found;
   }
   const broken = shape.rules.find(({ holds }) => !holds(value, null));
-  return broken === undefined ? null : `${path || "it"} ${broken.text}`;
+  return broken === undefined ? null : { path, text: broken.text };
 }
 
 /** Whether the rules cover all of a value. An empty text means different things in different fields. */
@@ -114,4 +120,10 @@ export function examplesOf(shape: Shape): readonly Value[] {
   for (const example of each === undefined ? [] : examplesOf(each).slice(1))
     examples.push(type === "list" ? [example] : { [Object.keys(sample)[0]!]: example });
   return examples;
+}
+
+/** The rule that the status has a shape. Its examples are for an object that has no status yet. */
+export function statusRule(shape: Shape): Rule {
+  const holds = ({ status = {} }: Value) => mistypedIn(shape, status) === null && flawOf(shape, status) === null;
+  return rule("must have a valid status", holds, ...examplesOf(shape).map((status) => ({ status })));
 }

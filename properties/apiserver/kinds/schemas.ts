@@ -1,28 +1,14 @@
-/** What an OpenAPI schema does to a value (apiextensions-apiserver: pruning, defaulting, validation; kube-openapi strfmt). */
+/** What an OpenAPI schema does to a value (apiextensions-apiserver: pruning, defaulting, validation). */
 
 import { isObject } from "../../../src/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
+import { FORMATS } from "./formats.ts";
 import { flawOf } from "./judge.ts";
 import type { Value } from "./shape.ts";
-import { isAddress, isDnsLabel, isQualified, pathSegment, sizeOf } from "./values.ts";
+import { isDnsLabel, isQualified, pathSegment, sizeOf } from "./values.ts";
 
 export const objectWith = (properties: object, more: object = {}) => ({ type: "object", properties, ...more });
 export const listOf = (items: object, more: object = {}) => ({ type: "array", items, ...more });
-
-function isDate(text: string): boolean {
-  const [year = 0, month = 0, day = 0] = /^\d{4}-\d\d-\d\d$/.test(text) ? text.split("-").map(Number) : [];
-  const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
-  return day >= 1 && day <= ([31, isLeap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1] ?? 0);
-}
-
-const FORMATS: Readonly<Record<string, (text: string) => boolean>> = {
-  ipv4: (text) => isAddress(text) && text.includes("."),
-  ipv6: (text) => isAddress(text) && text.includes(":"),
-  date: isDate,
-  "date-time": (text) =>
-    isDate(text.slice(0, 10)) && /^T([01]\d|2[0-3])(:[0-5]\d){2}(\.\d+)?(Z|[+-]\d\d:\d\d)$/i.test(text.slice(10)),
-  uuid: (text) => /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i.test(text),
-};
 
 /** Whether an embedded resource has a version, a kind and valid metadata. */
 export function isResource({ apiVersion, kind, metadata = {} }: Value): boolean {
@@ -64,7 +50,7 @@ const CONSTRAINTS: Readonly<Record<string, (schema: Value, value: Value) => bool
   string: ({ minLength, maxLength, pattern = "", format }, value) =>
     isWithin(value.length, minLength, maxLength) &&
     new RegExp(pattern).test(value) &&
-    (FORMATS[format]?.(value) ?? true),
+    (FORMATS[format]?.[0](value) ?? true),
   array: (schema, value) => {
     const keys = schema["x-kubernetes-list-map-keys"];
     const identities = value.map((one: Value) => JSON.stringify(keys?.map((key: string) => one[key]) ?? one));

@@ -102,6 +102,10 @@ export interface KindRules {
   readonly prepareUpdate?: (object: Value, old: Value) => Value;
   /** For a custom resource: the definition for which the rules hold. */
   readonly definition?: Value;
+  /** Whether the rules hold only for their examples: they may leave out CEL, PEM, permissions or reserved names. */
+  readonly isPartial?: boolean;
+  /** Whether only an API server with CEL checks the kind. Clusters with the default admission plugins have one. */
+  readonly needsCel?: boolean;
   /** A merge patch of the sample, for an object that runs create only to try changes of it. */
   readonly subject?: object;
 }

@@ -1,6 +1,19 @@
 /** Values that many kinds have (apimachinery util/validation, api/validation, meta/v1/validation). */
 import { quantityOf, same } from "../../cluster/objects.ts";
-import { briefly, extended, list, map, object, type Rule, required, rule, type Shape, type Value } from "./shape.ts";
+import {
+  briefly,
+  extended,
+  list,
+  map,
+  object,
+  prepared,
+  type Rule,
+  required,
+  rule,
+  type Shape,
+  type Value,
+  withDefault,
+} from "./shape.ts";
 
 export function text(sample: string, ...rules: readonly Rule[]): Shape {
   return { type: "string", sample, rules };
@@ -295,4 +308,34 @@ export function needing(
 /** One patch for each of these fields. */
 export function eachOf(fields: object): readonly object[] {
   return Object.entries(fields).map(([name, value]) => ({ [name]: value }));
+}
+
+/** A number whose default also replaces 0, because Go cannot tell the two apart. */
+export function orIfZero(shape: Shape, fallback: number): Shape {
+  return withDefault(
+    prepared(shape, (value) => value || fallback),
+    fallback,
+  );
+}
+
+export function upTo(length: number): Shape {
+  return text(
+    "a",
+    rule(`must have at most ${length} bytes`, (value) => value.length <= length, long(length), long(length + 1)),
+  );
+}
+
+export function exactlyOne(...names: readonly string[]): Rule {
+  return rule(`must have exactly one of ${names.join(", ")}`, (value) => statedIn(value, names) === 1);
+}
+
+/** A list that is not empty, and in which `*` stands alone. */
+export function wildcardList(each: Shape, ...rules: readonly Rule[]): Shape {
+  const isAlone = (all: readonly string[]) => all.length === 1 || !all.includes("*");
+  return list(
+    each,
+    notEmpty,
+    rule("must have nothing beside *", isAlone, ["*"], [each.sample, "*"], [each.sample, each.sample]),
+    ...rules,
+  );
 }

@@ -68,6 +68,10 @@ describe("a generated scenario", () => {
           ({ field }) =>
             !["metadata.ownerReferences", "spec.timeZone"].includes(field ?? "") &&
             !field?.includes("pod-security") &&
+            // These exist only for dry runs of changes.
+            !/^(APIService|CertificateSigningRequest|FlowSchema|ResourceClaim|ResourceSlice|RuntimeClass)$/.test(
+              String(object["kind"]),
+            ) &&
             !/^(Widget|Part|Gadget|Lock|CustomResourceDefinition|Role|RoleBinding|ClusterRole|ReplicationController|Endpoints)$/.test(
               String(object["kind"]),
             ),

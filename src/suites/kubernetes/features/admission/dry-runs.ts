@@ -16,20 +16,24 @@ import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { joinParts } from "./policies.ts";
 
 const NAMESPACE = "checked";
-/** A run tries at most this many of the examples of new objects, evenly spaced. */
-const CREATES_MAX = 270;
+/** A run tries at most this many of the examples of new objects, evenly spaced. Each costs about 0.5 ms of CPU time. */
+const CREATES_MAX = 320;
+/** The same for the kinds that need CEL. Fewer runs try these, and each example is sent about as often as the others. */
+const CREATES_WITH_CEL_MAX = 85;
 const PATCHES_MAX = 24;
 
-let manifests: readonly ManifestSpec[] | undefined;
+const examples = new Map<boolean, readonly ManifestSpec[]>();
 
-function creations(context: FeatureContext): Arbitrary<ClusterPart> {
-  manifests ??= KINDS.flatMap((rules) => manifestsOfRules(rules, NAMESPACE));
-  const all = manifests;
-  const stride = Math.ceil(all.length / CREATES_MAX);
+/** @param needsCel whether to try the kinds that need a server with CEL, or all others */
+function creations(context: FeatureContext, needsCel: boolean): Arbitrary<ClusterPart> {
+  const kinds = KINDS.filter((rules) => Boolean(rules.needsCel) === needsCel);
+  const all = examples.get(needsCel) ?? kinds.flatMap((rules) => manifestsOfRules(rules, NAMESPACE));
+  examples.set(needsCel, all);
+  const stride = Math.ceil(all.length / (needsCel ? CREATES_WITH_CEL_MAX : CREATES_MAX));
   return fc.tuple(fc.nat(stride - 1), episodeStart(context, 0), session).map(([first, atMs, by]) => {
     const objects = all.filter((_, i) => i % stride === first);
     return {
-      objects: [namespaceManifest(NAMESPACE), ...KINDS.flatMap(({ definition }) => definition ?? [])],
+      objects: needsCel ? [] : [namespaceManifest(NAMESPACE), ...kinds.flatMap(({ definition }) => definition ?? [])],
       workload: [{ kind: "create", atMs, session: by, objects, manifests: [], dryRun: true }],
     };
   });
@@ -57,12 +61,15 @@ function patchesOfRun({ plans, cast }: FeatureContext) {
   ];
 }
 
-/** One object is created only to be changed. Nothing runs for it. */
+/** Two objects are created only to be changed. Nothing runs for them. */
 function changes(context: FeatureContext): Arbitrary<ClusterPart> {
   const ofRun = patchesOfRun(context);
   return fc
     .record({
-      rules: fc.constantFrom(...KINDS.filter(({ subject }) => subject !== undefined)),
+      kinds: fc.shuffledSubarray(
+        KINDS.filter(({ subject }) => subject !== undefined),
+        { minLength: 2, maxLength: 2 },
+      ),
       some: fc.shuffledSubarray(ofRun, {
         minLength: Math.min(PATCHES_MAX, ofRun.length),
         maxLength: Math.min(PATCHES_MAX, ofRun.length),
@@ -70,13 +77,19 @@ function changes(context: FeatureContext): Arbitrary<ClusterPart> {
       atMs: episodeStart(context, 0),
       by: session,
     })
-    .map(({ rules, some, atMs, by }) => {
-      const subject = subjectOf(rules, NAMESPACE);
-      const all = [...patches(rules, NAMESPACE, subject.metadata.name), ...some];
-      return { objects: [subject], workload: all.map((one): ClusterOperation => ({ ...one, atMs, session: by })) };
+    .map(({ kinds, some, atMs, by }) => {
+      const objects = kinds.map((rules) => subjectOf(rules, NAMESPACE));
+      const all = [...kinds.flatMap((rules, i) => patches(rules, NAMESPACE, objects[i].metadata.name)), ...some];
+      return { objects, workload: all.map((one): ClusterOperation => ({ ...one, atMs, session: by })) };
     });
 }
 
 export function dryRuns(context: FeatureContext): Arbitrary<ClusterPart> {
-  return fc.tuple(creations(context), changes(context)).map(joinParts);
+  return fc.tuple(creations(context, false), changes(context)).map(joinParts);
+}
+
+/** Webhook configurations, policies and bindings, for a cluster with the default admission plugins. */
+export function registrationDryRuns(context: FeatureContext): Arbitrary<ClusterPart> {
+  const system = { config: { apiServer: { disableAdmissionPlugins: [] } } };
+  return creations(context, true).map((part) => ({ ...part, system }));
 }

@@ -1,3 +1,4 @@
+import { registrationDryRuns } from "../admission/dry-runs.ts";
 import type { FeatureTable } from "../feature.ts";
 import { perturbed } from "../lifecycle/actions.ts";
 import { attributesClasses, growingClaims, ingressClasses, PROTECTION_WORK } from "./classes.ts";
@@ -13,6 +14,7 @@ export const API_FEATURES: FeatureTable = {
   parameterAccess: { forCluster: parameterAccess },
   certificates: { forCluster: certificates },
   admissionPolicies: { weight: 2, forCluster: admissionPolicies },
+  registrationDryRuns: { weight: 3, forCluster: registrationDryRuns },
   validationRules: { weight: 2, forCluster: validationRules },
   serviceAccounts: { weight: 2, forCluster: serviceAccounts },
   runtimeClasses: { weight: 2, forCluster: runtimeClasses },

@@ -1,8 +1,8 @@
 /** Features in which users write with the permissions that roles give them. */
 
-import { base64 } from "../../../../../models/machinery/base64.ts";
 import { type PolicyRule, RBAC_GROUP } from "../../../../../models/machinery/rbac.ts";
 import { API_CLIENT_SIGNER } from "../../../../../models/machinery/well-known.ts";
+import { CERTIFICATE_REQUESTS } from "../../../../../properties/apiserver/kinds/certificates.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
@@ -232,24 +232,6 @@ export function parameterAccess(context: FeatureContext): Arbitrary<ClusterPart>
   const objects = fc.tuple(...versions).map((drawn) => [...fixed, ...drawn]);
   return inRounds(context, { objects, change: changeOf(fc.oneof(...versions)), request, count: 4 });
 }
-
-/** Requests for the user `ann` in the organizations `system:masters` and `tenants`. Their keys were thrown away. */
-const CERTIFICATE_REQUESTS = [
-  [
-    "MIGmMFoCAQAwJzEXMBUGA1UECgwOc3lzdGVtOm1hc3RlcnMxDDAKBgNVBAMMA2Fu",
-    "bjAqMAUGAytlcAMhAJ61u9RlGcpvynz4mKmHxm8+LdhBzxUiB7sINjcNphGPoAAw",
-    "BQYDK2VwA0EAMQ+vcFQeNkWOhELDvczkyc2SL7JkJhO3nvkvErUim73yIsqz1s5P",
-    "Kta0oaXsxnjhUmS+6mWA4fMGy25gIS/CBA==",
-  ],
-  [
-    "MIGfMFMCAQAwIDEQMA4GA1UECgwHdGVuYW50czEMMAoGA1UEAwwDYW5uMCowBQYD",
-    "K2VwAyEAxd0R0+s02TfNQYFDESf42XRPoK/4c50UHN18kavHVsKgADAFBgMrZXAD",
-    "QQA38niSH3AUH7f5yxBr2BEOxHEMJJOaoR1qDpmom6+ud23x/Z2tORDEW0B7fAJc",
-    "EM4JsruaZZ0B7FBmn320OVUP",
-  ],
-].map((lines) =>
-  base64(["-----BEGIN CERTIFICATE REQUEST-----", ...lines, "-----END CERTIFICATE REQUEST-----", ""].join("\n")),
-);
 
 const CERTIFICATES = "certificates.k8s.io";
 const SIGNERS = ["example.com/one", "example.com/two", API_CLIENT_SIGNER];

@@ -1,0 +1,48 @@
+/** The field at which the API reports a flaw (kubernetes api-conventions, Response Status Kind: `details.causes`). */
+
+/**
+ * Where upstream's validation names another field than the one with the flaw: it leaves out an index or a step, uses the
+ * names of its internal types, or blames a neighbour. The sources are those of each kind's rules.
+ */
+const REPORTED_AT: readonly (readonly [flaw: RegExp, field: string])[] = [
+  [/(fieldRef)\.(fieldPath|apiVersion)$/, "$1"],
+  [/\b(envFrom|resizePolicy|httpHeaders|accessModes|scopes|finalizers|volumeLifecycleModes)\[\d+\].*/, "$1"],
+  [/\b(volumeMounts|ownerReferences|scopeSelector\.matchExpressions)\[\d+\]/, "$1"],
+  [/\b(downwardAPI)\.items\[.*/, "$1"],
+  [/\b(projected)\.sources(\[\d+\]\.serviceAccountToken\.path)?$/, "$1"],
+  [/\b(sleep|os|strategy|updateStrategy|capacity|schedulingGates\[\d+\]|options\[\d+\])\.\w+$/, "$1"],
+  [/\b(labels|overhead)\[.*/, "$1"],
+  [/^overhead\.podFixed/, "overhead.limits"],
+  [/resourceRules\[\d+\]\.operations.*/, "resourceRules.operations"],
+  [/initiatorName$/, "initiatorname"],
+  [/gcePersistentDisk/, "persistentDisk"],
+  [/csi\.nodePublishSecretRef/, "csi"],
+  [/(tolerations\[\d+\])\.value$/, "$1.operator"],
+  [/namespaces\[\d+\]$/, "namespace"],
+  [/template\.metadata\./, "template."],
+  [/^spec\.selector$/, "spec.template.metadata.labels"],
+  [/^spec\.volumeClaimTemplates.*/, "spec.template.spec.volumes"],
+  [/loadBalancerSourceRanges/, "LoadBalancerSourceRanges"],
+  [/^spec\.(clusterIP|podCIDR)$/, "spec.$1s"],
+  [/\.service\.port$/, ""],
+  [/^spec\.resources\.requests.*/, "spec.resources[storage]"],
+  [/^spec\.taints/, "metadata.taints"],
+  [/\.topologyKeys.*/, ""],
+  [/webhook\.clientConfig/, "webhookClientConfig"],
+  [/webhook\.conversionReviewVersions/, "conversionReviewVersions"],
+  // What all versions of a definition have in common is checked once, in the spec.
+  [/^spec\.versions\[0\]\.schema/, "spec.validation"],
+  [/^spec\.versions\[0\]\.(additionalPrinterColumns\[\d+\])\.jsonPath/, "spec.$1.JSONPath"],
+  [/^spec\.versions\[0\]/, "spec"],
+  // A value that fits none of the alternatives of a schema has no path.
+  [/^spec$/, "<nil>"],
+];
+
+const stepsOf = (path: string) => `${path.replace(/\[(.*?)\]/g, ".$1")}.`;
+
+/** Whether one of the fields is the one with the flaw, or a part of it. */
+export function namesFlaw(fields: readonly string[], path: string): boolean {
+  const isNamed = (due: string) => fields.some((field) => stepsOf(field).startsWith(stepsOf(due)));
+  if (path === "") return fields.length > 0;
+  return isNamed(path) || REPORTED_AT.some(([flaw, field]) => flaw.test(path) && isNamed(path.replace(flaw, field)));
+}
