@@ -9,7 +9,10 @@ const having = (...finalizers: readonly string[]) => objectOf("ConfigMap", "a", 
 /** `after` null: the patch is unprocessable. */
 function violation(type: Loose, patch: Loose, after: Loose) {
   const run = new ClusterDrill(patchesAreExact).put(having("a", "b"));
-  const id = run.call("kubectl", patchRequest("configmaps", "default", "a", patch, { type }));
+  const id = run.call("kubectl", {
+    ...patchRequest("configmaps", "default", "a", patch, { type }),
+    fieldManager: "one",
+  });
   return run.answer(id, after === null ? statusResponse(failure("Invalid", 422, "")) : objectResponse(after)).violated;
 }
 

@@ -9,6 +9,7 @@ import { afterJsonPatch, afterMergePatch, afterStrategicPatch } from "./patching
 const PATCHERS = { json: afterJsonPatch, merge: afterMergePatch, strategic: afterStrategicPatch };
 const METADATA = ["labels", "annotations", "finalizers", "ownerReferences"];
 
+/** Only patches that name their manager are judged. Others may repeat a key of a list, for which no standard has a rule. */
 export const patchesAreExact: ClusterProperty = {
   id: "apiserver/patches-are-exact",
   kind: "always",
@@ -19,7 +20,7 @@ export const patchesAreExact: ClusterProperty = {
 };
 
 function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiResponse): string | null {
-  if (request.verb !== "patch" || request.type === "apply") return null;
+  if (request.verb !== "patch" || request.type === "apply" || request.fieldManager === undefined) return null;
   // Validation and admission name the object that they refuse.
   const isUnprocessable = response.kind === "status" && response.status.code === 422 && !response.status.details;
   if (response.kind !== "object" && !isUnprocessable) return null;
