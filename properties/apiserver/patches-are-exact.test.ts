@@ -9,10 +9,7 @@ const having = (...finalizers: readonly string[]) => objectOf("ConfigMap", "a", 
 /** `after` null: the patch is unprocessable. */
 function violation(type: Loose, patch: Loose, after: Loose) {
   const run = new ClusterDrill(patchesAreExact).put(having("a", "b"));
-  const id = run.call("kubectl", {
-    ...patchRequest("configmaps", "default", "a", patch, { type }),
-    fieldManager: "one",
-  });
+  const id = run.call("kubectl", patchRequest("configmaps", "default", "a", patch, { type }));
   return run.answer(id, after === null ? statusResponse(failure("Invalid", 422, "")) : objectResponse(after)).violated;
 }
 
@@ -30,4 +27,13 @@ test("a merge patch replaces a list, and a strategic one merges it in order", ()
   expect(violation("merge", patch, having("b", "c"))).toBeNull();
   expect(violation("strategic", patch, having("a", "b", "c"))).toBeNull();
   expect(violation("strategic", patch, having("b", "c", "a"))).not.toBeNull();
+});
+
+test("a strategic patch that repeats the uid of an owner may keep both references", () => {
+  const owners = (...uids) => uids.map((uid, i) => ({ apiVersion: "v1", kind: "Secret", name: `owner-${i}`, uid }));
+  const owned = (ownerReferences) =>
+    objectOf("ConfigMap", "a", { metadata: { finalizers: ["a", "b"], ownerReferences } });
+  const patch = (ownerReferences) => ({ metadata: { ownerReferences } });
+  expect(violation("strategic", patch(owners("1", "1")), owned(owners("1", "1")))).toBeNull();
+  expect(violation("strategic", patch(owners("1", "2")), owned(owners("1")))).toMatch(/ownerReferences/);
 });

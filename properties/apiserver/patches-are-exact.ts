@@ -9,7 +9,6 @@ import { afterJsonPatch, afterMergePatch, afterStrategicPatch } from "./patching
 const PATCHERS = { json: afterJsonPatch, merge: afterMergePatch, strategic: afterStrategicPatch };
 const METADATA = ["labels", "annotations", "finalizers", "ownerReferences"];
 
-/** Only patches that name their manager are judged. Others may repeat a key of a list, for which no standard has a rule. */
 export const patchesAreExact: ClusterProperty = {
   id: "apiserver/patches-are-exact",
   kind: "always",
@@ -20,11 +19,12 @@ export const patchesAreExact: ClusterProperty = {
 };
 
 function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiResponse): string | null {
-  if (request.verb !== "patch" || request.type === "apply" || request.fieldManager === undefined) return null;
+  if (request.verb !== "patch" || request.type === "apply") return null;
   // Validation and admission name the object that they refuse.
   const isUnprocessable = response.kind === "status" && response.status.code === 422 && !response.status.details;
   if (response.kind !== "object" && !isUnprocessable) return null;
   if (before === null) return "although it does not exist";
+  if (request.type === "strategic" && [before, request.patch].some(repeatsAnOwner)) return null;
   const due = PATCHERS[request.type]("fieldValidation" in request ? withoutEmpty(before) : before, request.patch) as
     | Fields
     | undefined;
@@ -37,6 +37,12 @@ function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiR
   return wrong === undefined
     ? null
     : `with ${wrong} ${JSON.stringify(got[wrong])}, where the ${request.type} patch gives ${JSON.stringify(wanted[wrong])}`;
+}
+
+/** The result of a strategic patch is not defined for a list that repeats its merge key. */
+function repeatsAnOwner(object: unknown): boolean {
+  const owners = (object as Partial<KubeObject> | null)?.metadata?.ownerReferences;
+  return Array.isArray(owners) && new Set(owners.map(({ uid }) => uid)).size < owners.length;
 }
 
 /** A patch over http meets the object as Go encodes it, without empty maps and lists. */

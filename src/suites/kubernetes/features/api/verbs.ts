@@ -172,8 +172,7 @@ const configMapWrites = targetOf("configmaps").chain((target) => {
   return anyOf(
     [2, request("create", fc.constant(collection), fc.record({ object }), writing)],
     [3, update(target, object)],
-    // No dry runs: their rules expect no empty maps, which a write that is not decoded may leave.
-    [2, patch("merge", mergePatch, fc.constant({ dryRun: false }))],
+    [2, patch("merge", mergePatch)],
     [5, patch("strategic", strategicPatch)],
     [6, patch("json", jsonPatch)],
     [8, patch("apply", object, fc.record({ force: fc.boolean() }))],
