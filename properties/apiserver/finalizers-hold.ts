@@ -1,12 +1,10 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { KubeObject, Namespace } from "../../models/machinery/kinds/index.ts";
-import { type CallLedger, callLedgerOf } from "../cluster/calls.ts";
+import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import type { Change } from "../cluster/ledger.ts";
 import type { Fields } from "../cluster/objects.ts";
 import { CLEANUP } from "./definitions-outlive-their-objects.ts";
 import { isAbout } from "./effects.ts";
-import { versionsSince } from "./history.ts";
 
 /**
  * The last finalizer and the object may go in one write, so that the store never has the object without it. Then
@@ -27,24 +25,12 @@ export const finalizersHold: ClusterProperty = {
       const isRemoved = (finalizer: string) =>
         [...calls.unsettled()].some(({ request }) => isAbout(request, change) && removes(request, finalizer));
       const left = finalizersOf(before).find((one) => one !== CLEANUP && !isRemoved(one));
-      if (left !== undefined && !wasDecidedBefore(calls, change))
+      if (left !== undefined)
         context.violate(`${resource} ${key} is gone, but nobody removed its finalizer ${left}`, { revision });
     });
     return calls.with();
   },
 };
-
-/** A deletion that has read the object without finalizers removes it, even if it has some by then (store.go, Delete). */
-function wasDecidedBefore(calls: CallLedger, change: Change): boolean {
-  const isFree = (object: KubeObject | null) =>
-    object !== null && object.metadata.uid === change.before!.metadata.uid && finalizersOf(object).length === 0;
-  return [...calls.unsettled()].some(
-    ({ request, sentAt }) =>
-      request.verb.startsWith("delete") &&
-      isAbout(request, change) &&
-      versionsSince(calls.ledger, change.resource, change.key, sentAt)?.some(({ object }) => isFree(object)),
-  );
-}
 
 /** The finalizers in the metadata, and those in the spec of a namespace. */
 function finalizersOf(object: KubeObject): readonly string[] {
