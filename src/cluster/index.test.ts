@@ -69,6 +69,13 @@ test("a command that does not fit is refused", () => {
   );
 });
 
+test("a raw request is refused if its verb would ignore a parameter", () => {
+  const cluster = startCluster({ nodes: 1 });
+  const request = { kind: "raw", verb: "deletecollection", resource: "pods" } as const;
+  expect(() => cluster.kubectl({ ...request, dryRun: true })).toThrow("deletecollection takes labelSelector");
+  expect(() => cluster.kubectl({ ...request, labelSelector: "app=web" })).not.toThrow();
+});
+
 test("an object that says too little is refused", () => {
   const { apiVersion: _, ...unversioned } = WEB;
   expect(() => startCluster({ objects: [WEB, unversioned] })).toThrow("system.objects[1].apiVersion: Expected text");

@@ -105,10 +105,29 @@ function operationContradiction(
   return operation.kind === "raw" ? requestContradiction(operation, path) : null;
 }
 
-function requestContradiction(
-  { verb, name, object, type, patch }: Extract<ClusterOperation, { kind: "raw" }>,
-  path: readonly (string | number)[],
-): ScenarioError | null {
+type RawOperation = Extract<ClusterOperation, { kind: "raw" }>;
+
+const SELECTORS = ["labelSelector", "fieldSelector"] as const;
+const OF_WRITES = ["name", "subresource", "dryRun", "fieldManager", "fieldValidation"] as const;
+
+/** The server would ignore any other parameter: a deletecollection with `dryRun` would delete. */
+const PARAMETERS: Readonly<Record<RawOperation["verb"], readonly (keyof RawOperation)[]>> = {
+  get: ["name", "subresource", "resourceVersion"],
+  list: [...SELECTORS, "resourceVersion", "resourceVersionMatch", "limit"],
+  watch: [...SELECTORS, "resourceVersion", "allowWatchBookmarks", "sendInitialEvents", "timeoutSeconds"],
+  create: [...OF_WRITES, "object"],
+  update: [...OF_WRITES, "object"],
+  patch: [...OF_WRITES, "type", "patch", "force"],
+  delete: ["name", "options", "dryRun"],
+  deletecollection: [...SELECTORS, "options"],
+};
+const ALL_PARAMETERS = [...new Set(Object.values(PARAMETERS).flat())];
+
+function requestContradiction(operation: RawOperation, path: readonly (string | number)[]): ScenarioError | null {
+  const { verb, name, object, type, patch } = operation;
+  const stray = ALL_PARAMETERS.find((one) => operation[one] !== undefined && !PARAMETERS[verb].includes(one));
+  if (stray !== undefined)
+    return { path: [...path, stray], message: `Unexpected field: ${verb} takes ${PARAMETERS[verb].join(", ")}` };
   if (!name && ["get", "update", "patch", "delete"].includes(verb))
     return { path: [...path, "name"], message: `Expected text: a ${verb} needs a name` };
   if (verb === "create" || verb === "update") return manifestContradiction(object ?? {}, [...path, "object"]);
