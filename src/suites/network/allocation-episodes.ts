@@ -3,6 +3,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../kubernetes/episode.ts";
+import { heldRequests } from "../kubernetes/features/batch/disturbances.ts";
 import { weighted } from "../shared/arbitrary.ts";
 import { outage } from "../shared/episode.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
@@ -114,12 +115,9 @@ export const transientNode: EpisodeGenerator<NetworkEpisodeContext> = (context) 
       create(fromMs, 2, node),
       kubectl.delete(fromMs + forMs, 2, objectRef("nodes", "", "transient")),
     ];
-    const hold = (name: string, durationMs: number) =>
-      context.cast.apiServers.map(
-        (to): Fault => ({ kind: "clog", atMs, durationMs, from: "managerLeader", to, messages: [name] }),
-      );
+    const hold = (request: string, durationMs: number) => heldRequests(context, request, { atMs }, durationMs);
     return {
-      faults: [...hold("apiCall patch nodes", heldMs), ...(holdsReads ? hold("apiCall get nodes", heldMs + 300) : [])],
+      faults: [...hold("patch nodes", heldMs), ...(holdsReads ? hold("get nodes", heldMs + 300) : [])],
       workload: [...life(atMs + 1, staysMs), ...(isReplaced ? life(atMs + 1 + staysMs, 1500) : [])],
     };
   });

@@ -20,7 +20,12 @@ export function anyRule(...rules: readonly Note[]): Arbitrary<Required<Trigger>>
 }
 
 /** Requests of the leading manager, such as `create pods`, are late. */
-export function heldRequests({ cast }: FeatureContext, request: string, start: Trigger, durationMs: number): Fault[] {
+export function heldRequests(
+  { cast }: Pick<FeatureContext, "cast">,
+  request: string,
+  start: Trigger,
+  durationMs: number,
+): Fault[] {
   const messages = [`apiCall ${request}`];
   return cast.apiServers.map((to) => ({ kind: "clog", ...start, durationMs, from: "managerLeader", to, messages }));
 }

@@ -3,6 +3,7 @@ import { fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
+import { heldRequests } from "../batch/disturbances.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
 import { type Action, barePod, HOLD, release } from "./actions.ts";
 import { definitionOf } from "./definitions.ts";
@@ -65,15 +66,8 @@ export const NAMESPACE_FEATURES: FeatureTable = {
             : [];
           const late = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "late" } };
           const releasedAt = Math.min(context.chaosMs, atMs + heldMs);
-          const clog = {
-            kind: "clog",
-            atMs,
-            durationMs: 6000,
-            from: "managerLeader",
-            messages: [`apiCall ${failing}`],
-          } as const;
           return {
-            faults: failing === null ? [] : context.cast.apiServers.map((to) => ({ ...clog, to })),
+            faults: failing === null ? [] : heldRequests(context, failing, { atMs }, 6000),
             objects: [namespace, ...objects, ...custom],
             system: controllerSettings({ namespace: { finalizerEstimateSeconds, discovers: isCustom } }),
             workload: [
