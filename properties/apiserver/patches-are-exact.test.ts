@@ -30,10 +30,11 @@ test("a merge patch replaces a list, and a strategic one merges it in order", ()
 });
 
 test("a strategic patch that repeats the uid of an owner may keep both references", () => {
-  const owners = (...uids) => uids.map((uid, i) => ({ apiVersion: "v1", kind: "Secret", name: `owner-${i}`, uid }));
-  const owned = (ownerReferences) =>
+  const owners = (...uids: string[]) =>
+    uids.map((uid, i) => ({ apiVersion: "v1", kind: "Secret", name: `owner-${i}`, uid }));
+  const owned = (ownerReferences: Loose) =>
     objectOf("ConfigMap", "a", { metadata: { finalizers: ["a", "b"], ownerReferences } });
-  const patch = (ownerReferences) => ({ metadata: { ownerReferences } });
+  const patch = (ownerReferences: Loose) => ({ metadata: { ownerReferences } });
   expect(violation("strategic", patch(owners("1", "1")), owned(owners("1", "1")))).toBeNull();
   expect(violation("strategic", patch(owners("1", "2")), owned(owners("1")))).toMatch(/ownerReferences/);
 });
