@@ -109,16 +109,6 @@ const BLOCKING_FEATURES: FeatureTable = {
   ...CLAIM_FEATURES,
   schedulingGates,
   otherNamespace,
-  /** Small nodes with different labels and taints, unless the suite has made its nodes differ. */
-  variedNodes: {
-    forCluster: ({ cast, system }) =>
-      system.nodeOverrides.length > 0
-        ? null
-        : nodePlans(cast.nodes.length).map((nodes) => ({
-            // The memory stays, because images are made to fill it.
-            system: { nodeOverrides: nodes.map(({ memory: _, ...node }, i) => ({ name: cast.nodes[i], ...node })) },
-          })),
-  },
 };
 
 /** Features that decide where pods run. */
@@ -127,6 +117,17 @@ export const SCHEDULING_FEATURES: FeatureTable = {
   ...Object.fromEntries(
     Object.entries(BLOCKING_FEATURES).map(([name, feature]) => [name, { ...feature, weight: BLOCKING_WEIGHT }]),
   ),
+  /** Small nodes with different labels and taints, unless the suite has made its nodes differ. */
+  variedNodes: {
+    weight: 1,
+    forCluster: ({ cast, system }) =>
+      system.nodeOverrides.length > 0
+        ? null
+        : nodePlans(cast.nodes.length).map((nodes) => ({
+            // The memory stays, because images are made to fill it.
+            system: { nodeOverrides: nodes.map(({ memory: _, ...node }, i) => ({ name: cast.nodes[i], ...node })) },
+          })),
+  },
   nodeChanges: {
     weight: 0.4,
     forCluster: (context) =>
