@@ -5,7 +5,7 @@ import type { KubeObject, OwnerReference, Pod, Uid } from "../../models/machiner
 import type { Monitor } from "../../src/checkers/property.ts";
 import { callLedgerOf, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
-import { apiOf, cachedObject } from "../cluster/informers.ts";
+import { apiOf, cachedObject, startOf } from "../cluster/informers.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, isActive, joinKey, keyOf } from "../cluster/objects.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
@@ -32,8 +32,7 @@ export interface Creation {
 interface Made {
   readonly id: RequestId;
   readonly process: ClusterProcess;
-  readonly incarnation: number;
-  readonly bootedAt: Micros;
+  readonly start: string;
   readonly atUs: Micros;
   readonly pod: Pod;
   /** The key of the created pod; empty until the API server has answered. */
@@ -90,8 +89,7 @@ export class Creations {
   }
 
   #called(id: RequestId, process: ClusterProcess, owner: OwnerReference, pod: Pod, namespace: string): void {
-    const api = apiOf(process.state);
-    if (api === null) return;
+    if (apiOf(process.state) === null) return;
     const resource = `${owner.kind.toLowerCase()}s`;
     const creation: Creation = {
       process,
@@ -101,12 +99,10 @@ export class Creations {
       ...this.#known(process, owner.uid),
     };
     const made = this.#byOwner.get(owner.uid) ?? [];
-    const { incarnation } = process;
     made.push({
       id,
       process,
-      incarnation,
-      bootedAt: api.bootedAt,
+      start: startOf(process),
       atUs: this.#context.now(),
       pod,
       key: "",
@@ -129,7 +125,7 @@ export class Creations {
         left.push(made);
         continue;
       }
-      if (made.incarnation !== process.incarnation || made.bootedAt !== api.bootedAt) continue;
+      if (made.start !== startOf(process)) continue;
       if (now - made.atUs > EXPECTATIONS_US || (!made.isTold && !mapHas(api.calls, made.id))) continue;
       if (made.key !== "") {
         const stored = ledger.get<Pod>("pods", made.key)?.object;

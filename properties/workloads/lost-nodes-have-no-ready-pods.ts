@@ -2,7 +2,7 @@ import { type Micros, mapEach } from "../../models/kernel/index.ts";
 import type { Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf } from "../cluster/informers.ts";
+import { apiOf, startOf } from "../cluster/informers.ts";
 import { conditionOf, isTrue, joinKey } from "../cluster/objects.ts";
 import { isCounted } from "./lifecycle/node-health.ts";
 
@@ -56,7 +56,7 @@ export const lostNodesHaveNoReadyPods: ClusterProperty = {
 };
 
 function actingOf(process: ClusterProcess, acting: Map<string, Acting>): Acting {
-  const start = `${process.incarnation} ${apiOf(process.state)?.bootedAt}`;
+  const start = startOf(process);
   let known = acting.get(process.id);
   if (known?.start !== start) {
     known = { start, lost: new Map(), unmarked: new Map() };

@@ -2,7 +2,7 @@ import { type Micros, mapHas, type RequestId } from "../../models/kernel/index.t
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf } from "../cluster/informers.ts";
+import { apiOf, startOf } from "../cluster/informers.ts";
 
 /** The longest wait of UpdateTaintBackoff is 0.2 s. */
 const AT_ONCE_US: Micros = 1_000_000;
@@ -74,8 +74,3 @@ export const refusedTaintsAreTriedAgain: ClusterProperty = {
     });
   },
 };
-
-/** Differs each time a manager starts, or begins to lead. */
-function startOf({ incarnation, state }: ClusterProcess): string {
-  return `${incarnation} ${apiOf(state)?.bootedAt}`;
-}

@@ -35,6 +35,10 @@ test("holds when a call got no answer, or the controller has restarted", () => {
   expect(story(1).makes(pod("a")).restarts().sees("replicasets", set(1)).asks(pod("")).violated).toBeNull();
 });
 
+test("holds when the manager has lost its lease, and its new cache lacks the pod", () => {
+  expect(story(1).makes(pod("a")).leadsAgain().sees("replicasets", set(1)).asks(pod("")).violated).toBeNull();
+});
+
 test("violated by one pod more than wanted, whether the others are seen, created or only requested", () => {
   expect(story(1).sees("pods", pod("a")).asks(pod("")).violated).toBe(
     "controller-manager-1 creates another pod for ReplicaSet web, though it has seen 1, and the set wants only 1",

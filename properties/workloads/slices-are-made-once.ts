@@ -2,7 +2,7 @@ import type { RequestId } from "../../models/kernel/index.ts";
 import type { Endpoint, EndpointSlice, Uid } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf } from "../cluster/informers.ts";
+import { startOf } from "../cluster/informers.ts";
 import { isDeleting, same } from "../cluster/objects.ts";
 
 /** The latest write of a slice by a manager. */
@@ -32,7 +32,7 @@ export const slicesAreMadeOnce: ClusterProperty = {
       resources: ["endpointslices"],
       called({ id, request }, process) {
         if ((request.verb !== "create" && request.verb !== "update") || request.resource !== "endpointslices") return;
-        const by = `${process.id} ${process.incarnation} ${apiOf(process.state)?.bootedAt}`;
+        const by = `${process.id} ${startOf(process)}`;
         starts.set(id, by);
         if (request.verb === "update") return;
         const slice = request.object as EndpointSlice;

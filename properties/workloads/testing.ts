@@ -77,6 +77,12 @@ export class ManagerStory {
     return this;
   }
 
+  /** It loses its lease and exits, and the same incarnation leads again under another identity. */
+  leadsAgain(): this {
+    this.drill.step(MANAGER, { election: { identity: `${MANAGER}_${++this.#ids}` } });
+    return this.#step({ calls: emptyOrderedMap(), informers: [] });
+  }
+
   get violated(): string | null {
     return this.drill.violated;
   }
