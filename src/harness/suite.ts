@@ -100,6 +100,8 @@ export interface Suite<
   S extends Scenario<Spec, Op> = Scenario<Spec, Op>,
 > {
   readonly name: string;
+  /** The suite whose known findings apply to this one, too. A built-in suite names itself, so a renamed copy keeps them. */
+  readonly basedOn?: string;
   /** A description in one sentence. */
   readonly summary: string;
   /** The schema of a whole scenario. */

@@ -33,7 +33,6 @@ describe.each(["package", "checkout"])("with the %s", (kind) => {
   });
 
   test("a suite that imports old paths runs, also with a seeded bug", () => {
-    // Known findings do not apply to a suite with another name, so the runs of this seed must not meet one.
     const options = ["--runs", "2", "--seed", "2", "--workers", "1", "--no-corpus"];
     expect(seatrial("run", "--suites", "suites.ts", "my-cluster", "my-raft", ...options)).toEqual(ending(0, "HOLDS"));
     const bug = `{ id: U01, title: Votes twice, suite: my-raft, source: a test, violates: [raft/election-safety],

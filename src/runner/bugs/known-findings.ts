@@ -62,7 +62,8 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
     const message = `expected one of ${names.join(", ")}, not ${name}${didYouMean(name, names)}`;
     document.reject([{ path: ["suites", missing], message }], under);
   }
-  if (loaded.length === 0) return [];
+  const derived = suites.filter(({ basedOn }) => basedOn !== undefined && finding.suites.includes(basedOn));
+  if (loaded.length + derived.length === 0) return [];
   const ids = loaded.flatMap(({ properties }) => properties.map(({ id }) => id));
   const unknown = finding.properties.findIndex((id) => !ids.includes(id));
   if (unknown >= 0 && missing < 0) {
@@ -72,7 +73,8 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
   }
   const patch = patchOf(`finding ${finding.id}`, finding.edits, libraryRoots(), document, under);
   const { id, properties } = finding;
-  return [{ id, suites: finding.suites, properties, patch, finding, file: document.file }];
+  const applying = [...new Set([...finding.suites, ...derived.map(({ name }) => name)])];
+  return [{ id, suites: applying, properties, patch, finding, file: document.file }];
 }
 
 /** The findings without the parts that workers do not need. */

@@ -13,6 +13,7 @@ export const ControlPlaneScenarioSchema = Schema.Struct({ ...clusterFields, suit
 /** A Kubernetes cluster and a person with kubectl: its invariants, and that it converges to the desired state. */
 export const controlPlaneSuite: ClusterSuite = {
   name: "control-plane",
+  basedOn: "control-plane",
   summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",
   schema: ControlPlaneScenarioSchema,
   profiles: standardProfiles(

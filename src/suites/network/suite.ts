@@ -19,6 +19,7 @@ import { simplerNetworks } from "./simplify.ts";
 /** Services with their proxies, names and addresses, under traffic while the cluster behind them fails. */
 export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   name: "network",
+  basedOn: "network",
   summary: "Services, proxies, names and addresses of a Kubernetes cluster, under traffic from inside and outside",
   schema: NetworkScenarioSchema,
   profiles: standardProfiles(

@@ -21,6 +21,7 @@ const PROBE_POLLS = 5;
 /** Raft alone, with every fault of the simulator. */
 export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   name: "raft",
+  basedOn: "raft",
   summary: "Raft with pre-vote, joint consensus, learners, snapshots and linearizable reads",
   schema: RaftScenarioSchema,
   profiles: standardProfiles(

@@ -7,6 +7,7 @@ import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 /** Tests the scheduler with small nodes and demanding workloads: its invariants, and that no pod waits needlessly. */
 export const schedulerSuite: ClusterSuite = {
   name: "scheduler",
+  basedOn: "scheduler",
   summary: "Scheduling: tight nodes, affinities, spread, priorities, claims, and a scheduler that crashes and lags",
   schema: SchedulerScenarioSchema,
   profiles: standardProfiles(

@@ -22,6 +22,7 @@ const PROBE_POLLS = 10;
 /** A replicated store and its clients, with every fault of the simulator. */
 export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   name: "store",
+  basedOn: "store",
   summary: "an etcd-like store on Raft and its clients: transactions, leases, watches, compaction",
   schema: StoreScenarioSchema,
   profiles: standardProfiles(

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import type { AnySuite } from "../../harness/suite.ts";
+import { SUITES } from "../../suites/index.ts";
+import { loadFindings } from "./known-findings.ts";
+
+const findingsOf = (suite: AnySuite) =>
+  loadFindings([suite])
+    .filter(({ suites }) => suites.includes(suite.name))
+    .map(({ id }) => id);
+
+test("every built-in suite passes its known findings on to its copies", () => {
+  expect(SUITES.map(({ basedOn }) => basedOn)).toEqual(SUITES.map(({ name }) => name));
+});
+
+test("a renamed copy of a suite has its known findings, even with fewer properties, and another suite has none", () => {
+  const network = SUITES.find(({ name }) => name === "network")!;
+  expect(findingsOf(network)).toContain("container-with-policy-never-runs-again");
+  expect(findingsOf({ ...network, name: "mine", properties: [] })).toEqual(findingsOf(network));
+  const { basedOn: _, ...unrelated } = network;
+  expect(findingsOf({ ...unrelated, name: "mine" })).toEqual([]);
+});
