@@ -53,6 +53,17 @@ describe("two writers", () => {
     expect(world.failure("a", { ...patch, dryRun: true }).code).toBe(404);
   });
 
+  test("a dry run of a create is refused while the store has the name, whatever the cache still has", () => {
+    const world = begin();
+    const dry = { ...createRequest(configMap("x")), dryRun: true };
+    world.object("a", createRequest(configMap("x")));
+    expect(world.failure("a", dry).reason).toBe("AlreadyExists");
+    world.hold = ({ to, message }) => to === "a" && message.kind === "watchResponse";
+    world.call("b", deleteRequest("configmaps", "default", "x"));
+    expect(world.object("a", dry).metadata.name).toBe("x");
+    expect(world.failure("b", { ...patchRequest("configmaps", "default", "x", {}), dryRun: true }).code).toBe(404);
+  });
+
   test("create pods in a namespace whose quota has room for one, and one of them is refused", () => {
     const world = begin();
     const pod = (name: string) =>

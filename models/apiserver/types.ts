@@ -290,6 +290,8 @@ export type Stage =
       readonly tries: number;
       readonly allocation: Allocation | null;
     }
+  /** The object that has the name of a dry run's new one. */
+  | { readonly kind: "dryCreate"; readonly object: KubeObject }
   /** The range from which a service takes addresses or ports before it is written. */
   | { readonly kind: "take"; readonly job: Job; readonly write: ServiceWrite }
   /** The range to which they are given back. `released`: the service used them until now; else they were never used. */

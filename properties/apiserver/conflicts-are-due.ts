@@ -77,8 +77,7 @@ function isAboutItsRole(request: ApiRequest, response: ApiResponse, { object }: 
 /** The versions of the object that explain an answer. Null: the answer is about something else. */
 function explanationOf(request: ApiRequest, reason: string): ((version: Version) => boolean) | null {
   if (request.verb === "create") {
-    // The model answers a dry run from its cache, where the real server reads the store.
-    const isNamed = !request.dryRun && request.subresource === "" && request.object.metadata.name !== "";
+    const isNamed = request.subresource === "" && request.object.metadata.name !== "";
     return isNamed && reason === "AlreadyExists" ? ({ object }) => object !== null : null;
   }
   const named = preconditionsOf(request);

@@ -227,13 +227,39 @@ export function tryCreate(
   allocation: Allocation | null,
 ): Next | null {
   const { resource, dryRun } = flight.request as CreateRequest;
-  if (dryRun && !isSent(flight.request)) return answer(createdResponse(turn, flight, object));
-  if (dryRun)
-    return mapGet(turn.cacheOf(resource)!.objects, keyOf(object)) === undefined
-      ? answer(createdResponse(turn, flight, withDryAllocation(turn, object)))
-      : refusal(alreadyExists(resource, object.metadata.name));
+  if (dryRun) return tryDryCreate(turn, flight, object);
   const call = createIfAbsent(storeKey(resource, keyOf(object)), turn.encode(object));
   return askStore(turn, flight, { kind: "create", object, tries, allocation }, call);
+}
+
+/** A dry run is refused only if the store has the name (registry/dryrun.go, Create). */
+function tryDryCreate(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next | null {
+  const { resource } = flight.request as CreateRequest;
+  if (mapGet(turn.cacheOf(resource)!.objects, keyOf(object)) === undefined) return dryCreated(turn, flight, object);
+  if (turn.rules.isAsReleased === true) return refusal(alreadyExists(resource, object.metadata.name));
+  return askStore(turn, flight, { kind: "dryCreate", object }, getKey(storeKey(resource, keyOf(object))));
+}
+
+/** The store has answered whether it has the name of a dry run. Any error counts as a free name. */
+export function dryCreateAnswered(
+  turn: ServerTurn,
+  flight: FlightDraft,
+  object: KubeObject,
+  response: CallOutcome,
+): Next | null {
+  const kv = response?.kind === "range" ? response.kvs[0] : undefined;
+  if (kv === undefined) return dryCreated(turn, flight, object);
+  return refusal(nameTaken(flight, object, turn.decode(kv)));
+}
+
+function dryCreated(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next {
+  return answer(createdResponse(turn, flight, isSent(flight.request) ? withDryAllocation(turn, object) : object));
+}
+
+function nameTaken(flight: FlightDraft, object: KubeObject, existing: KubeObject | undefined): Status {
+  const status = alreadyExists((flight.request as CreateRequest).resource, object.metadata.name);
+  const isGoing = existing !== undefined && isDeleting(existing);
+  return isGoing ? { ...status, message: `object is being deleted: ${status.message}` } : status;
 }
 
 function createdResponse(turn: ServerTurn, flight: FlightDraft, object: KubeObject): ApiResponse {
@@ -269,8 +295,5 @@ export function createAnswered(
   }
   turn.note(note.createExists);
   const kv = valueInstead(response);
-  const status = alreadyExists(request.resource, object.metadata.name);
-  const isGoing = kv !== undefined && isDeleting(turn.decode(kv));
-  const refused = isGoing ? { ...status, message: `object is being deleted: ${status.message}` } : status;
-  return revert(turn, flight, object, allocation, refusal(refused));
+  return revert(turn, flight, object, allocation, refusal(nameTaken(flight, object, kv && turn.decode(kv))));
 }

@@ -25,6 +25,7 @@ import {
   createCharged,
   createInstead,
   createNow,
+  dryCreateAnswered,
   namespaceRead,
   startCreate,
   tryCreate,
@@ -125,6 +126,8 @@ function answered(turn: ServerTurn, flight: FlightDraft, response: CallOutcome):
       return namespaceRead(turn, flight, response);
     case "create":
       return createAnswered(turn, flight, stage, response);
+    case "dryCreate":
+      return dryCreateAnswered(turn, flight, stage.object, response);
     case "take":
       return takingAnswered(turn, flight, stage, response);
     case "give":

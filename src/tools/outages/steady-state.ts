@@ -152,7 +152,9 @@ function whyNotStarted(trial: Trial, object: KubeObject): string | null {
   const answer = trial.kubectl({ kind: "create", objects: [pod], dryRun: true });
   trial.cluster.runUntil(() => answer() !== null, APPLY_MS, 200);
   const response = answer();
-  return response?.kind === "failed" ? `${reason}: ${response.status.message}` : reason;
+  // The workload's own pods have other names.
+  if (response?.kind !== "failed" || response.status.reason === "AlreadyExists") return reason;
+  return `${reason}: ${response.status.message}`;
 }
 
 function contextOf(objects: readonly KubeObject[]): Context {
