@@ -246,7 +246,7 @@ function lookAgain(turn: DaemonSetTurn, sight: Sight): Sight {
 
 /** Deletes the oldest revisions beyond the history limit that no pod has (update.go, cleanupHistory). */
 function truncate(turn: DaemonSetTurn, sight: Sight): DaemonSetOutcome {
-  const { set, old, pods } = sight;
+  const { set, old, pods } = lookAgain(turn, sight);
   const excess = old.length - (set.spec.revisionHistoryLimit ?? 10);
   if (excess <= 0) return writeStatus(turn, sight, "", true);
   const live = new Set(pods.map(({ metadata }) => metadata.labels?.[HASH_LABEL]));
@@ -261,7 +261,7 @@ function truncateNext(turn: DaemonSetTurn, task: Task<"truncate">): DaemonSetOut
 }
 
 function truncated(turn: DaemonSetTurn, task: Task<"truncate">, response: ApiResponse | null): DaemonSetOutcome {
-  if (hasFailed(response) && !isNotFound(response)) return writeStatus(turn, task.sight, errorOf(response), true);
+  if (hasFailed(response)) return writeStatus(turn, task.sight, errorOf(response), true);
   turn.note(note.revisionDeleted);
   return truncateNext(turn, { ...task, left: task.left.slice(1) });
 }

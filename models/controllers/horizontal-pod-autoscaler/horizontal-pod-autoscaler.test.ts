@@ -155,3 +155,14 @@ test("two autoscalers of the same pods both stop", () => {
   d.api.remove("horizontalpodautoscalers", "default/other");
   expect(d.next()).toBe(8);
 });
+
+test("a sync that measures nothing reports no earlier metrics", () => {
+  const d = new Autoscaled(4, {}, "400m");
+  const own = () => d.api.get<HorizontalPodAutoscaler>("horizontalpodautoscalers", "default/web")!;
+  d.next();
+  expect(own().status?.currentMetrics).toHaveLength(1);
+  d.api.put({ ...own(), metadata: { name: "other", namespace: "default" } });
+  d.next();
+  d.next();
+  expect(own().status?.currentMetrics).toBeUndefined();
+});

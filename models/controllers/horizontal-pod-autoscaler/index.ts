@@ -95,7 +95,9 @@ function targetRead(
     downs: [],
   };
   turn.state = mapSet(turn.state, key, before);
-  status = { ...status, currentReplicas: current };
+  // Only the metrics of this sync are reported (horizontal.go, setStatus).
+  const { currentMetrics: _, ...unmeasured } = status;
+  status = { ...unmeasured, currentReplicas: current };
   if (current === 0) {
     say("ScalingActive", false, "ScalingDisabled", "scaling is disabled since the replica count of the target is zero");
     return write(turn, autoscaler, { ...status, desiredReplicas: 0 });

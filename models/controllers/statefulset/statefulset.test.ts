@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../machinery/kinds/index.ts";
 import { controllerReference, isDeleting, keyOf, withMeta } from "../../machinery/meta.ts";
-import { failure, statusResponse } from "../../machinery/status.ts";
+import { failure, objectResponse, statusResponse } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { Drill } from "../testing/drill.ts";
 import { inPhase, onNode, statefulSet, template } from "../testing/objects.ts";
@@ -446,4 +446,40 @@ test("a sync that deletes a revision still plans the next availability check", (
   drill.deliver();
   expect(drill.run(KEY)).toMatchObject({ kind: "after" });
   expect(revisionsOf(drill)).toHaveLength(1);
+});
+
+/** A set whose first revision no pod has any more. */
+function updatedOnce() {
+  const drill = drillOf({ replicas: 1 });
+  settle(drill);
+  change(drill, { template: template("db", "image:2") });
+  settle(drill);
+  return drill;
+}
+
+test("a negative history limit keeps every revision", () => {
+  const drill = updatedOnce();
+  change(drill, { revisionHistoryLimit: -1 });
+  settle(drill);
+  expect(revisionsOf(drill)).toHaveLength(2);
+});
+
+test("a sync fails if a revision that it deletes is gone", () => {
+  const drill = updatedOnce();
+  const { currentRevision } = current(drill).status!;
+  change(drill, { revisionHistoryLimit: 0 });
+  drill.deliver();
+  const old = revisionsOf(drill).find(({ metadata }) => metadata.name !== currentRevision)!;
+  drill.api.remove("controllerrevisions", `default/${old.metadata.name}`);
+  expect(drill.run(KEY)).toMatchObject({ kind: "retry" });
+});
+
+test("a pod that becomes available during a sync is counted at once", () => {
+  const drill = updatedOnce();
+  change(drill, { minReadySeconds: 3600 });
+  drill.deliver();
+  const request = drill.sync(KEY);
+  expect(request).toMatchObject({ verb: "update", subresource: "status" });
+  drill.advance(3_601_000_000);
+  expect(drill.answer(objectResponse(current(drill)))).toEqual({ kind: "after", us: 0 });
 });

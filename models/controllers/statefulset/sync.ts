@@ -28,7 +28,7 @@ import { isMember, podRevision } from "./identity.ts";
 import { note } from "./notes.ts";
 import { noteOf, planFor } from "./plan.ts";
 import { isInconsistent, statusOf, written } from "./status.ts";
-import type { Action, Sight, StatefulSetOutcome, StatefulSetTask, StatefulSetTurn } from "./types.ts";
+import type { Action, CountedSight, Sight, StatefulSetOutcome, StatefulSetTask, StatefulSetTurn } from "./types.ts";
 
 type Task<K extends StatefulSetTask["kind"]> = Extract<StatefulSetTask, { readonly kind: K }>;
 
@@ -181,7 +181,7 @@ function sightOf(
 function act(turn: StatefulSetTurn, sight: Sight): StatefulSetOutcome {
   const actions = planFor(turn, sight);
   const status = statusOf(sight, actions, turn.wall);
-  return actNext(turn, { kind: "act", sight, actions, status });
+  return actNext(turn, { kind: "act", sight: { ...sight, countedAt: turn.wall }, actions, status });
 }
 
 function actNext(turn: StatefulSetTurn, task: Task<"act">): StatefulSetOutcome {
@@ -232,7 +232,7 @@ function acted(turn: StatefulSetTurn, task: Task<"act">, response: ApiResponse |
 
 function writeStatus(
   turn: StatefulSetTurn,
-  sight: Sight,
+  sight: CountedSight,
   status: Task<"status">["status"],
   error: string,
 ): StatefulSetOutcome {
@@ -258,26 +258,27 @@ function statusTold(turn: StatefulSetTurn, task: Task<"status">, response: ApiRe
  */
 function truncate(
   turn: StatefulSetTurn,
-  sight: Sight,
+  sight: CountedSight,
   error: string,
   status: Task<"status">["status"],
 ): StatefulSetOutcome {
   const { set, pods, revisions, current, update } = sight;
   const live = new Set([current.metadata.name, update.metadata.name, ...pods.map(podRevision)]);
   const history = revisions.filter(({ metadata }) => !live.has(metadata.name));
-  const excess = history.length - (set.spec.revisionHistoryLimit ?? 10);
+  const { revisionHistoryLimit = 10 } = set.spec;
+  const excess = revisionHistoryLimit < 0 ? 0 : history.length - revisionHistoryLimit;
   return truncateNext(turn, { kind: "truncate", sight, left: history.slice(0, Math.max(0, excess)), error, status });
 }
 
 function finish(turn: StatefulSetTurn, { sight, error, status }: Task<"truncate">): StatefulSetOutcome {
   if (error !== "") return retry(error);
-  const { set, pods } = sight;
+  const { set, pods, countedAt } = sight;
   const { readyReplicas, availableReplicas } = status;
   const { minReadySeconds = 0 } = set.spec;
   // "Plan the next availability check".
   if (minReadySeconds > 0 && readyReplicas !== availableReplicas) {
     turn.note(note.waitsForAvailable);
-    return { kind: "after", us: nextAvailabilityAt(pods, minReadySeconds, turn.wall) - turn.wall };
+    return { kind: "after", us: Math.max(0, nextAvailabilityAt(pods, minReadySeconds, countedAt) - turn.wall) };
   }
   return DONE;
 }
@@ -288,7 +289,7 @@ function truncateNext(turn: StatefulSetTurn, task: Task<"truncate">): StatefulSe
 }
 
 function truncated(turn: StatefulSetTurn, task: Task<"truncate">, response: ApiResponse | null): StatefulSetOutcome {
-  if (hasFailed(response) && !isNotFound(response)) return retry(errorOf(response));
+  if (hasFailed(response)) return retry(errorOf(response));
   turn.note(note.revisionDeleted);
   return truncateNext(turn, { ...task, left: task.left.slice(1) });
 }

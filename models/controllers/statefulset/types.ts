@@ -1,3 +1,4 @@
+import type { Micros } from "../../kernel/index.ts";
 import type { Writes } from "../../machinery/client/consistency.ts";
 import type {
   ControllerRevision,
@@ -41,6 +42,9 @@ export interface Sight {
   readonly collisionCount: number;
 }
 
+/** With the wall time at which the status counted the available pods. */
+export type CountedSight = Sight & { readonly countedAt: Micros };
+
 export type StatefulSetTask =
   | { readonly kind: "claimRevisions"; readonly set: StatefulSet; readonly claim: Claim<ControllerRevision> }
   | {
@@ -61,15 +65,20 @@ export type StatefulSetTask =
     }
   | {
       readonly kind: "act";
-      readonly sight: Sight;
+      readonly sight: CountedSight;
       /** The first one is under way. */
       readonly actions: readonly Action[];
       readonly status: StatefulSetStatus;
     }
-  | { readonly kind: "status"; readonly sight: Sight; readonly error: string; readonly status: StatefulSetStatus }
+  | {
+      readonly kind: "status";
+      readonly sight: CountedSight;
+      readonly error: string;
+      readonly status: StatefulSetStatus;
+    }
   | {
       readonly kind: "truncate";
-      readonly sight: Sight;
+      readonly sight: CountedSight;
       readonly left: readonly ControllerRevision[];
       readonly status: StatefulSetStatus;
       readonly error: string;

@@ -30,7 +30,7 @@ export function wrongStatus(status: Status, { from, to, reasons, measurements }:
   const wrong =
     wrongCount(status, { currentReplicas: from, ...(isStuck ? {} : { desiredReplicas: to }) }) ??
     wrongCondition(status, from === to ? reasons : { ...reasons, AbleToScale: "SucceededRescale" }) ??
-    (measurements === undefined ? null : wrongMetrics(status, measurements));
+    wrongMetrics(status, measurements ?? []);
   if (wrong !== null || from === to) return wrong;
   const time = status?.lastScaleTime;
   return time !== undefined && Math.abs(wall - microsOf(time)) < 1_000_000 ? null : `it last scaled at ${time}`;

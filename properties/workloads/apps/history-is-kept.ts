@@ -62,13 +62,15 @@ export const historyIsKept: ClusterProperty = {
   },
 };
 
-/** Whether a sync has just deleted an object of this resource, or found it gone, and deletes no other one next. */
+/**
+ * Whether a sync has just deleted an object of this resource, and deletes no other one next. Only a Deployment must also
+ * go on after an object that was gone.
+ */
 function stopsDeleting({ exchanges }: Sync, next: ApiRequest | null, resource: ResourceName): boolean {
   const last = exchanges.at(-1);
   if (last === undefined || deletedBy(last.request, resource) === null) return false;
-  return (
-    (isSuccess(last.response) || isNotFound(last.response)) && (next === null || deletedBy(next, resource) === null)
-  );
+  const goesOn = isSuccess(last.response) || (resource === "replicasets" && isNotFound(last.response));
+  return goesOn && (next === null || deletedBy(next, resource) === null);
 }
 
 /** Whether a sync has deleted or written this object. */

@@ -57,17 +57,19 @@ function workLeft(idle: Idle<DaemonSet>, hasNodeGone: boolean): string | null {
   );
 }
 
-/** While a pod is ready and not available, the controller looks again every `minReadySeconds`. */
+/** While a pod is ready and not available, the controller looks again `minReadySeconds` after each sync has ended. */
 function lateResync(idle: Idle<DaemonSet>, placements: Placements): string | null {
   const { spec, status } = idle.owner;
   const firsts = [...placements.values()].flatMap(({ eligibility, pods }) =>
     eligibility === "wanted" ? pods.slice(0, 1) : [],
   );
+  const moments = idle.latest?.moments;
+  const syncUs = moments === undefined ? 0 : moments.at(-1)!.wall - moments[0]!.wall;
   return lateAvailability(
     idle,
     firsts.filter(isReady),
     status?.numberAvailable,
-    (spec.minReadySeconds ?? 0) * 1_000_000,
+    (spec.minReadySeconds ?? 0) * 1_000_000 + syncUs,
   );
 }
 

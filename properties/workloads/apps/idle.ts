@@ -99,16 +99,15 @@ function isBusy({ queue, state }: ControllerSlot, key: string): boolean {
 }
 
 /**
- * Says that the timer of an owner comes too late for the next pod that becomes available; null: it comes in time. A
- * sync during which that pod became available may wait for another `minReadySeconds` (controller_utils.go,
- * FindMinNextPodAvailabilityCheck).
+ * Says that the timer of an owner comes too late for the next pod that becomes available; null: it comes in time
+ * (controller_utils.go, FindMinNextPodAvailabilityCheck).
  *
  * @param ready the pods that its status counts as ready
  * @param available how many of them its status counts as available
  * @param allowedUs how much later the controller may look
  */
 export function lateAvailability(
-  { owner, wakeAt, hasSteadyClocks, latest }: Idle<Owner & { readonly spec: { readonly minReadySeconds?: number } }>,
+  { owner, wakeAt, hasSteadyClocks }: Idle<Owner & { readonly spec: { readonly minReadySeconds?: number } }>,
   ready: readonly Pod[],
   available = 0,
   allowedUs: Micros = 0,
@@ -116,7 +115,6 @@ export function lateAvailability(
   if (wakeAt === null || !hasSteadyClocks) return null;
   const next = ready.map((pod) => availableAt(pod, owner)).sort((one, two) => one - two)[available];
   if (next === undefined || wakeAt <= next + allowedUs + TIMER_SLACK_US) return null;
-  if (latest !== undefined && latest.moments[0]!.wall <= next && next <= latest.moments.at(-1)!.wall) return null;
   return `its timer comes ${Math.round((wakeAt - next) / 1000)} ms after its next pod is available`;
 }
 

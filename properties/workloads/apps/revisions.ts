@@ -70,7 +70,9 @@ export function historyOf(owner: Versioned, revisions: readonly ControllerRevisi
   );
   // The limit of a DaemonSet includes the old revisions that are in use (daemon/update.go, cleanupHistory).
   const counted = owner.kind === "DaemonSet" ? old : unused;
-  return { unused, excess: Math.max(0, counted.length - (owner.spec.revisionHistoryLimit ?? 10)) };
+  // Only a StatefulSet may have a negative limit, which keeps everything.
+  const { revisionHistoryLimit = 10 } = owner.spec;
+  return { unused, excess: revisionHistoryLimit < 0 ? 0 : Math.max(0, counted.length - revisionHistoryLimit) };
 }
 
 /** Says what is wrong with the history of an idle owner. Revisions enqueue nothing, so a sync must have seen them. */

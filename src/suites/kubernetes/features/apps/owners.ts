@@ -50,7 +50,9 @@ export const OWNER_FEATURES: FeatureTable = {
     kinds: ["Deployment", "StatefulSet", "DaemonSet"],
     weight: 1.5,
     forWorkload: (plan, context) => {
-      const limit = fc.record({ revisionHistoryLimit: weighted([1, 0], [3, 1], [1, 2]) });
+      // Only a StatefulSet may have a negative limit.
+      const lowest = plan.kind === "StatefulSet" ? -1 : 0;
+      const limit = fc.record({ revisionHistoryLimit: weighted([1, lowest], [1, 0], [4, 1], [2, 2]) });
       const change = fc.oneof(rollout(plan), rollout(plan), undo(plan), patchSpec(plan, limit));
       const trimmed = fc.record({ spec: limit, workload: inTurn(context, rollout(plan), change, change, change) });
       // The limit comes last, so that several revisions are beyond it at once.
