@@ -62,7 +62,9 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
     const message = `expected one of ${names.join(", ")}, not ${name}${didYouMean(name, names)}`;
     document.reject([{ path: ["suites", missing], message }], under);
   }
-  const derived = suites.filter(({ basedOn }) => basedOn !== undefined && finding.suites.includes(basedOn));
+  const derived = suites.filter(
+    (suite) => !loaded.includes(suite) && finding.suites.includes(suite.basedOn ?? suite.name),
+  );
   if (loaded.length + derived.length === 0) return [];
   const ids = loaded.flatMap(({ properties }) => properties.map(({ id }) => id));
   const unknown = finding.properties.findIndex((id) => !ids.includes(id));
@@ -73,8 +75,16 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
   }
   const patch = patchOf(`finding ${finding.id}`, finding.edits, libraryRoots(), document, under);
   const { id, properties } = finding;
-  const applying = [...new Set([...finding.suites, ...derived.map(({ name }) => name)])];
-  return [{ id, suites: applying, properties, patch, finding, file: document.file }];
+  return [
+    {
+      id,
+      suites: [...finding.suites, ...derived.map(({ name }) => name)] as const,
+      properties,
+      patch,
+      finding,
+      file: document.file,
+    },
+  ];
 }
 
 /** The findings without the parts that workers do not need. */
