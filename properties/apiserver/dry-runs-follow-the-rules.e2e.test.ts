@@ -93,5 +93,7 @@ test.each(KINDS)("the model answers each example of a $kind as the rules say", (
       tryOut(patchRequest(resource, namespace, name, patch, { subresource }), [state, patch]);
   }
   expect(wrong).toEqual([]);
-  expect([...codes].filter((code) => code !== 400).sort()).toEqual([200, 422]);
+  // Only the system's own priority classes may have their names and values, and those exist.
+  const due = rules.kind === "PriorityClass" ? [200, 409, 422] : [200, 422];
+  expect([...codes].filter((code) => code !== 400).sort()).toEqual(due);
 });

@@ -22,8 +22,9 @@ export function validateClientUrl(text: string, path: string, errors: Errors): v
 
 export function validateClientService(service: ServiceReference, at: string, errors: Errors): void {
   const { name, namespace, path = "", port = 443 } = service;
-  if (!name) errors.push(required(`${at}.name`));
-  if (!namespace) errors.push(required(`${at}.namespace`));
+  // The callers of ValidateWebhookService swap these two arguments, so each is reported at the other's field.
+  if (!namespace) errors.push(required(`${at}.name`));
+  if (!name) errors.push(required(`${at}.namespace`));
   for (const flaw of portNumber(port)) errors.push(invalid(`${at}.port`, port, `port is not valid: ${flaw}`));
   if (path === "" || path === "/") return;
   const wrong = (detail: string) => errors.push(invalid(`${at}.path`, path, detail));
