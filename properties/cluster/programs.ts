@@ -42,12 +42,14 @@ export class Programs {
    * @param metadata of the pod; without it, a program that the scenario does not describe may run for ever
    */
   neverEnds(spec: PodSpec, metadata?: PodTemplateSpec["metadata"]): boolean {
-    if ((spec.activeDeadlineSeconds ?? Infinity) * 1_000_000 < WAIT_US) return false;
-    const neverStarts = (one: Container) => this.#of(one)?.pullFails === true || one.imagePullPolicy === "Never";
-    return (
-      (spec.initContainers ?? []).some(neverStarts) ||
-      spec.containers.some((one) => neverStarts(one) || this.#runsOn(spec, one, metadata))
-    );
+    if (hasNearDeadline(spec)) return false;
+    return this.neverStarts(spec) || spec.containers.some((one) => this.#runsOn(spec, one, metadata));
+  }
+
+  /** Whether a pod stays Pending, whatever its restart policy: an image can never be pulled, and no deadline is near. */
+  neverStarts(spec: PodSpec): boolean {
+    const isMissing = (one: Container) => this.#of(one)?.pullFails === true || one.imagePullPolicy === "Never";
+    return !hasNearDeadline(spec) && (spec.containers.some(isMissing) || (spec.initContainers ?? []).some(isMissing));
   }
 
   #neverServes(container: Container): boolean {
@@ -120,6 +122,10 @@ function patienceUs(probe: Probe | undefined): number {
 /** The program does not listen yet when it is asked, or the image does not have the command. */
 function postStartFails({ startsAfterUs, commandsFail }: Behaviour, { exec, httpGet }: LifecycleHandler): boolean {
   return (httpGet !== undefined && startsAfterUs > 0) || (exec !== undefined && commandsFail);
+}
+
+function hasNearDeadline({ activeDeadlineSeconds = Infinity }: PodSpec): boolean {
+  return activeDeadlineSeconds * 1_000_000 < WAIT_US;
 }
 
 function endsAlways({ exitsAfterUs, exitsTimes }: Behaviour): boolean {

@@ -40,6 +40,15 @@ describe("a pod that fits on no node", () => {
   });
 });
 
+test("a pod that is never restarted is exempt only if its image cannot be pulled", () => {
+  const pendingWith = (imagePullPolicy: string) => {
+    const spec = { restartPolicy: "Never", containers: [{ name: "main", image: "job", imagePullPolicy }] };
+    return drill().put(podOf("b", { owner: web, node: "node-1", phase: "Pending", spec })).pending;
+  };
+  expect(pendingWith("Never")).toBeNull();
+  expect(pendingWith("Always")).toMatch(/pod default\/b/);
+});
+
 test("a pod with an unbound claim is exempt only if no volume suits the claim", () => {
   const claim = objectOf("PersistentVolumeClaim", "data", { spec: { resources: { requests: { storage: "2Gi" } } } });
   const volume = (storage: string) => objectOf("PersistentVolume", "disk", { spec: { capacity: { storage } } });

@@ -77,7 +77,7 @@ export class Exemptions {
   ofPod(pod: Pod): Reason | null {
     if (!isActive(pod)) return null;
     const isService = (pod.spec.restartPolicy ?? "Always") === "Always";
-    if (isService && this.#programs.neverReady(pod.spec)) return "program";
+    if (isService ? this.#programs.neverReady(pod.spec) : this.#programs.neverStarts(pod.spec)) return "program";
     if (this.#lacksSecret(pod)) return "noSecret";
     return this.#placement.obstacleOf(pod) ?? this.ofPreemption(pod);
   }
