@@ -139,8 +139,10 @@ function isMetadataPatched(name: (typeof METADATA)[number], patch: Fields, mode:
     return fieldsOf(asked)["$patch"] !== undefined || sameOrEmpty(Object.fromEntries(due), now);
   }
   if (mode === "merge") return sameOrEmpty(asked ?? old, now);
-  if (name === "ownerReferences")
-    return asked === undefined ? sameOrEmpty(old, now) : fitsByKey(old, asked, now, "uid");
+  if (name === "ownerReferences") {
+    const mayReorder = asked !== undefined || patch["$setElementOrder/ownerReferences"] !== undefined;
+    return mayReorder ? fitsByKey(old, asked, now, "uid") : sameOrEmpty(old, now);
+  }
   const removed = listOf(patch["$deleteFromPrimitiveList/finalizers"]);
   const due = new Set([...listOf(old), ...listOf(asked)].filter((one) => !removed.includes(one)));
   return same([...due].sort(), [...new Set(listOf(now))].sort());

@@ -35,6 +35,19 @@ test("only a strategic patch merges lists", () => {
   expect(isExplained(condition, having([added]))).toBe(false);
 });
 
+test("a strategic patch may only reorder the owners", () => {
+  const owned = (...uids: string[]) => withMeta(pod, { ownerReferences: uids.map((uid) => ({ uid })) });
+  const violated = (metadata: Loose, after: Loose) => {
+    const run = new ClusterDrill(writesDoWhatWasAsked).put(owned("x", "y"));
+    run.call("kubectl", patch({ metadata }, { type: "strategic" }));
+    return run.put(after).violated;
+  };
+  const order = { "$setElementOrder/ownerReferences": [{ uid: "y" }, { uid: "x" }] };
+  expect(violated(order, owned("y", "x"))).toBeNull();
+  expect(violated(order, owned("y"))).not.toBeNull();
+  expect(violated({}, owned("y", "x"))).not.toBeNull();
+});
+
 test("an update replaces the version that it names", () => {
   expect(isExplained(updateRequest(at(labelled, 2)), labelled)).toBe(true);
   expect(isExplained(updateRequest(at(labelled, 1)), labelled)).toBe(false);
