@@ -57,13 +57,13 @@ export function byPlacements(
     if (!isConcerned(request)) return null;
     const judged = (pods: readonly Pod[]) => judge(placementsOf(sync.owner, pods, moment.view), sync, request, moment);
     const why = judged(membersIn(sync, "pods"));
-    return why === null || judged(podsAt(sync, moment)) === null ? null : why;
+    return why === null || sync.moments.some((read) => judged(podsAt(sync, moment, read)) === null) ? null : why;
   };
 }
 
-/** An orphan in the cache counts if the sync has adopted it, or has seen it as its own. */
-function podsAt(sync: Sync<DaemonSet>, { view }: Moment): readonly Pod[] {
-  const claimed = new Set(sync.moments.flatMap((one) => membersIn(sync, "pods", one.view).map(uidOf)));
+/** An orphan in the cache counts if the sync has adopted it, or has seen it as its own at first or at `read`. */
+function podsAt(sync: Sync<DaemonSet>, { view }: Moment, read: Moment): readonly Pod[] {
+  const claimed = new Set([...membersIn(sync, "pods"), ...membersIn(sync, "pods", read.view)].map(uidOf));
   const adopted = view.orphansFor<Pod>("pods", sync.owner).filter((pod) => claimed.has(uidOf(pod)));
   return [...view.membersOf<Pod>("pods", sync.owner), ...adopted];
 }

@@ -76,6 +76,21 @@ test("a DaemonSet's new pod still counts if it is orphaned later in the same syn
   expect(written(orphan)).not.toBeNull();
 });
 
+test("a DaemonSet's new pod need not count if it is orphaned before the sync reads its pods again", () => {
+  const pod = webPod("DaemonSet", 1, 2, { ready: false });
+  const orphan = { ...pod, metadata: { ...pod.metadata, ownerReferences: [] } };
+  const old = webRevision("DaemonSet", 1);
+  const others = [old, webRevision("DaemonSet", 2), node(0), node(1), webPod("DaemonSet", 0, 2, { ready: false })];
+  const counts = { currentNumberScheduled: 1, updatedNumberScheduled: 1, numberReady: 1, numberAvailable: 1 };
+  const story = new SyncStory(statusesMatchTheView, web("DaemonSet"), others)
+    .creates(pod)
+    .sees(pod)
+    .deletes(old)
+    .sees(orphan, webPod("DaemonSet", 0))
+    .updates(web("DaemonSet", {}, { status: { ...counts, desiredNumberScheduled: 2, numberUnavailable: 1 } }));
+  expect(story.violated).toBeNull();
+});
+
 test("a rollout reports the ReplicaFailure of any of its sets", () => {
   const failure = { type: "ReplicaFailure", status: "True", reason: "FailedCreate" };
   const failing = { ...webSet(1, 0), status: { conditions: [failure] } };
