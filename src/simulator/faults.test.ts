@@ -265,7 +265,8 @@ describe("pause", () => {
   });
 
   test("of several pauses, the last to end counts", () => {
-    const { journal } = runToys({ a: eachMs() }, [PAUSE, { ...PAUSE, atMs: 10.25 }], 30);
+    const { journal, world } = runToys({ a: eachMs() }, [PAUSE, { ...PAUSE, atMs: 10.25 }], 30);
+    expect(world.process("a").pausedUs).toBe(14_750);
     expect(times(journal.of("a"), "timer").slice(0, 7)).toEqual([1, 2, 3, 4, 5, 20.25, 21.25]);
   });
 

@@ -84,6 +84,9 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   /** Bits of {@link STALL}. While any is set, effects wait in `pending` and inputs in `inbox`. */
   stalls = 0;
   pausedBy = 0;
+  /** When the present pause began. */
+  pausedAt: Micros = 0;
+  pausedUs: Micros = 0;
   /** How long each step takes on a slow host. */
   stepCostUs: Micros = 0;
   pending: readonly Effect<T>[] = [];
@@ -142,9 +145,9 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   /** Copies the state of a process of another world. */
   takeOver(other: Process<T>, events: EventCopies<T>): void {
     const { status, apart, incarnation, hasPower, state } = other;
-    const { stalls, pausedBy, stepCostUs, pending, pendingAt, heldBefore } = other;
+    const { stalls, pausedBy, pausedAt, pausedUs, stepCostUs, pending, pendingAt, heldBefore } = other;
     Object.assign(this, { status, apart, incarnation, hasPower, state });
-    Object.assign(this, { stalls, pausedBy, stepCostUs, pending, pendingAt, heldBefore });
+    Object.assign(this, { stalls, pausedBy, pausedAt, pausedUs, stepCostUs, pending, pendingAt, heldBefore });
     this.#seed = other.#seed;
     this.clock.takeOver(other.clock);
     this.disk.takeOver(other.disk);

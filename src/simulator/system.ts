@@ -133,6 +133,8 @@ export interface ProcessView<T extends MachineTypes> {
   readonly apart?: boolean;
   /** How often the process has ended. */
   readonly incarnation: number;
+  /** The total length of the pauses from which it has resumed. */
+  readonly pausedUs?: Micros;
   /** The state of its machine; the last one if it is not up. */
   readonly state: T["state"];
   /** The state that would certainly survive a power failure now. */

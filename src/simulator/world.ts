@@ -281,7 +281,7 @@ export class World<T extends MachineTypes> {
   pause(id: ProcessId): void {
     const process = this.process(id);
     if (process.status !== "up") return;
-    process.pausedBy++;
+    if (process.pausedBy++ === 0) process.pausedAt = this.now;
     process.stalls |= STALL.paused;
     this.#executor.tell(process, () => "paused");
   }
@@ -290,6 +290,7 @@ export class World<T extends MachineTypes> {
   unpause(id: ProcessId): void {
     const process = this.process(id);
     if (process.pausedBy === 0 || --process.pausedBy > 0) return;
+    process.pausedUs += this.now - process.pausedAt;
     this.#executor.tell(process, () => "goes on");
     this.#executor.unstall(process, STALL.paused);
   }

@@ -71,6 +71,11 @@ describe("pod-readiness-follows-nodes", () => {
     expect(marks(failed().put(podOf("new", { node: "a" })))).toBeNull();
   });
 
+  test("a failure is still recent after several short pauses", () => {
+    const paused = story().put(nodeOf("a", "False")).pauses(1).pauses(1).pauses(2);
+    expect(marks(paused)).toBeNull();
+  });
+
   test("violated when they stay ready", () => {
     expect(story().put(nodeOf("a", "False")).after(5).violated).toMatch(/^has not marked pod default\/web/);
   });

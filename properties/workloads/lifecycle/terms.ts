@@ -41,6 +41,8 @@ export class Term {
   #context: ClusterContext;
   readonly #process: ClusterProcess;
   #state: ControllerManagerState;
+  /** The `pausedUs` of the process at its last step. */
+  #pausedUs: Micros;
   /** The syncs that wait for an answer, by controller and key. */
   readonly #syncs = new Map<string, Sync>();
   readonly #failedAt = new Map<string, Micros>();
@@ -53,6 +55,7 @@ export class Term {
     this.#context = context;
     this.#process = process;
     this.#state = state;
+    this.#pausedUs = process.pausedUs ?? 0;
     this.nowUs = nowUs;
   }
 
@@ -115,8 +118,11 @@ export class Term {
 
   step(before: ControllerManagerState, state: ControllerManagerState, input: ClusterInput): void {
     this.#state = state;
-    // A leader that runs takes a step at least once in each retry period of its election.
-    this.awakeUs += Math.min(input.now - this.nowUs, state.config.election.retryPeriodUs);
+    const { pausedUs = 0 } = this.#process;
+    const ranUs = Math.max(0, input.now - this.nowUs - (pausedUs - this.#pausedUs));
+    // Unless its host is slow, a leader takes a step at least once in each retry period of its election.
+    this.awakeUs += Math.min(ranUs, state.config.election.retryPeriodUs);
+    this.#pausedUs = pausedUs;
     this.nowUs = input.now;
     if (state.api.informers !== this.views.informers) this.#look(new Views(state.api.informers));
     for (const listener of this.#stepped) listener();

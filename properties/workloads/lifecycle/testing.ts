@@ -93,6 +93,15 @@ export class TermStory {
     return this;
   }
 
+  /** The manager is paused, and then takes one step. */
+  pauses(seconds: number): this {
+    const process: Loose = this.drill.process(MANAGER);
+    process.pausedUs = (process.pausedUs ?? 0) + seconds * 1_000_000;
+    this.drill.after(seconds);
+    this.#step();
+    return this;
+  }
+
   /** The answer to the last request takes some time. */
   waits(seconds: number): this {
     const answer = this.#answer;
