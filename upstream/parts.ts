@@ -298,6 +298,12 @@ export const PARTS: Readonly<Record<string, Part>> = {
     until: "scheduler/feasible-pods-are-bound",
     quietMs: FLUSH_MS,
   },
+  "scheduler-nominated-pod-loses-its-claim": {
+    controller: "scheduler",
+    scenario: "scheduler/nominated-pod-loses-its-claim",
+    settleMs: 0,
+    quietMs: HOUR_MS,
+  },
   "scheduler-preemption-counts-terminating-pods": {
     controller: "scheduler",
     scenario: "scheduler/preemption-counts-terminating-pods",
