@@ -1,9 +1,10 @@
 /** What the status of a quota should say. */
 import type { ControllerSlot } from "../../models/controllers/types.ts";
+import type { Micros } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import type { ClusterState } from "../cluster/cluster-property.ts";
-import { isDeleting } from "../cluster/objects.ts";
+import { microsOf } from "../cluster/objects.ts";
 import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
 
 /** The quota controller of a manager that leads. */
@@ -24,12 +25,15 @@ export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
 }
 
 /**
- * Why the status of a quota does not have the usage of these objects; null: it has. A pod that is being deleted may
- * count or not: it is released a grace period after its deletion was due, by the controller's clock.
+ * Why the status of a quota does not have the usage of these objects; null: it has. A pod that is being deleted is
+ * released a grace period after its deletion was due (pods.go, QuotaV1Pod). From then on it may count or not.
+ *
+ * @param wall the controller's clock when it counted; left out, any such pod may have been released
  */
 export function whyOtherUsage(
   quota: ResourceQuota,
   objects: readonly (readonly [ResourceName, KubeObject])[],
+  wall: Micros = Infinity,
 ): string | null {
   const own = objects.filter(
     ([resource, object]) =>
@@ -40,11 +44,16 @@ export function whyOtherUsage(
     for (const [resource, object] of own) {
       const usage = usageOf(name, resource, object) ?? 0;
       most += usage;
-      if (resource !== "pods" || name === "count/pods" || !isDeleting(object)) least += usage;
+      if (resource !== "pods" || name === "count/pods" || !mayBeReleased(object, wall)) least += usage;
     }
     const told = quota.status?.used?.[name];
     if (milliOf(told) < least || milliOf(told) > most)
       return `says that ${told ?? "no"} ${name} are in use, but ${most / 1000} are`;
   }
   return null;
+}
+
+function mayBeReleased({ metadata }: KubeObject, wall: Micros): boolean {
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
+  return deletionTimestamp !== undefined && wall > microsOf(deletionTimestamp) + deletionGracePeriodSeconds * 1_000_000;
 }

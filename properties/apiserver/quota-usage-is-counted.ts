@@ -1,4 +1,4 @@
-import { mapDifference, mapEach, mapGet, mapHas } from "../../models/kernel/index.ts";
+import { type Micros, mapDifference, mapEach, mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
@@ -18,19 +18,22 @@ export const quotaUsageIsCounted: ClusterProperty = {
   source: "kubernetes pkg/controller/resourcequota/resource_quota_controller.go, syncResourceQuota, replenishQuota",
   monitor(context) {
     const calls = callLedgerOf(context);
+    /** The calendar clock of each manager in its last step. */
+    const walls = new Map<string, Micros>();
     calls.listen({
       resources: ["resourcequotas"],
       called({ request }, { id, state }) {
         if (request.verb !== "update" || request.subresource !== "status" || state?.kind !== "controllerManager")
           return;
-        const why = whyWrong(request.object as ResourceQuota, state);
+        const why = whyWrong(request.object as ResourceQuota, state, walls.get(id));
         if (why !== null) context.violate(`${id} writes a status for quota ${keyOf(request.object)} that ${why}`);
       },
     });
     return calls.with({
-      concerns: { changes: ["informers"], messages: [], notes: [] },
-      onStep({ id }, before, after) {
+      concerns: { changes: ["informers", "slots"], messages: [], notes: [] },
+      onStep({ id }, before, after, { wall }) {
         if (after.kind !== "controllerManager" || calls.ledger.lastRevision("resourcequotas") === 0) return;
+        walls.set(id, wall);
         const queue = quotaControllerOf(after)?.queue;
         if (queue === undefined || quotaControllerOf(before) === undefined) return;
         for (const quota of quotasToCount(apiOf(before)!.informers, after.api.informers)) {
@@ -46,11 +49,11 @@ export const quotaUsageIsCounted: ClusterProperty = {
   },
 };
 
-function whyWrong(quota: ResourceQuota, state: ClusterState): string | null {
+function whyWrong(quota: ResourceQuota, state: ClusterState, wall?: Micros): string | null {
   const cached = apiOf(state)!.informers.flatMap((informer) =>
     objectsIn(informer).map((object): [ResourceName, KubeObject] => [informer.spec.resource, object]),
   );
-  return whyOtherLimits(quota) ?? whyOtherUsage(quota, cached);
+  return whyOtherLimits(quota) ?? whyOtherUsage(quota, cached, wall);
 }
 
 function objectsIn(informer: Informer | undefined): readonly KubeObject[] {
