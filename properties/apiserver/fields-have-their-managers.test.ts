@@ -37,3 +37,16 @@ test("only force changes a field of another manager", () => {
   expect(violation({ y: "2" }, taken)).toMatch(/with 0 conflicts/);
   expect(violation({ y: "2" }, taken, true)).toBeNull();
 });
+
+test("an apply is refused as invalid only if what it applies may make the object so", () => {
+  const refused = (finalizer: string) => {
+    const run = new ClusterDrill(fieldsHaveTheirManagers).put(managed({ x: "1" }, { one: ["x"] }));
+    const metadata = { name: "a", namespace: "default", finalizers: [finalizer] };
+    const patch = patchRequest("configmaps", "default", "a", { apiVersion: "v1", kind: "ConfigMap", metadata });
+    const id = run.call("kubectl", { ...patch, type: "apply", fieldManager: "one" });
+    const causes = [{ field: "metadata.finalizers" }];
+    return run.answer(id, statusResponse(failure("Invalid", 422, "", { causes }))).violated;
+  };
+  expect(refused("example.com/a")).toMatch(/with a refusal for metadata.finalizers/);
+  expect(refused("example.com/a b")).toBeNull();
+});

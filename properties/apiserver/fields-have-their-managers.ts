@@ -3,6 +3,7 @@ import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same } from "../cluster/objects.ts";
 import { judgeConfigMapWrites } from "./config-map-writes.ts";
+import { KINDS, verdictOfCreate } from "./kinds/index.ts";
 
 /** The values of an object by path: the entries of its maps and the elements of its lists. */
 type Leaves = Readonly<Record<string, unknown>>;
@@ -11,6 +12,8 @@ type Leaves = Readonly<Record<string, unknown>>;
 type Owners = Readonly<Record<string, readonly string[]>>;
 
 const HOLDER = /^(\.data|\.metadata\.\w+)$/;
+const MERGED_FIELD = /^(data|metadata\.(labels|annotations|finalizers|ownerReferences))/;
+const CONFIG_MAP = KINDS.find(({ kind }) => kind === "ConfigMap")!;
 
 /** Requests that name no manager are left out, and so is the manager `kubectl`, which has rules of its own. */
 export const fieldsHaveTheirManagers: ClusterProperty = {
@@ -40,6 +43,10 @@ function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiR
 
 function whyWrongApply(request: PatchRequest, before: KubeObject | null, response: ApiResponse): string | null {
   const causes = response.kind === "status" ? (response.status.details?.causes ?? []) : [];
+  const isInvalid = response.kind === "status" && response.status.code === 422;
+  const flawed = isInvalid ? causes.find(({ field = "" }) => MERGED_FIELD.test(field)) : undefined;
+  if (flawed !== undefined && isValidMerge(before, request.patch as unknown as KubeObject))
+    return `with a refusal for ${flawed.field}, although the object and what is applied are valid`;
   // A write that is not decoded may leave an empty map or list, which is then a field of its own.
   const conflicts = causes.filter(
     ({ reason, field = "" }) => reason === "FieldManagerConflict" && !HOLDER.test(field),
@@ -62,6 +69,15 @@ function whyWrongApply(request: PatchRequest, before: KubeObject | null, respons
     { ...keeping(others, (path) => !isChanged(path)), [own]: Object.keys(wanted) },
     response.object,
   );
+}
+
+/** Whether any mix of the two is valid. Two controllers, or the two finalizers of the garbage collector, are not. */
+function isValidMerge(before: KubeObject | null, applied: KubeObject): boolean {
+  if (before?.metadata.deletionTimestamp !== undefined || (before as Fields | null)?.["immutable"]) return false;
+  const verdict = verdictOfCreate(CONFIG_MAP, applied);
+  if (verdict.kind === "invalid" || !verdict.isCertain) return false;
+  const { finalizers = [], ownerReferences = [] } = applied.metadata;
+  return finalizers.every((one) => one.includes("/")) && !ownerReferences.some(({ controller }) => controller);
 }
 
 function keeping(owners: Owners, isKept: (path: string) => boolean): Owners {
