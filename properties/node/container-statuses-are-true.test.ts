@@ -54,3 +54,13 @@ test("a container of a terminating pod stays started", () => {
   expect(reported(terminating()).violated).toBeNull();
   expect(reported(terminating(), { started: false, ready: false }).violated).toMatch(/as not started/);
 });
+
+test("a container that does not exist counts a restart only when it is lost", () => {
+  const waiting = (restartCount: number) => ({ state: { waiting: {} }, ready: false, started: false, restartCount });
+  const drill = () => new KubeletDrill(containerStatusesAreTrue);
+  expect(reported(drill().runs(), waiting(0)).violated).toBeNull();
+  expect(reported(drill().runs(), waiting(1)).violated).toMatch(/with 1 restarts instead of 0/);
+  const lost = () => reported(reported(drill().runs(real("main"))).runs(), waiting(1));
+  expect(lost().violated).toBeNull();
+  expect(reported(lost(), waiting(2)).violated).toMatch(/with 2 restarts instead of 1/);
+});

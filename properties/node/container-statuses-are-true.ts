@@ -73,8 +73,10 @@ function wrongHistory(
 }
 
 function wrongCount(real: RuntimeContainer | undefined, own: ContainerStatus, old: ContainerStatus | undefined) {
-  if (real === undefined) return null;
-  const count = Math.max(real.attempt, old?.restartCount ?? 0);
+  const count = Math.max(real?.attempt ?? 0, old?.restartCount ?? 0);
+  // A container that the runtime has lost, or has removed so that all start again, may count once.
+  const isGone = real === undefined && (old?.state?.running ?? old?.state?.terminated) !== undefined;
+  if (isGone && own.restartCount === count + 1) return null;
   return own.restartCount === count ? null : `with ${own.restartCount} restarts instead of ${count}`;
 }
 
