@@ -45,9 +45,10 @@ function observe(turn: VolumeTurn, event: InformerEvent): void {
       return;
     case "persistentvolumes": {
       const { claimRef } = (object as Volume).spec;
-      // A bound claim also has to notice that its volume does not name it any more.
+      // A claim also has to notice that a volume does not name it any more.
       for (const named of [claimRef, (event.old as Volume | null)?.spec.claimRef])
         if (named?.name !== undefined) turn.enqueue(`claim:${keyFor(named.namespace ?? "", named.name)}`);
+      enqueueNaming(turn, key);
       if (type === "deleted") return;
       turn.enqueue(`volume:${key}`);
       if (isDeleting(object)) turn.enqueue(`protect-volume:${key}`);
@@ -86,6 +87,15 @@ function claimChanged(turn: VolumeTurn, { type, key, object, old }: InformerEven
 function enqueueReferring(turn: VolumeTurn, { metadata }: Claim): void {
   for (const volume of turn.view<Volume>("persistentvolumes").list())
     if (volume.spec.claimRef?.uid === metadata.uid) turn.enqueue(`volume:${volume.metadata.name}`);
+}
+
+/**
+ * Enqueues the claims that name a volume: a relist may hide the version that referred to them. The real controller
+ * checks all claims every 15 s.
+ */
+function enqueueNaming(turn: VolumeTurn, volume: string): void {
+  for (const claim of turn.view<Claim>("persistentvolumeclaims").list())
+    if (claim.spec.volumeName === volume) turn.enqueue(`claim:${keyOf(claim)}`);
 }
 
 function podChanged(turn: VolumeTurn, claimKey: string): void {

@@ -100,6 +100,19 @@ describe("volume binding", () => {
     expect(volumes(d)[0]?.spec.claimRef?.name).toBe("data");
   });
 
+  test("also if the informer never shows the version with the reference", () => {
+    const d = drill(volume("v", "8Gi"), claim("data"));
+    const unbind = () => {
+      d.api.edit<Volume>("persistentvolumes", "v", ({ spec: { claimRef: _, ...spec }, ...v }) => ({ ...v, spec }));
+      d.show(...volumes(d));
+    };
+    unbind();
+    d.run("claim:default/data");
+    d.queue = [];
+    unbind();
+    expect(d.queue).toContain("claim:default/data");
+  });
+
   test("only one of two claims gets the volume", () => {
     const d = drill(volume("v", "8Gi"));
     d.api.put(claim("a"));
