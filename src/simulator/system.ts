@@ -1,4 +1,4 @@
-import type { Input, Machine, MachineTypes, ProcessId, RequestId } from "../../models/kernel/index.ts";
+import type { Input, Machine, MachineTypes, Micros, ProcessId, RequestId } from "../../models/kernel/index.ts";
 
 export type { ClockProfile, DiskProfile, NetworkProfile } from "./profiles.ts";
 
