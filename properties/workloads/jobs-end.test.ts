@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, ownedBy } from "../cluster/testing.ts";
+import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { at, jobPodOf } from "./batch/testing.ts";
 import { jobsEnd } from "./jobs-end.ts";
 
@@ -79,4 +79,15 @@ test("a Job without pods whose template fits on no node is named as exempt, and 
   const stuck = drill().put(job("job:1"));
   expect(stuck.pending).toMatch(/0 pods/);
   expect(stuck.exemptions).toMatchObject([{ reason: "a pod fits on no node" }]);
+});
+
+test("a Job is exempt while it has an adopted pod that never ends", () => {
+  const having = (image: string) => {
+    const spec = { restartPolicy: "Never", containers: [{ image }] };
+    return drill()
+      .put(job("job:1"))
+      .put(podOf("old", { owner: job("job:1"), node: "node-1", spec })).pending;
+  };
+  expect(having("web:1")).toBeNull();
+  expect(having("job:1")).toMatch(/0 of 2 completions/);
 });

@@ -70,6 +70,9 @@ export const jobsEnd: ClusterProperty = {
       const job = stored.object as Job;
       if (hasEnded(job) || isOnHold(job) || hasNearDeadline(job)) return null;
       if (programs.neverEnds(job.spec.template.spec, job.spec.template.metadata ?? {})) return "endless";
+      // An adopted pod has the programs of another template.
+      const active = podsOf(ledger, job.metadata.uid ?? "").filter(({ object }) => isActive(object));
+      if (active.some(({ object: { spec, metadata } }) => programs.neverEnds(spec, metadata))) return "endless";
       return exemptions.ofWorkload(stored) ?? (mayWait(job) ? "clock" : null);
     };
     const mustEnd = (job: Job) => !isDeleting(job) && !isNew(job) && !isOnHold(job) && !hasEnded(job);
