@@ -60,3 +60,9 @@ test("a patch is judged by some version that it may have met", () => {
   const id = run.call("kubectl", { ...request, dryRun: true });
   expect(run.put(frozen).done(id, result).violated).toBeNull();
 });
+
+test("an empty map may be left out of the answer", () => {
+  const labelled = (labels: Loose) => createRequest(secret({ metadata: { name: "a", namespace: "default", labels } }));
+  expect(judge(labelled({}), secret({ type: "Opaque" }))).toBeNull();
+  expect(judge(labelled({ a: "b" }), secret({ type: "Opaque" }))).toMatch("metadata.labels is nothing");
+});

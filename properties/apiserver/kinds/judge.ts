@@ -92,7 +92,8 @@ export function isCovered(shape: Shape, value: Value): boolean {
 export function differenceOf(shape: Shape, due: Value, given: Value, path = ""): string | null {
   if (due === undefined && (shape.isExtended || given === undefined)) return null;
   // To Go's clients, an empty map or list is the same as none.
-  if (due === undefined && shape.each !== undefined && (same(given, {}) || same(given, []))) return null;
+  const isNone = (value: Value) => value === undefined || same(value, {}) || same(value, []);
+  if (shape.each !== undefined && isNone(due) && isNone(given)) return null;
   const isScalar = shape.fields === undefined && shape.each === undefined;
   const hasMore = () => shape.each !== undefined && Object.keys(given).length > Object.keys(due).length;
   if (isScalar || due === undefined || given === undefined || (!shape.isExtended && hasMore()))
