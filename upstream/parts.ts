@@ -214,6 +214,19 @@ export const PARTS: Readonly<Record<string, Part>> = {
     ...watchedAfter("replicaset", "adopted-pod-gone-before-it-was-seen", "replicasets-converge"),
     settleMs: 60_000,
   },
+  // Both runs go on until the pod is gone.
+  "replicaset-terminating-pod-orphaned": {
+    controller: "replicaset",
+    scenario: "control-plane/terminating-pod-loses-its-owner",
+    settleMs: 0,
+    quietMs: HOUR_MS,
+  },
+  "daemonset-terminating-pod-orphaned": {
+    controller: "daemonset",
+    scenario: "control-plane/terminating-daemon-loses-its-owner",
+    settleMs: 0,
+    quietMs: HOUR_MS,
+  },
   "daemonset-node-deleted": {
     ...watchedAfter("daemonset", "gated-daemon-of-a-deleted-node", "daemonsets-converge"),
     // At the start, the nodes lose a taint during a sync, which only the model's sync sees.

@@ -27,6 +27,8 @@ func TestOneMoreChangeBringsTheMissingRequest(t *testing.T) {
 		{"daemonset-surge-behind-a-clock", runDaemonSet, "daemonsets default/agent", touch, "delete pods"},
 		{"endpointslice-deleted-under-a-new-leader", runEndpointSlice, "services default/web", touch, "create endpointslices"},
 		{"replicaset-adopted-pod-never-seen", runReplicaSet, "replicasets default/web", touch, "create pods"},
+		{"replicaset-terminating-pod-orphaned", runReplicaSet, "replicasets default/web", touch, "update replicasets"},
+		{"daemonset-terminating-pod-orphaned", runDaemonSet, "daemonsets default/log", touch, "create pods"},
 		{"daemonset-node-deleted", runDaemonSet, "daemonsets default/agent", touch, "delete pods"},
 		{"statefulset-claim-orphaned", runStatefulSet, "statefulsets default/db", touch, "update persistentvolumeclaims"},
 		{"job-deleted-before-a-failed-patch", runJob, "pods default/import-0-jwn67", touch, "patch pods"},

@@ -1,0 +1,20 @@
+id: terminating-pod-loses-its-owner
+title: A DaemonSet does not replace, and a ReplicaSet keeps counting, a terminating pod that loses its owner reference
+reference: unreported; next to kubernetes#32829, about removed owner references, and kubernetes#27415, about labels
+affects: Kubernetes 1.36.3
+evidence: reproduced
+suites: [control-plane]
+properties:
+  - workloads/apps/idle-replicasets-are-done
+  - workloads/apps/idle-daemonsets-are-done
+  - workloads/daemonsets-converge
+  - workloads/end-state-is-desired
+scenario: scenarios/control-plane/terminating-pod-loses-its-owner.yaml
+# For a pod with a deletionTimestamp, updatePod only calls deletePod, which ignores orphans (replica_set.go and
+# daemon_controller.go). So nothing queues the former owner before its next event or resync. The fix treats the change
+# of the owner as a deletion for the former one.
+# Reproduced for both kinds. The DaemonSet is in scenarios/control-plane/terminating-daemon-loses-its-owner.yaml.
+edits:
+  - file: models/controllers/shared/pod-events.ts
+    find: "if (relabelled && of.looksAtOldLabels) podDeleted(turn, of, old);"
+    replace: "if ((relabelled && of.looksAtOldLabels) || !deepEqual(controllerOf(old), controllerOf(pod))) podDeleted(turn, of, old);"
