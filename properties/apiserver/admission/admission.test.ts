@@ -142,6 +142,16 @@ test("permissions-do-not-escalate", () => {
   expect(answers(holding([rule("get", "*")], "ClusterRoleBinding"), creating(gathering))).toBe("refuse");
 });
 
+test("a create whose name is taken has passed the checks", () => {
+  const [request] = creating(rbac("Role", "reader", { rules: [rule("get", "pods")] }));
+  const takenWith = (held: Loose) => {
+    const run = serverWith(permissionsDoNotEscalate, holding([held]));
+    return run.answer(run.call("kubectl", request), statusResponse(failure("AlreadyExists", 409, "taken"))).violated;
+  };
+  expect(takenWith(rule("get", "pods"))).toBeNull();
+  expect(takenWith(rule("list", "pods"))).toMatch(/^api-1 admits a create of roles/);
+});
+
 const registration = (kind: string, spec: Loose) => objectOf(kind, "p", { spec }, "admissionregistration.k8s.io/v1");
 const paramKind = { apiVersion: "v1", kind: "ConfigMap" };
 

@@ -2,6 +2,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ApiResponse, CreateRequest, PatchRequest, ResourceName } from "../../../models/machinery/api.ts";
 import { resourceNamed } from "../../../models/machinery/resources.ts";
+import { isAlreadyExists } from "../../../models/machinery/status.ts";
 import { type UserInfo, userInfoOf } from "../../../models/machinery/users.ts";
 import type { Revision } from "../../../models/store/types.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
@@ -21,7 +22,7 @@ export interface Write {
   readonly old: Value;
   /** The object of a create, or the result of a patch, before defaults and admission. */
   readonly asked: Value;
-  /** The object in the answer; null: the request was refused. */
+  /** The object in the answer; null: the request was refused, or its name is taken. */
   readonly admitted: Value;
   readonly warnings: readonly string[];
 }
@@ -71,7 +72,7 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
       answered(call, response) {
         const from = knownFrom.get(call);
         if (from === undefined) return;
-        const refusal = response.kind === "status" ? response.status.message : null;
+        const refusal = refusalOf(response);
         if (refusal !== null && check.refusal?.test(refusal) !== true) return;
         const why = whyWrong(check, calls.ledger, call, response, from);
         if (why !== null)
@@ -80,6 +81,11 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
     });
     return calls.with();
   };
+}
+
+/** Null: the request has passed all checks. A taken name shows only after them, in the store. */
+function refusalOf(response: ApiResponse): string | null {
+  return response.kind === "status" && !isAlreadyExists(response) ? response.status.message : null;
 }
 
 function isJudged({ verb }: Check, { request }: ApiCall): boolean {
@@ -112,8 +118,9 @@ function whyWrong(check: Check, ledger: ClusterLedger, call: ApiCall, response: 
 function mistakeOf(check: Check, write: Write, known: Known, response: ApiResponse): string | null {
   const flaw = check.flawOf === undefined ? null : check.flawOf(write, known);
   if (flaw === undefined) return null;
-  if (response.kind === "status") return flaw === null ? ` without a reason: ${response.status.message}` : null;
-  const difference = flaw ?? check.differenceOf?.(write, known) ?? null;
+  const refusal = refusalOf(response);
+  if (refusal !== null) return flaw === null ? ` without a reason: ${refusal}` : null;
+  const difference = flaw ?? (write.admitted && check.differenceOf?.(write, known)) ?? null;
   return difference === null ? null : `, although ${difference}`;
 }
 
