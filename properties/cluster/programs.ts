@@ -40,10 +40,11 @@ export class Programs {
    * or is always restarted.
    *
    * @param metadata of the pod; without it, a program that the scenario does not describe may run for ever
+   * @param ofJob the spec of the Job's template, which an adopted pod need not have
    */
-  neverEnds(spec: PodSpec, metadata?: PodTemplateSpec["metadata"]): boolean {
+  neverEnds(spec: PodSpec, metadata?: PodTemplateSpec["metadata"], ofJob: PodSpec = spec): boolean {
     if (hasNearDeadline(spec)) return false;
-    return this.neverStarts(spec) || spec.containers.some((one) => this.#runsOn(spec, one, metadata));
+    return this.neverStarts(spec) || spec.containers.some((one) => this.#runsOn(spec, one, metadata, ofJob));
   }
 
   /** Whether a pod stays Pending, whatever its restart policy: an image can never be pulled, and no deadline is near. */
@@ -71,12 +72,12 @@ export class Programs {
     return behaviour !== undefined && behaviour.exitCode !== 0 && behaviour.exitsTimes === 0;
   }
 
-  #runsOn(spec: PodSpec, container: Container, metadata: PodTemplateSpec["metadata"]): boolean {
+  #runsOn(spec: PodSpec, container: Container, metadata: PodTemplateSpec["metadata"], ofJob: PodSpec): boolean {
     const end = this.#endOf(container, metadata);
     if (end === null) return true;
     if (!restartsAfter(spec, container, end.exitCode)) return false;
-    // A Job counts restarts against its backoff limit only if the pod's own policy is OnFailure.
-    return end.exitsTimes > 0 || spec.restartPolicy !== "OnFailure";
+    // A Job counts restarts against its backoff limit only if the policy of its template is OnFailure.
+    return end.exitsTimes > 0 || ofJob.restartPolicy !== "OnFailure";
   }
 
   /** How the program of a Job ends by itself; null: it may not. */

@@ -16,6 +16,7 @@ function drill(): ClusterDrill {
     ...runtime.config,
     behaviours: [
       { image: "job:*", exitsAfterUs: 1_000, exitsTimes: 0 },
+      { image: "failing:*", exitsAfterUs: 1_000, exitsTimes: 0, exitCode: 1 },
       { image: "web:*", exitsAfterUs: 0 },
     ],
   } as never;
@@ -82,12 +83,13 @@ test("a Job without pods whose template fits on no node is named as exempt, and 
 });
 
 test("a Job is exempt while it has an adopted pod that never ends", () => {
-  const having = (image: string) => {
-    const spec = { restartPolicy: "Never", containers: [{ image }] };
+  const having = (image: string, restartPolicy = "Never") => {
+    const spec = { restartPolicy, containers: [{ image }] };
     return drill()
       .put(job("job:1"))
       .put(podOf("old", { owner: job("job:1"), node: "node-1", spec })).pending;
   };
   expect(having("web:1")).toBeNull();
+  expect(having("failing:1", "OnFailure")).toBeNull();
   expect(having("job:1")).toMatch(/0 of 2 completions/);
 });

@@ -72,7 +72,8 @@ export const jobsEnd: ClusterProperty = {
       if (programs.neverEnds(job.spec.template.spec, job.spec.template.metadata ?? {})) return "endless";
       // An adopted pod has the programs of another template.
       const active = podsOf(ledger, job.metadata.uid ?? "").filter(({ object }) => isActive(object));
-      if (active.some(({ object: { spec, metadata } }) => programs.neverEnds(spec, metadata))) return "endless";
+      const { spec: ofJob } = job.spec.template;
+      if (active.some(({ object }) => programs.neverEnds(object.spec, object.metadata, ofJob))) return "endless";
       return exemptions.ofWorkload(stored) ?? (mayWait(job) ? "clock" : null);
     };
     const mustEnd = (job: Job) => !isDeleting(job) && !isNew(job) && !isOnHold(job) && !hasEnded(job);
