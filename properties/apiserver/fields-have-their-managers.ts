@@ -3,7 +3,8 @@ import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same } from "../cluster/objects.ts";
 import { judgeConfigMapWrites } from "./config-map-writes.ts";
-import { KINDS, verdictOfCreate } from "./kinds/index.ts";
+import { CONFIG_MAP } from "./kinds/core.ts";
+import { verdictOfCreate } from "./kinds/index.ts";
 
 /** The values of an object by path: the entries of its maps and the elements of its lists. */
 type Leaves = Readonly<Record<string, unknown>>;
@@ -13,7 +14,6 @@ type Owners = Readonly<Record<string, readonly string[]>>;
 
 const HOLDER = /^(\.data|\.metadata\.\w+)$/;
 const MERGED_FIELD = /^(data|metadata\.(labels|annotations|finalizers|ownerReferences))/;
-const CONFIG_MAP = KINDS.find(({ kind }) => kind === "ConfigMap")!;
 
 /** Requests that name no manager are left out, and so is the manager `kubectl`, which has rules of its own. */
 export const fieldsHaveTheirManagers: ClusterProperty = {
