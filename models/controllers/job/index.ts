@@ -32,7 +32,7 @@ export const jobController: Controller<JobState, JobTask, JobConfig> = {
   name: "job",
   informers: [informer("jobs"), informer("pods", ["byController"])],
   workers: 5,
-  rateLimits: { baseUs: 1_000_000, maxUs: 60_000_000 },
+  rateLimits: { baseUs: 1_000_000, maxUs: 60_000_000, perKeyOnly: true },
   defaults: JOB_DEFAULTS,
   initial: { expectations: NO_EXPECTATIONS, writes: NO_WRITES, jobs: emptyOrderedMap(), retried: emptyOrderedMap() },
   observe,

@@ -37,6 +37,7 @@ export const namespaceController: Controller<null, NamespaceTask, NamespaceConfi
   name: "namespace",
   informers: [{ resource: "namespaces", labelSelector: "", fieldSelector: "", indexes: [], resyncUs: 300_000_000 }],
   workers: 10,
+  rateLimits: { baseUs: 5_000, maxUs: 60_000_000 },
   defaults: NAMESPACE_DEFAULTS,
   initial: null,
   observe(turn, { type, key, object }) {

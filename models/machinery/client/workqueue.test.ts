@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { mapGet } from "../../kernel/index.ts";
 import {
   creationObserved,
   deletionObserved,
@@ -11,6 +12,7 @@ import {
   setExpectations,
 } from "./expectations.ts";
 import {
+  CONTROLLER_RATE_LIMITS,
   EMPTY_QUEUE,
   queueAdd,
   queueAddAfter,
@@ -75,6 +77,18 @@ describe("a work queue", () => {
     expect(queueFailures(queue, "a")).toBe(20);
     expect(queueNextDue(queueAddRateLimited(queueForget(queue, "a"), "a", 0))).toBe(5000);
     expect(queueForget(EMPTY_QUEUE, "a")).toBe(EMPTY_QUEUE);
+  });
+
+  test("spreads the retries of many keys, until its bucket has filled again", () => {
+    let queue = EMPTY_QUEUE;
+    const waitMs = (key: string, now: number, limits = CONTROLLER_RATE_LIMITS) => {
+      queue = queueAddRateLimited(queue, key, now, limits);
+      return (mapGet(queue.dueOf, key)! - now) / 1000;
+    };
+    const waits = Array.from({ length: 103 }, (_, i) => waitMs(`key-${i}`, 0));
+    expect(waits.slice(98)).toEqual([5, 5, 100, 200, 300]);
+    expect([waitMs("a", 500_000), waitMs("b", 500_000), waitMs("c", 500_000)]).toEqual([5, 5, 100]);
+    expect(waitMs("d", 500_000, { ...CONTROLLER_RATE_LIMITS, perKeyOnly: true })).toBe(5);
   });
 });
 

@@ -30,13 +30,20 @@ export interface WorkQueue {
   readonly dueOf: OrderedMap<Micros>;
   /** Failures in a row, by key. */
   readonly failures: OrderedMap<number>;
+  /** When the token bucket of the retries is full again. */
+  readonly bucketFullAt?: Micros;
 }
 
 /** How long a key waits after a failure [5 ms, doubling up to 1000 s]. */
 export interface RateLimits {
   readonly baseUs: Micros;
   readonly maxUs: Micros;
+  /** Leaves out the token bucket that all keys share: after a burst of 100 retries, it allows 10 a second. */
+  readonly perKeyOnly?: true;
 }
+
+const TOKEN_US: Micros = 100_000;
+const BURST = 100;
 
 export const CONTROLLER_RATE_LIMITS: RateLimits = Object.freeze({ baseUs: 5_000, maxUs: 1_000_000_000 });
 
@@ -48,6 +55,7 @@ export const EMPTY_QUEUE: WorkQueue = Object.freeze({
   delayed: emptyOrderedMap<string>(),
   dueOf: emptyOrderedMap<Micros>(),
   failures: emptyOrderedMap<number>(),
+  bucketFullAt: 0,
 });
 
 /** Adds a key, unless it already waits. A key that is being processed gets into the line afterwards (queue.go, Add). */
@@ -73,6 +81,7 @@ export function queueTake(queue: WorkQueue): readonly [queue: WorkQueue, key: st
     delayed: queue.delayed,
     dueOf: queue.dueOf,
     failures: queue.failures,
+    bucketFullAt: queue.bucketFullAt ?? 0,
   };
   return [taken, key];
 }
@@ -95,7 +104,10 @@ export function queueAddAfter(queue: WorkQueue, key: string, now: Micros, afterU
   return changed(queue, { delayed: mapSet(delayed, dueKey(due, key), key), dueOf: mapSet(queue.dueOf, key, due) });
 }
 
-/** Adds a key after a time that grows with each of its failures (rate_limiting_queue.go, AddRateLimited). */
+/**
+ * Adds a key after a time that grows with each of its failures, but not before the bucket has a token for it
+ * (rate_limiting_queue.go, AddRateLimited; default_rate_limiters.go, DefaultTypedControllerRateLimiter).
+ */
 export function queueAddRateLimited(
   queue: WorkQueue,
   key: string,
@@ -103,8 +115,10 @@ export function queueAddRateLimited(
   limits: RateLimits = CONTROLLER_RATE_LIMITS,
 ): WorkQueue {
   const failures = mapGet(queue.failures, key) ?? 0;
-  const counted = changed(queue, { failures: mapSet(queue.failures, key, failures + 1) });
-  return queueAddAfter(counted, key, now, exponentialBackoff(limits.baseUs, limits.maxUs, failures));
+  const bucketFullAt = limits.perKeyOnly ? 0 : Math.max(queue.bucketFullAt ?? 0, now) + TOKEN_US;
+  const counted = changed(queue, { failures: mapSet(queue.failures, key, failures + 1), bucketFullAt });
+  const backoffUs = exponentialBackoff(limits.baseUs, limits.maxUs, failures);
+  return queueAddAfter(counted, key, now, Math.max(backoffUs, bucketFullAt - BURST * TOKEN_US - now));
 }
 
 /** Forgets the failures of a key (rate_limiting_queue.go, Forget). */
@@ -144,8 +158,8 @@ export function queueLength(queue: WorkQueue): number {
 
 /** The copy is one object literal, so that all queues have the same shape. */
 function changed(queue: WorkQueue, changes: Partial<WorkQueue>): WorkQueue {
-  const { line, places, dirty, processing, delayed, dueOf, failures } = queue;
-  return Object.assign({ line, places, dirty, processing, delayed, dueOf, failures }, changes);
+  const { line, places, dirty, processing, delayed, dueOf, failures, bucketFullAt = 0 } = queue;
+  return Object.assign({ line, places, dirty, processing, delayed, dueOf, failures, bucketFullAt }, changes);
 }
 
 function firstDelayed(queue: WorkQueue): { readonly due: Micros; readonly key: string } | null {
