@@ -12,7 +12,7 @@ edits:
     find: |2
         return isAnother ? change : { kind: "remove", uid };
     replace: |2
-        return isAnother || (existing.metadata.finalizers ?? []).length > 0 ? change : { kind: "remove", uid };
+        return change;
   # A second deletion can add a finalizer between the write that marks an object and its removal.
   - file: models/apiserver/rest/deletion.ts
     find: "existing.metadata.uid !== uid)"
