@@ -58,7 +58,11 @@ export class Replayer {
       const outcome = { kind: "fault", message: WORKER_DIED + error.message } as const;
       return { outcome, story: [], tail: [], lines: 0, leftOut: 0, changed: null, fileFault: null };
     });
-    return { ...source, retold, known: await this.#explain(task, violationOf(retold.outcome)) };
+    const violation = violationOf(retold.outcome);
+    const known = await this.#explain(task, violation);
+    const isUnexplained = violation !== null && task.bug === undefined && known.length === 0;
+    const afterFixes = isUnexplained ? await this.#pool.run("afterFixes", { ...task, violation }) : null;
+    return { ...source, retold, known, afterFixes };
   }
 
   /** Runs a scenario again, and writes its trace. A slow reader slows the run down, so that no lines pile up. */

@@ -32,6 +32,8 @@ export interface ReplayedRun extends ReplaySource {
   readonly retold: ReplayResult;
   /** The known findings that explain its violation. */
   readonly known: readonly Finding[];
+  /** If none does: the other violation that the run has with the fixes of all that might. */
+  readonly afterFixes?: Violation | null;
   /** The maximum length of a line. */
   readonly width: number;
   readonly paint: Colors;
@@ -71,7 +73,7 @@ export function verdictLines(replayed: ReplayedRun): string[] {
   }
 }
 
-function violationText(violation: Violation, { paint, width, known }: ReplayedRun): string[] {
+function violationText(violation: Violation, { paint, width, known, afterFixes }: ReplayedRun): string[] {
   const { property, explanation, event, atUs } = violation;
   return [
     `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${formatCount(event)}`,
@@ -79,7 +81,12 @@ function violationText(violation: Violation, { paint, width, known }: ReplayedRu
     ...known
       .map((finding) => `Known finding ${nameOfFinding(finding)}: ${finding.title} (${describeAffected(finding)}).`)
       .map((text) => paint.good(wrapText(printable(text), width, "  "))),
+    ...(afterFixes ? [paint.doubtful(wrapText(printable(afterFixesText(afterFixes)), width, "  "))] : []),
   ];
+}
+
+function afterFixesText({ property, explanation }: Violation): string {
+  return `Known findings can violate this property, but do not explain the run. With their fixes, it violates ${property} instead: ${explanation}`;
 }
 
 /** The values that prove the violation, and the source of the property. */

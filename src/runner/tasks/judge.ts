@@ -128,6 +128,16 @@ export class ViolationAttributor {
   }
 
   /**
+   * The violation of another property that a run has once all findings that may violate its own are fixed; else null.
+   * It keeps these findings from explaining the run, and may be the only new thing about it.
+   */
+  async violationAfterFixes(scenario: Scenario, { property }: Violation): Promise<Violation | null> {
+    const candidates = candidateFindings(this.#findings, property).map(({ id }) => id);
+    const verdict = candidates.length === 0 ? undefined : (await this.#runFixed(scenario, candidates))?.verdict;
+    return verdict?.kind === "violated" && verdict.violation.property !== property ? verdict.violation : null;
+  }
+
+  /**
    * A check that a smaller scenario still fails for the same cause. Otherwise shrinking could go from a new violation
    * to a known finding, or from a seeded bug to a failure that does not need it.
    */

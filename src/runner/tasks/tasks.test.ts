@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { scenarioOf } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { raftSuite } from "../../suites/raft/suite.ts";
 import { type PatchedBug, type PatchedFinding, ViolationAttributor } from "./judge.ts";
@@ -39,4 +40,23 @@ test("among many findings, one whose fix changes no machine still explains a vio
   const unrelated = ["one", "two", "three"].map(finding);
   expect(await violationsWith(BUG, ...unrelated)).toBe(1);
   expect(await violationsWith(BUG, ...unrelated, finding("fix"))).toBe(0);
+});
+
+test("a violation that a known finding hides is named", async () => {
+  const hidden = async (name: string, patches: readonly { readonly name: string }[] = []): Promise<AnySuite> => {
+    const fixed = await suite(name, patches);
+    const monitor = ({ violate }: { violate(text: string): void }) => ({ atEnd: () => violate("also wrong") });
+    return { ...fixed, properties: [...fixed.properties, { ...fixed.properties[0]!, id: "other", monitor }] };
+  };
+  const scenario = scenarioOf(raftSuite, { profile: raftSuite.profiles.smoke!, seed: 1 }, 0);
+  const violation = { property: "test", explanation: "wrong", evidence: {}, event: 0, atUs: 0 };
+  const afterFixes = (load: typeof suite, ...findings: readonly PatchedFinding[]) => {
+    const withBug = (name: string, fixes: readonly { readonly name: string }[] = []) =>
+      load(name, [BUG.patch, ...fixes]);
+    const attributor = new ViolationAttributor({ suite: withBug }, "raft", findings, null);
+    return performTask("afterFixes", attributor, { suite: "raft", scenario, violation });
+  };
+  expect(await afterFixes(hidden, finding("fix"))).toMatchObject({ property: "other", explanation: "also wrong" });
+  expect(await afterFixes(hidden, finding("unrelated"))).toBeNull();
+  expect(await afterFixes(suite, finding("fix"))).toBeNull();
 });

@@ -78,6 +78,14 @@ const PERFORMERS = {
     const attribution = await attributor.judge(task.scenario, task.violation);
     return attribution.kind === "known" ? attribution.findings : null;
   },
+  afterFixes: async (
+    suite: AnySuite,
+    { scenario, violation }: ScenarioTask & { violation: Violation },
+    attributor: ViolationAttributor,
+  ) => {
+    const other = await attributor.violationAfterFixes(scenario, violation);
+    return other && redactCounterexample(suite, { scenario, violation: other }).violation;
+  },
   generate: (suite: AnySuite, task: SuiteTask & { readonly plan: CampaignPlan; readonly run: number }) =>
     scenarioOf(suite, task.plan, task.run),
   retell: replayScenario,
