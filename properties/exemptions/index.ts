@@ -22,6 +22,7 @@ import { type Programs, programsOf } from "../cluster/programs.ts";
 import { meets, type Need, needsOf } from "../cluster/secrets.ts";
 import { sharedByRun } from "../cluster/shared.ts";
 import { isReadyInTheFuture, LateTimers } from "./clocks.ts";
+import { Evictions } from "./evictions.ts";
 import { Flapping } from "./flapping.ts";
 import { isNameTaken } from "./names.ts";
 import { Placement } from "./placement.ts";
@@ -37,6 +38,7 @@ export class Exemptions {
   readonly #placement: Placement;
   readonly #preemptions: Preemptions;
   readonly #flapping: Flapping;
+  readonly #evictions: Evictions;
   readonly #refusals: Refusals;
   readonly #lateTimers: LateTimers;
   #awaitsSecrets: boolean | undefined;
@@ -49,6 +51,7 @@ export class Exemptions {
     this.#placement = new Placement(this.ledger);
     this.#preemptions = new Preemptions(this.ledger);
     this.#flapping = new Flapping(context);
+    this.#evictions = new Evictions(this.ledger);
     this.#refusals = new Refusals(context);
     this.#lateTimers = new LateTimers(this.ledger);
   }
@@ -116,9 +119,10 @@ export class Exemptions {
     return this.#preemptions.goOn(object, this.#context.now()) ? "preempted" : this.ofFlapping(object);
   }
 
-  /** The part of {@link ofPreemption} that an autoscaler causes. */
+  /** The part of {@link ofPreemption} that an autoscaler or a taint causes. */
   ofFlapping(object: KubeObject): Reason | null {
-    return this.#flapping.goesOn(object) ? "flapping" : null;
+    if (this.#flapping.goesOn(object)) return "flapping";
+    return this.#evictions.goOn(object, this.#context.now()) ? "evicted" : null;
   }
 
   /** Why a ready pod need not count as available for its workload. */

@@ -5,6 +5,7 @@ export const REASONS = {
   schedule: "a CronJob keeps creating Jobs",
   preempted: "each Job of a CronJob preempts a pod",
   flapping: "an autoscaler keeps removing pods that warm up",
+  evicted: "pods keep returning to a taint that evicts them",
   noNode: "a pod fits on no node",
   noScheduler: "a pod is gated or has another scheduler",
   noVolume: "a claim has no volume",

@@ -1,17 +1,16 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { Node, Pod, Taint, Uid } from "../../../models/machinery/kinds/index.ts";
+import type { Node, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { tolerates } from "../../cluster/desired.ts";
-import { conditionOf, isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { evictingTaints, FOR_EVER, isMarkedByTaint, toleratedUs } from "../../cluster/tolerations.ts";
 import { expectInTime } from "./duties.ts";
 import type { Sync } from "./sync.ts";
 import { eachTerm, type Term } from "./terms.ts";
 import { versionOf } from "./views.ts";
 
 const CONTROLLER = "taint-eviction";
-const FOR_EVER: Micros = Number.POSITIVE_INFINITY;
 
 /** The time in which a pod has been, without a break, under taints that it does not tolerate for ever. */
 interface Exposure {
@@ -83,19 +82,6 @@ export const tolerationsLastTheirTime: ClusterProperty = {
   }),
 };
 
-function evictingTaints(node: Node | undefined): readonly Taint[] {
-  return node?.spec?.taints?.filter(({ effect }) => effect === "NoExecute") ?? [];
-}
-
-/** For each taint, the first toleration that matches counts. */
-function toleratedUs({ spec: { tolerations = [] } }: Pod, taints: readonly Taint[]): Micros {
-  const times = taints.map((taint) => {
-    const used = tolerations.find((toleration) => tolerates([toleration], taint));
-    return used === undefined ? 0 : Math.max(0, used.tolerationSeconds ?? FOR_EVER) * 1_000_000;
-  });
-  return Math.min(...times);
-}
-
 /** The versions of an object that an informer may have shown between these two, in one batch of events. */
 function skipped<O extends Node | Pod>(
   { ledger }: Term,
@@ -133,6 +119,5 @@ function whyImproper(request: ApiRequest, sync: Sync): string | null {
   if (uidOf(meant) !== uidOf(live)) return `evicts pod ${key} in the place of an earlier pod of that name`;
   if (request.verb !== "delete") return null;
   if (request.options.gracePeriodSeconds !== undefined) return `evicts pod ${key} without its own grace period`;
-  const isMarked = conditionOf(live.status?.conditions, "DisruptionTarget")?.reason === "DeletionByTaintManager";
-  return isMarked ? null : `evicts pod ${key} without the condition DisruptionTarget`;
+  return isMarkedByTaint(live) ? null : `evicts pod ${key} without the condition DisruptionTarget`;
 }
