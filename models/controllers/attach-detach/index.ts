@@ -48,8 +48,14 @@ interface Wait {
 type State = OrderedMap<Wait>;
 type Turn = ControllerTurn<State, AttachDetachConfig>;
 
-/** The name of the node that it reads; null: it writes an attachment. */
-type Task = string | null;
+/** The name of the node that it reads, or of the attachment that it creates; null: it changes an attachment. */
+type Task = string | { readonly created: string } | null;
+
+/**
+ * How long it waits for its cache to show an attachment that it has created. The real controller waits two minutes
+ * before it tries again, but that includes the work of the driver (csi_attacher.go, waitForVolumeAttachmentWithLister).
+ */
+const RECHECK_US: Micros = 500_000;
 
 /** Keys are the names of volumes. */
 export const attachDetach: Controller<State, Task, AttachDetachConfig> = {
@@ -68,10 +74,12 @@ export const attachDetach: Controller<State, Task, AttachDetachConfig> = {
   initial: emptyOrderedMap(),
   observe,
   sync: (turn, name) => sync(turn, name, null),
-  answered(turn, name, node, response) {
-    if (node !== null) return nodeRead(turn, name, node, response);
-    if (isSuccess(response) || isNotFound(response) || isAlreadyExists(response)) return DONE;
-    return retry(errorOf(response));
+  answered(turn, name, task, response) {
+    if (typeof task === "string") return nodeRead(turn, name, task, response);
+    if (!isSuccess(response) && !isNotFound(response) && !isAlreadyExists(response)) return retry(errorOf(response));
+    // An attachment that comes and goes while the watch is broken causes no event.
+    const isUnseen = task !== null && turn.view(ATTACHMENTS).get("", task.created) === null;
+    return isUnseen ? { kind: "after", us: RECHECK_US } : DONE;
   },
 };
 
@@ -164,7 +172,8 @@ function sync(turn: Turn, name: string, unmountedAt: string | null): Outcome<Tas
     turn.note(note.multiAttach);
     return DONE;
   }
-  return { kind: "call", request: createRequest(attachmentOf(name, next, attacherOf(turn, volume))), task: null };
+  const attachment = attachmentOf(name, next, attacherOf(turn, volume));
+  return { kind: "call", request: createRequest(attachment), task: { created: attachment.metadata.name } };
 }
 
 /** Whether a volume is detached because the cache says that its node has unmounted it, and not by force. */
