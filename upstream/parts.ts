@@ -70,6 +70,7 @@ export const PARTS: Readonly<Record<string, Part>> = {
     settleMs: 60_000,
     quietMs: HOUR_MS,
   },
+  "job-pod-never-seen": { ...watchedAfter("job", "job-pod-gone-before-it-was-seen", "jobs-end"), settleMs: 60_000 },
   "job-suspended": {
     controller: "job",
     scenario: "control-plane/suspended-job-cannot-finish",

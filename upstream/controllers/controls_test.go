@@ -22,6 +22,7 @@ func TestOneMoreChangeBringsTheMissingRequest(t *testing.T) {
 		object, patch, request string
 	}{
 		{"job-pod-first-seen-terminating", runJob, "jobs default/once", touch, "create pods"},
+		{"job-pod-never-seen", runJob, "jobs default/once", touch, "create pods"},
 		{"replicaset-pod-never-seen", runReplicaSet, "replicasets default/web", touch, "create pods"},
 		{"daemonset-pod-never-seen", runDaemonSet, "daemonsets default/log", touch, "create pods"},
 		{"daemonset-surge-behind-a-clock", runDaemonSet, "daemonsets default/agent", touch, "delete pods"},
