@@ -6,6 +6,7 @@ evidence: reproduced
 suites: [control-plane, network]
 properties:
   - network/idle-slices-are-done
+  - network/mirrored-slices-match-the-view
   - workloads/endpoints-follow-pods
   - network/services-answer
   - workloads/endpoints-are-mirrored
@@ -13,6 +14,7 @@ scenario: scenarios/control-plane/slice-gone-before-its-creation-is-answered.yam
 # The tracker forgets a slice only on the event of its deletion (HandleDeletion). That event may come before the answer
 # to the write, and a relist may skip it. StaleSlices then fails each sync, until the Service is seen to be gone.
 # The real mirroring controller was run with both causes. For the EndpointSlice controller, the relist was only read.
+# The relist of a mirror is in scenarios/control-plane/mirrored-slice-deleted-during-a-relist.yaml.
 edits:
   - file: models/controllers/endpointslice/tracker.ts
     find: |2

@@ -1,5 +1,5 @@
 id: root-certificate-changed-before-it-was-seen
-title: A namespace lacks its root certificate if that is deleted or changed before its publisher has seen it
+title: A namespace lacks its root certificate or default ServiceAccount if that is deleted, or the certificate changed, before its controller has seen it
 reference: unreported; the next list or resync of namespaces repairs it
 affects: Kubernetes 1.36.3
 evidence: reproduced
@@ -7,6 +7,7 @@ suites: [control-plane, scheduler, network]
 properties: [workloads/lifecycle/namespaces-have-their-contents]
 scenario: scenarios/control-plane/root-certificate-deleted-during-a-relist.yaml
 # A relist reports nothing of an object that came and went, and a changed one as added, which NewPublisher ignores.
+# The ServiceAccount controller is in scenarios/control-plane/default-account-deleted-during-a-relist.yaml.
 edits:
   - file: models/controllers/namespace-contents/index.ts
     find: |2
