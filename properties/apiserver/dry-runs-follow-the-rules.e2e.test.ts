@@ -13,10 +13,9 @@ import { API_SERVER_WITH_CEL } from "../../src/cluster/system/api-server-machine
 import { ClusterDrill } from "../cluster/testing.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
 import { KINDS, manifestsOfRules, patchesOf, resourceOfRules, subjectOf } from "./kinds/index.ts";
+import { JOB_STATES } from "./kinds/job-status.ts";
 import { merged } from "./kinds/judge.ts";
 
-const started = { startTime: "2026-01-01T00:00:00Z" };
-const conditions = (...types: string[]) => types.map((type) => ({ type, status: "True" }));
 const ended = {
   name: "a",
   image: "a:1",
@@ -28,23 +27,7 @@ const ended = {
 
 /** By kind: other objects to change than the subject, each as a patch of it. */
 const STATES: Readonly<Record<string, readonly object[]>> = {
-  Job: [
-    { spec: { suspend: true } },
-    { spec: { suspend: true }, status: { ...started, conditions: conditions("Suspended") } },
-    {
-      spec: { completionMode: "Indexed", completions: 2, parallelism: 2 },
-      status: { ...started, succeeded: 1, failed: 1 },
-    },
-    { status: { ...started, active: 1, succeeded: 1 } },
-    { status: { ...started, conditions: conditions("FailureTarget", "Failed") } },
-    {
-      status: {
-        ...started,
-        completionTime: started.startTime,
-        conditions: conditions("SuccessCriteriaMet", "Complete"),
-      },
-    },
-  ],
+  Job: JOB_STATES,
   Pod: ["Always", "Never"].map((restartPolicy) => ({
     spec: { restartPolicy, schedulingGates: null },
     status: { containerStatuses: [ended] },

@@ -261,11 +261,14 @@ export const JOB: KindRules = {
   apiVersion: "batch/v1",
   kind: "Job",
   shape: withSpec(
-    withRules(
-      subdomain,
-      rule("must be a label value", ({ length }) => length <= 63),
-    ),
+    subdomain,
     specOfJob,
+    rule(
+      "must have a name that is a label value, unless its selector is manual",
+      ({ metadata, spec }) => metadata.name.length <= 63 || spec.manualSelector,
+      ...[63, 64].map((length) => ({ metadata: { name: long(length) } })),
+      { metadata: { name: long(64) }, spec: { manualSelector: true, selector: { matchLabels: { app: "a" } } } },
+    ),
     rule(
       "must select its own pods",
       hasOwnSelector,
@@ -287,6 +290,7 @@ export const JOB: KindRules = {
         !spec.completions ||
         isDnsLabel(`${metadata.name}-${spec.completions - 1}`),
       ...[10, 11].map((completions) => ({ metadata: { name: long(61) }, spec: { ...indexed, completions } })),
+      ...[0, 1].map((completions) => ({ metadata: { name: "a.b" }, spec: { ...indexed, completions } })),
     ),
   ),
   changes: [

@@ -1,6 +1,8 @@
 /** The objects of CSI drivers (kubernetes pkg/apis/storage/validation, v1/defaults.go). */
 
+import { examplesOf } from "./judge.ts";
 import { briefly, extended, type KindRules, list, object, required, rule, withDefault } from "./shape.ts";
+import { accessModes } from "./storage.ts";
 import {
   anything,
   between,
@@ -16,12 +18,13 @@ import {
   quantity,
   sizeOf,
   someSelector,
+  statedIn,
   subdomain,
   text,
   unique,
   withSpec,
 } from "./values.ts";
-import { driverName } from "./volume-sources.ts";
+import { driverName, persistentCsi } from "./volume-sources.ts";
 
 const apiVersion = "storage.k8s.io/v1";
 const token = { audience: "a" };
@@ -68,11 +71,29 @@ const drivers = list(
   unique("a name", ({ name }) => name, [driver, driver], [driver, { ...driver, name: "b" }]),
 );
 
-/** The rules do not cover a source that is inline. */
+const inlineVolumeSpec = needing(
+  { accessModes: accessModes.sample, csi: persistentCsi.sample },
+  {
+    accessModes: briefly(accessModes, []),
+    csi: briefly(persistentCsi, { volumeHandle: null }),
+    persistentVolumeReclaimPolicy: oneOf("Retain"),
+    volumeMode: oneOf("Filesystem"),
+  },
+  rule(
+    "must have nothing that only a PersistentVolume has",
+    (spec) => statedIn(spec, ["claimRef", "capacity", "nodeAffinity", "storageClassName"]) === 0,
+    ...eachOf({ claimRef: { name: "a" }, capacity: { storage: "1Gi" }, storageClassName: "a", mountOptions: ["a"] }),
+  ),
+);
+
 const attachmentSource = object(
   { persistentVolumeName: "a" },
-  { persistentVolumeName: subdomain },
-  rule("must have one volume", (one) => !one.persistentVolumeName !== !one.inlineVolumeSpec),
+  { persistentVolumeName: subdomain, inlineVolumeSpec: briefly(inlineVolumeSpec) },
+  rule(
+    "must have one volume",
+    (one) => !one.persistentVolumeName !== !one.inlineVolumeSpec,
+    ...examplesOf(inlineVolumeSpec).map((one) => ({ persistentVolumeName: null, inlineVolumeSpec: one })),
+  ),
 );
 
 export const CSI_KINDS: readonly KindRules[] = [

@@ -27,6 +27,19 @@ const FIELDS: Readonly<Record<string, readonly [schema: object, ...examples: Val
     { a: [1, 2] },
     { a: [1, 1] },
   ],
+  setsInItems: [
+    listOf(objectWith({ a: listOf(integer, { "x-kubernetes-list-type": "set" }) })),
+    [{ a: [1] }, { a: [1] }],
+    [{ a: [1] }, { a: [2, 2] }],
+  ],
+  setsInLists: [listOf(listOf(integer, { "x-kubernetes-list-type": "set" })), [[1], [1]], [[1, 1]]],
+  keyedByTwo: [
+    listOf(objectWith({ a: string, b: { ...integer, default: 1 } }, { required: ["a"] }), {
+      "x-kubernetes-list-type": "map",
+      "x-kubernetes-list-map-keys": ["a", "b"],
+    }),
+    ...[1, 2].map((b) => [{ a: "a" }, { a: "a", b }]),
+  ],
   embedded: [
     { type: "object", "x-kubernetes-embedded-resource": true, "x-kubernetes-preserve-unknown-fields": true },
     ...[

@@ -83,3 +83,25 @@ export const JOB_STATUS_CHANGES: readonly Rule[] = [
     { status: { startTime: EARLY } },
   ),
 ];
+
+const started = { startTime: "2026-01-01T00:00:00Z" };
+const conditions = (...types: string[]) => types.map((type) => ({ type, status: "True" }));
+
+/** Jobs for which the examples of changes have different verdicts, each as a patch of the sample. */
+export const JOB_STATES: readonly object[] = [
+  { spec: { suspend: true } },
+  { spec: { suspend: true }, status: { ...started, conditions: conditions("Suspended") } },
+  {
+    spec: { completionMode: "Indexed", completions: 2, parallelism: 2 },
+    status: { ...started, succeeded: 1, failed: 1 },
+  },
+  { status: { ...started, active: 1, succeeded: 1 } },
+  { status: { ...started, conditions: conditions("FailureTarget", "Failed") } },
+  {
+    status: {
+      ...started,
+      completionTime: started.startTime,
+      conditions: conditions("SuccessCriteriaMet", "Complete"),
+    },
+  },
+];

@@ -7,7 +7,7 @@ import { ANNOTATION_RULES } from "./pod-options.ts";
 import { podSpec } from "./pod-spec.ts";
 import { exists, REQUIRED } from "./scheduling.ts";
 import { extended, type KindRules, prepared, rule, type Shape, type Value } from "./shape.ts";
-import { main, sizeOf, subdomain, withSpec } from "./values.ts";
+import { anything, main, sizeOf, subdomain, withSpec } from "./values.ts";
 
 /** The defaults that a pod has and its template has not, with those of admission that need no other object. */
 function withDefaultsOfPod(spec: Value): Value {
@@ -27,12 +27,24 @@ function withDefaultsOfPod(spec: Value): Value {
   return {
     ...spec,
     enableServiceLinks: spec.enableServiceLinks ?? true,
-    serviceAccountName: spec.serviceAccountName || "default",
     terminationGracePeriodSeconds: grace < 0 ? 1 : grace,
     containers: spec.containers?.map(complete),
     initContainers: spec.initContainers?.map(complete),
     tolerations: [...tolerations, ...added],
   };
+}
+
+/** Only a new pod gets the default account, and the preemption policy of its class in place of its own. */
+function asAdmitted(pod: Value): Value {
+  const { metadata, spec } = pod;
+  if (spec === undefined || metadata?.uid !== undefined) return pod;
+  const { serviceAccountName, preemptionPolicy: _, ...rest } = spec;
+  return { ...pod, spec: { ...rest, serviceAccountName: serviceAccountName || "default" } };
+}
+
+/** An update that leaves out what the priority class has set keeps it (plugin/pkg/admission/priority, admitPod). */
+function withPriority(pod: Value, { spec: { priority, preemptionPolicy } }: Value): Value {
+  return { ...pod, spec: { priority, preemptionPolicy, ...pod.spec } };
 }
 
 /** The server completes the requests of the pod as a whole from those of its containers. */
@@ -45,7 +57,11 @@ function specOfPod(): Shape {
     ({ nodeName, schedulingGates = [] }) => !nodeName || schedulingGates.length === 0,
     { nodeName: "a", schedulingGates: [{ name: "a" }] },
   );
-  const all = { ...spec.fields, resources: { ...resources, fields } };
+  const ofClass = {
+    priority: extended({ ...anything, type: "integer" }),
+    preemptionPolicy: extended({ ...anything, type: "string" }),
+  };
+  const all = { ...spec.fields, ...ofClass, resources: { ...resources, fields } };
   return prepared({ ...spec, fields: all, rules: [...spec.rules, ungated] }, withDefaultsOfPod);
 }
 
@@ -115,35 +131,41 @@ function staysEnded({ spec, status = {} }: Value, old: Value, list: string): boo
 export const POD: KindRules = {
   apiVersion: "v1",
   kind: "Pod",
-  shape: withSpec(
-    subdomain,
-    specOfPod(),
-    ...ANNOTATION_RULES,
-    rule("must have a reference for each image volume", ({ spec }) =>
-      (spec.volumes ?? []).every(({ image }: Value) => !image || image.reference),
+  shape: prepared(
+    withSpec(
+      subdomain,
+      specOfPod(),
+      ...ANNOTATION_RULES,
+      rule("must have a reference for each image volume", ({ spec }) =>
+        (spec.volumes ?? []).every(({ image }: Value) => !image || image.reference),
+      ),
+      rule(
+        "must not select by a label key that it adds itself",
+        (pod) =>
+          pod.metadata.uid !== undefined ||
+          [...podAffinityTermsOf(pod), ...(pod.spec.topologySpreadConstraints ?? [])].every(
+            ({ labelSelector, matchLabelKeys = [] }) =>
+              matchLabelKeys.every(
+                (key: string) => !(key in (pod.metadata.labels ?? {}) && selects(labelSelector, key)),
+              ),
+          ),
+        spreadBy("app"),
+        spreadBy("tier"),
+      ),
+      rule(
+        "may have any quality of service, and state a status",
+        () => true,
+        ...[{}, { cpu: "500m" }].map((requests) => ({
+          spec: {
+            containers: [{ ...main, resources: { requests, limits: { cpu: "1", memory: "1Mi" } } }],
+          },
+        })),
+        { status: { phase: "Running" } },
+      ),
     ),
-    rule(
-      "must not select by a label key that it adds itself",
-      (pod) =>
-        pod.metadata.uid !== undefined ||
-        [...podAffinityTermsOf(pod), ...(pod.spec.topologySpreadConstraints ?? [])].every(
-          ({ labelSelector, matchLabelKeys = [] }) =>
-            matchLabelKeys.every((key: string) => !(key in (pod.metadata.labels ?? {}) && selects(labelSelector, key))),
-        ),
-      spreadBy("app"),
-      spreadBy("tier"),
-    ),
-    rule(
-      "may have any quality of service, and state a status",
-      () => true,
-      ...[{}, { cpu: "500m" }].map((requests) => ({
-        spec: {
-          containers: [{ ...main, resources: { requests, limits: { cpu: "1", memory: "1Mi" } } }],
-        },
-      })),
-      { status: { phase: "Running" } },
-    ),
+    asAdmitted,
   ),
+  prepareUpdate: withPriority,
   subject: {
     spec: {
       ...placedBy({ matchExpressions: [exists("a")] }, {}).spec,
@@ -168,6 +190,10 @@ export const POD: KindRules = {
         { initContainers: [{ name: "b", image: "a:2" }] },
         { initContainers: null },
         { terminationGracePeriodSeconds: 1 },
+        { serviceAccountName: null, serviceAccount: null },
+        { priority: null, preemptionPolicy: null },
+        { priority: 1 },
+        { preemptionPolicy: "Never" },
         { affinity: { podAffinity: { [REQUIRED]: [{ topologyKey: "a" }] } } },
       ].map((spec) => ({ spec })),
     ),

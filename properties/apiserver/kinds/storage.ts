@@ -34,7 +34,7 @@ import {
 } from "./values.ts";
 import { hostPathType, persistentCsi, SHARED_SOURCES } from "./volume-sources.ts";
 
-const accessModes = required(
+export const accessModes = required(
   list(
     oneOf("ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"),
     notEmpty,
@@ -112,7 +112,9 @@ export const CLAIM: KindRules = {
     rule(
       "must change nothing in its spec but an empty volume or class, and once it is bound its size",
       ({ spec }, old) => same(fixedPartOf(spec, old), fixedPartOf(old.spec, old)),
-      ...[{ volumeName: "a" }, { storageClassName: "a" }, { volumeMode: "Block" }].map((spec) => ({ spec })),
+      ...[{ volumeName: "a" }, { storageClassName: "a" }, { storageClassName: null }, { volumeMode: "Block" }].map(
+        (spec) => ({ spec }),
+      ),
       sized("9Gi"),
     ),
     rule(

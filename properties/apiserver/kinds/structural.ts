@@ -294,6 +294,9 @@ const RULES: readonly Rule[] = [
       { type: "object", required: ["name"] },
     ].map((metadata) => objectWith({ metadata })),
     objectWith({ kind: { ...string, default: "A" } }),
+    // Below the root, these names are ordinary fields, or the head of another resource.
+    ...[{}, { [EMBEDDED]: true }].map((more) => field(objectWith({ kind: { ...string, default: "A" } }, more))),
+    field(objectWith({ metadata: objectWith({ uid: { ...string, default: "a" } }) })),
   ),
   rule(
     "must declare each field that its root constrains",

@@ -251,7 +251,9 @@ export function manifest(
   fields: Readonly<Record<string, Shape>>,
   ...rules: readonly Rule[]
 ) {
-  const names = (name.only ?? name.rules.flatMap(({ examples }) => examples)).map((one) => ({ name: one }));
+  const names = [name.sample, ...(name.only ?? name.rules.flatMap(({ examples }) => examples))].map((one) => ({
+    name: one,
+  }));
   const head = { apiVersion: anything, kind: anything, metadata: briefly(metadata(name), ...names) };
   return object({ metadata: { name: "sample" }, ...sample }, { ...head, ...fields }, ...rules);
 }

@@ -17,7 +17,7 @@ import { joinParts } from "./policies.ts";
 
 const NAMESPACE = "checked";
 /** A run tries at most this many of the examples of new objects, evenly spaced. Each costs about 0.5 ms of CPU time. */
-const CREATES_MAX = 320;
+const CREATES_MAX = 330;
 /** The same for the kinds that need CEL. Fewer runs try these, and each example is sent about as often as the others. */
 const CREATES_WITH_CEL_MAX = 85;
 const PATCHES_MAX = 24;
