@@ -18,7 +18,7 @@ import {
   uidOf,
 } from "../cluster/objects.ts";
 import { RecentNumbers } from "../cluster/recent.ts";
-import { indexesIn } from "./batch/job-facts.ts";
+import { indexesIn, isManagedElsewhere } from "./batch/job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./batch/job-syncs.ts";
 import { answerOf, type Exchange, type Leader, syncsOf } from "./batch/syncs.ts";
 import { creationsOf, watchingCreations } from "./creations.ts";
@@ -95,6 +95,7 @@ export const jobCountsOnce: ClusterProperty = {
       }
       parallelism.set(uid, after.spec.parallelism ?? 1, atUs);
       completions.set(uid, after.spec.completions ?? 0, atUs);
+      if (isManagedElsewhere(after)) return;
       checkCounts(context, change, pods.get(uid) ?? new Map(), late.of(uid) + (unplanned.get(uid) ?? 0));
     });
     calls.listen({
