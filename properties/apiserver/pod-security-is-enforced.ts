@@ -1,86 +1,107 @@
 import type { ApiResponse } from "../../models/machinery/api.ts";
-import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
-import { POD_SECURITY_ENFORCE_LABEL } from "../../models/machinery/well-known.ts";
-import { runsPlugins } from "../cluster/admission.ts";
-import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import { POD_SECURITY_LABEL_PREFIX } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { containersOf } from "../cluster/containers.ts";
-import { admissionListenersOf } from "./admissions.ts";
-import { versionsSince } from "./history.ts";
+import { same } from "../cluster/objects.ts";
+import { type Known, monitorOf, type Write } from "./admission/writes.ts";
+import type { Value } from "./kinds/shape.ts";
+import { allContainersOf, controlsBrokenBy, controlsNamedBy, type Standard } from "./pod-security-standards.ts";
 
-const LEVELS = ["privileged", "baseline", "restricted"];
+const LEVEL = /^(privileged|baseline|restricted)$/;
+const VERSION = /^(latest|v1\.(0|[1-9]\d*))$/;
 
-/**
- * It knows the controls of the latest standards that generated pods have fields for. `upstream/security` compares all
- * controls and versions with a real server.
- */
+const templateOf = ({ spec }: Value) => spec?.template;
+
+/** By resource: the pod or the template in an object. */
+const PODS: Readonly<Record<string, (object: Value) => Value>> = {
+  pods: (pod) => pod,
+  podtemplates: ({ template }) => template,
+  cronjobs: ({ spec }) => templateOf(spec?.jobTemplate ?? {}),
+  ...Object.fromEntries(
+    ["replicationcontrollers", "replicasets", "deployments", "statefulsets", "daemonsets", "jobs"].map((name) => [
+      name,
+      templateOf,
+    ]),
+  ),
+};
+
+/** It leaves out the warnings for updates, and for the pods that exist when a standard gets stricter. */
 export const podSecurityIsEnforced: ClusterProperty = {
   id: "apiserver/pod-security-is-enforced",
   kind: "always",
-  summary: "Pod Security refuses a new pod exactly if it breaks the standard that its namespace enforces.",
+  summary:
+    "Pod Security refuses a new pod or image exactly if the pod breaks the standard that its namespace enforces, and a namespace exactly if it gets an invalid standard. A new pod or workload is warned of exactly the controls that it breaks.",
   source: "kubernetes concepts, Pod Security Standards; Pod Security Admission",
-  monitor(context) {
-    const calls = callLedgerOf(context);
-    admissionListenersOf(context).push(({ call, request, response, knownFrom }) => {
-      const isRefused = isRefusedByPodSecurity(response);
-      if (
-        request.resource !== "pods" ||
-        (response.kind !== "object" && !isRefused) ||
-        !runsPlugins(context, "PodSecurity")
-      )
-        return;
-      const namespaces = versionsSince(calls.ledger, "namespaces", request.namespace, knownFrom);
-      if (namespaces === null) return;
-      const met = strictestMet(request.object as Pod);
-      if (namespaces.some(({ object }) => enforcedBy(object) > met === isRefused)) return;
-      const verdict = `${isRefused ? "refuses" : "admits"} pod ${keyOfRequest(request)}, which meets ${LEVELS[met]} at most`;
-      context.violate(
-        `${call.server} ${verdict}, and its namespace enforces ${LEVELS[enforcedBy(namespaces[0]!.object)]}`,
-      );
-    });
-    return calls.with();
-  },
+  monitor: monitorOf({
+    plugins: ["PodSecurity"],
+    resources: ["namespaces", ...Object.keys(PODS)],
+    isForAllClients: true,
+    refusal: /violates PodSecurity|metadata\.labels\[pod-security\./,
+    flawOf(write, known) {
+      const { request, old, asked } = write;
+      if (request.subresource !== "") return undefined;
+      if (request.resource === "namespaces") {
+        const invalid = invalidLabelsOf(asked);
+        return invalid.length === 0 || same(invalid, invalidLabelsOf(old)) ? null : `${invalid[0]} is not valid`;
+      }
+      if (request.resource !== "pods" || (old !== null && same(imagesOf(old), imagesOf(asked)))) return null;
+      const standard = standardsOf(write, known)?.enforce;
+      if (standard === undefined) return undefined;
+      const broken = controlsBrokenBy(asked, standard);
+      return broken.length === 0 ? null : `it breaks [${broken.join(", ")}] of ${nameOf(standard)}`;
+    },
+    differenceOf(write, known) {
+      const { request, old, admitted, warnings } = write;
+      // Defaults can add a host port, so this reads the answer.
+      const pod = old === null ? PODS[request.resource]?.(admitted) : undefined;
+      const standard = pod && standardsOf(write, known)?.warn;
+      if (!standard) return null;
+      const due = controlsBrokenBy(pod, standard);
+      const given = controlsNamedBy(warnings.find((one) => one.startsWith("would violate PodSecurity")) ?? "");
+      return same(due, given)
+        ? null
+        : `it warns of [${given.join(", ")}], where [${due.join(", ")}] of ${nameOf(standard)} are due`;
+    },
+  }),
 };
 
 export function isRefusedByPodSecurity(response: ApiResponse): boolean {
   return response.kind === "status" && response.status.message.includes("violates PodSecurity");
 }
 
-function enforcedBy(namespace: KubeObject | null): number {
-  return LEVELS.indexOf(namespace?.metadata.labels?.[POD_SECURITY_ENFORCE_LABEL] ?? "privileged");
+function imagesOf({ spec }: Value): readonly string[] {
+  return allContainersOf(spec).map(({ image }) => image);
 }
 
-interface Settings {
-  readonly allowPrivilegeEscalation?: boolean;
-  readonly capabilities?: { readonly add?: readonly string[]; readonly drop?: readonly string[] };
-  readonly privileged?: boolean;
-  readonly runAsNonRoot?: boolean;
-  readonly runAsUser?: number;
-  readonly seccompProfile?: { readonly type: string };
+function nameOf({ level, minor }: Standard): string {
+  return `${level}:${Number.isFinite(minor) ? `v1.${minor}` : "latest"}`;
 }
 
-/** The position in {@link LEVELS} of the strictest standard that a pod meets. */
-function strictestMet({ spec }: Pod): number {
-  const ofPod = (spec.securityContext ?? {}) as Settings;
-  const containers = containersOf(spec);
-  const effective = containers.map(({ securityContext }): Settings => ({ ...ofPod, ...(securityContext as Settings) }));
-  const all = [ofPod, ...effective];
-  const added = effective.flatMap(({ capabilities }) => capabilities?.add ?? []);
-  const isBaseline =
-    spec.hostNetwork !== true &&
-    !spec.volumes?.some((volume) => "hostPath" in volume) &&
-    !containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort)) &&
-    !all.some(({ privileged, seccompProfile }) => privileged === true || seccompProfile?.type === "Unconfined") &&
-    added.every((name) => name === "CHOWN" || name === "NET_BIND_SERVICE");
-  const isRestricted =
-    !all.some(({ runAsNonRoot, runAsUser }) => runAsNonRoot === false || runAsUser === 0) &&
-    added.every((name) => name === "NET_BIND_SERVICE") &&
-    effective.every(
-      (one) =>
-        one.runAsNonRoot &&
-        one.seccompProfile &&
-        one.allowPrivilegeEscalation === false &&
-        one.capabilities?.drop?.includes("ALL"),
-    );
-  return isBaseline ? (isRestricted ? 2 : 1) : 0;
+function labelOf(namespace: Value, name: string): string | undefined {
+  return namespace?.metadata.labels?.[POD_SECURITY_LABEL_PREFIX + name];
+}
+
+function invalidLabelsOf(namespace: Value): readonly string[] {
+  return ["enforce", "audit", "warn"]
+    .flatMap((mode) => [[mode, LEVEL] as const, [`${mode}-version`, VERSION] as const])
+    .flatMap(([name, form]) => {
+      const value = labelOf(namespace, name);
+      return value === undefined || form.test(value) ? [] : `${name}=${value}`;
+    });
+}
+
+/** Without a level of its own, `warn` follows `enforce`. Undefined: the namespace has an invalid label. */
+function standardsOf({ request }: Write, known: Known): Record<"enforce" | "warn", Standard> | undefined {
+  const namespace = known.get("namespaces", request.namespace);
+  if (invalidLabelsOf(namespace).length > 0) return undefined;
+  const standard = (level = "privileged", version = "latest") => ({
+    level,
+    minor: version === "latest" ? Number.POSITIVE_INFINITY : Number(version.split(".")[1]),
+  });
+  const [enforce, version, warn, warnVersion] = ["enforce", "enforce-version", "warn", "warn-version"].map((name) =>
+    labelOf(namespace, name),
+  );
+  return {
+    enforce: standard(enforce, version),
+    warn: warn === undefined ? standard(enforce, warnVersion ?? version) : standard(warn, warnVersion),
+  };
 }

@@ -45,6 +45,8 @@ export interface Check {
   readonly resources?: readonly ResourceName[];
   /** Left out: creates and patches. */
   readonly verb?: "create" | "patch";
+  /** Left out: it judges only the requests of kubectl. */
+  readonly isForAllClients?: boolean;
   /** Recognises its refusals by their message. Left out: it refuses nothing. */
   readonly refusal?: RegExp;
   /** Why it must refuse a write; null: it must not; undefined: that is not known. */
@@ -65,7 +67,7 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
     calls.listen({
       ...(check.resources && { resources: check.resources }),
       called(call, { config }) {
-        if (config.kind !== "kubectl" || !isJudged(check, call)) return;
+        if ((config.kind !== "kubectl" && !check.isForAllClients) || !isJudged(check, call)) return;
         if (check.plugins === undefined || runsPlugins(context, ...check.plugins))
           knownFrom.set(call, Math.max(1, cachedRevisionOf(context, call.server)));
       },
