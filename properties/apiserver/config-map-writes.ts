@@ -1,38 +1,52 @@
 /** The writes of ConfigMaps by a scenario's kubectl. A ConfigMap has no defaults, so each result is known exactly. */
-import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
+import type { ApiRequest, ApiResponse, ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import { DEFINITIONS } from "../../models/machinery/resources.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { hasWebhooks } from "./admissions.ts";
-import { versionsSince } from "./history.ts";
+import { cachedRevisionOf, versionsSince } from "./history.ts";
 
 /** Why an answer is wrong if the request has met this version of its object (null: none), or null. */
 type Judge = (request: ApiRequest, before: KubeObject | null, response: ApiResponse) => string | null;
 
-/** A monitor that wants each answer to be right for some version of the object since the request was sent. */
-export function judgeConfigMapWrites(context: ClusterContext, judge: Judge) {
+/**
+ * A monitor that wants each answer to be right for some version of the object since the request was sent.
+ *
+ * @param custom custom resources without defaults, whose writes it judges too
+ */
+export function judgeConfigMapWrites(context: ClusterContext, judge: Judge, custom: readonly ResourceName[] = []) {
   const calls = callLedgerOf(context);
+  /** The custom resources that a server may have written without knowing their schema. */
+  const untyped = new Set<ResourceName>();
   /** The calls during which another one may have written the same object. */
   const racing = new WeakSet<ApiCall>();
   calls.listen({
-    resources: ["configmaps"],
+    resources: ["configmaps", ...custom],
     called(call) {
+      if (custom.includes(call.request.resource) && !knowsDefinition(context, call)) untyped.add(call.request.resource);
       for (const other of calls.unsettled()) if (other !== call && mayMeet(call, other)) racing.add(call).add(other);
     },
     answered(call, response) {
       const { from, server, request, sentAt } = call;
       if (context.processes.find(({ id }) => id === from)?.config.kind !== "kubectl") return;
       if (request.verb === "delete" || request.verb === "deletecollection" || hasWebhooks(calls.ledger)) return;
+      if (untyped.has(request.resource)) return;
       const key = keyOfRequest(request);
-      const all = versionsSince(calls.ledger, "configmaps", key, sentAt) ?? [];
+      const all = versionsSince(calls.ledger, request.resource, key, sentAt) ?? [];
       // Most patches change nothing the second time, so the request's own write would explain a wrong result.
       const versions = racing.has(call) ? all : all.slice(-1);
       const reasons = versions.map(({ object }) => judge(request, request.verb === "create" ? null : object, response));
       if (reasons.length > 0 && !reasons.includes(null))
-        context.violate(`${server} answers a ${request.verb} of configmaps ${key} ${reasons.at(-1)}`);
+        context.violate(`${server} answers a ${request.verb} of ${request.resource} ${key} ${reasons.at(-1)}`);
     },
   });
   return calls.with();
+}
+
+function knowsDefinition(context: ClusterContext, { server, request }: ApiCall): boolean {
+  const stored = callLedgerOf(context).ledger.get(DEFINITIONS, request.resource);
+  return stored !== undefined && stored.revision <= cachedRevisionOf(context, server);
 }
 
 function mayMeet({ request: one }: ApiCall, { request: two }: ApiCall): boolean {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { deleteRequest, updateRequest } from "../../models/machinery/client/requests.ts";
+import { createRequest, deleteRequest, updateRequest } from "../../models/machinery/client/requests.ts";
 import { conflict, notFound, statusResponse } from "../../models/machinery/status.ts";
 import { impersonating } from "../../models/machinery/users.ts";
 import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
@@ -31,4 +31,15 @@ test("a user's update of a binding may be refused because its role is not found"
   expect(missing("ann", "reader")).toBeNull();
   expect(missing("ann", "a")).toMatch(/with NotFound/);
   expect(missing(undefined, "reader")).toMatch(/with NotFound/);
+});
+
+test("the namespace of a new object is not found only if it was missing during the request", () => {
+  const namespace = objectOf("Namespace", "default");
+  const refused = (run: ClusterDrill, meanwhile: readonly Loose[] = []) => {
+    const id = run.call("kubectl", createRequest(podA));
+    for (const object of meanwhile) run.put(object);
+    return run.answer(id, statusResponse(notFound("namespaces", "default"))).violated;
+  };
+  expect(refused(new ClusterDrill(conflictsAreDue), [namespace])).toBeNull();
+  expect(refused(new ClusterDrill(conflictsAreDue).put(namespace))).toMatch(/NotFound for its namespace/);
 });

@@ -6,6 +6,7 @@ import { delegatedUserOf } from "../../models/machinery/users.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
+import { hasWebhooks } from "./admissions.ts";
 import { type Version, versionsSince } from "./history.ts";
 
 /** The cache of a server may be old, but only the store can refuse a write. */
@@ -37,6 +38,11 @@ function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response:
     response.kind === "status" && response.status.status === "Failure" ? response.status.reason : "Success";
   const misjudged = whyWrongWithoutVersion(request, response, reason);
   if (misjudged !== null) return misjudged;
+  if (missesNamespace(request, response) && !hasWebhooks(ledger)) {
+    const versions = versionsSince(ledger, "namespaces", request.namespace, sentAt);
+    const wasThere = versions?.every(({ object }) => object !== null);
+    return wasThere ? `with NotFound for its namespace, which has existed since revision ${sentAt}` : null;
+  }
   const isExplainedBy = explanationOf(request, reason);
   if (isExplainedBy === null) return null;
   const isPlaced = resourceNamed(request.resource).namespaced;
@@ -44,6 +50,13 @@ function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response:
   const fits = (version: Version) => isExplainedBy(version) || isAboutItsRole(request, response, version);
   if (versionsSince(ledger, request.resource, key, sentAt)?.some(fits) !== false) return null;
   return `with ${reason}, which fits no version of the object since revision ${sentAt}`;
+}
+
+/** A server whose cache lacks the namespace of a new object asks the store (admission/plugin/namespace/lifecycle). */
+function missesNamespace(request: ApiRequest, response: ApiResponse): boolean {
+  if (request.verb !== "create" || request.subresource !== "" || response.kind !== "status") return false;
+  const { reason, details } = response.status;
+  return reason === "NotFound" && details?.kind === "namespaces" && details.name === request.namespace;
 }
 
 /** Whether an update of a resource may leave out the version (AllowUnconditionalUpdate of its strategy). */

@@ -50,3 +50,14 @@ test("an apply is refused as invalid only if what it applies may make the object
   expect(refused("example.com/a")).toMatch(/with a refusal for metadata.finalizers/);
   expect(refused("example.com/a b")).toBeNull();
 });
+
+test("an apply creates a missing object, unless it names a UID", () => {
+  const refused = (metadata: Loose) => {
+    const run = new ClusterDrill(fieldsHaveTheirManagers);
+    const patch = patchRequest("configmaps", "default", "a", { apiVersion: "v1", kind: "ConfigMap", metadata });
+    const id = run.call("kubectl", { ...patch, type: "apply", fieldManager: "one" });
+    return run.answer(id, statusResponse(failure("Conflict", 409, "", { name: "a", kind: "configmaps" }))).violated;
+  };
+  expect(refused({ name: "a" })).toMatch(/must create it/);
+  expect(refused({ name: "a", uid: "gone" })).toBeNull();
+});

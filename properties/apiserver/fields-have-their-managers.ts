@@ -5,6 +5,7 @@ import { type Fields, same } from "../cluster/objects.ts";
 import { judgeConfigMapWrites } from "./config-map-writes.ts";
 import { CONFIG_MAP } from "./kinds/core.ts";
 import { verdictOfCreate } from "./kinds/index.ts";
+import type { Value } from "./kinds/shape.ts";
 
 /** The values of an object by path: the entries of its maps and the elements of its lists. */
 type Leaves = Readonly<Record<string, unknown>>;
@@ -12,7 +13,10 @@ type Leaves = Readonly<Record<string, unknown>>;
 /** The paths of each manager, by operation and name. */
 type Owners = Readonly<Record<string, readonly string[]>>;
 
-const HOLDER = /^(\.data|\.metadata\.\w+)$/;
+/** The custom resource that generated runs apply. Its spec has a set, a list with keys, a map, and atomic values in `whole`. */
+const BOARDS = "boards.applies.seatrial.io";
+
+const HOLDER = /^(\.data|\.spec|\.metadata\.\w+)$/;
 const MERGED_FIELD = /^(data|metadata\.(labels|annotations|finalizers|ownerReferences))/;
 
 /** Requests that name no manager are left out, and so is the manager `kubectl`, which has rules of its own. */
@@ -20,9 +24,9 @@ export const fieldsHaveTheirManagers: ClusterProperty = {
   id: "apiserver/fields-have-their-managers",
   kind: "always",
   summary:
-    "A server-side apply to a ConfigMap sets its fields, removes those that only it had before, and conflicts exactly where it changes a field of another manager. Any other write takes over the fields that it changes.",
+    "A server-side apply to a ConfigMap or a custom resource creates it if it is missing, sets its fields, removes those that only it had before, and conflicts exactly where it changes a field of another manager. Any other write takes over the fields that it changes.",
   source: "kubernetes reference, Server-Side Apply: Field management, Conflicts, Transferring ownership",
-  monitor: (context) => judgeConfigMapWrites(context, whyWrong),
+  monitor: (context) => judgeConfigMapWrites(context, whyWrong, [BOARDS]),
 };
 
 function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiResponse): string | null {
@@ -43,6 +47,7 @@ function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiR
 
 function whyWrongApply(request: PatchRequest, before: KubeObject | null, response: ApiResponse): string | null {
   const causes = response.kind === "status" ? (response.status.details?.causes ?? []) : [];
+  if (before === null && isRefusedAsMissing(request, response)) return "with a refusal, although it must create it";
   const isInvalid = response.kind === "status" && response.status.code === 422;
   const flawed = isInvalid ? causes.find(({ field = "" }) => MERGED_FIELD.test(field)) : undefined;
   if (flawed !== undefined && isValidMerge(before, request.patch as unknown as KubeObject))
@@ -71,6 +76,15 @@ function whyWrongApply(request: PatchRequest, before: KubeObject | null, respons
   );
 }
 
+/** An apply that names a UID or a version may be meant for an object that is gone. */
+function isRefusedAsMissing({ name, subresource, patch }: PatchRequest, response: ApiResponse): boolean {
+  if (response.kind !== "status" || subresource !== "") return false;
+  const { reason, details } = response.status;
+  const { uid, resourceVersion } = (patch as unknown as KubeObject).metadata ?? {};
+  const isAboutIt = details?.name === name && details.kind !== "namespaces";
+  return (reason === "NotFound" || reason === "Conflict") && isAboutIt && !uid && !resourceVersion;
+}
+
 /** Whether any mix of the two is valid. Two controllers, or the two finalizers of the garbage collector, are not. */
 function isValidMerge(before: KubeObject | null, applied: KubeObject): boolean {
   if (before?.metadata.deletionTimestamp !== undefined || (before as Fields | null)?.["immutable"]) return false;
@@ -93,14 +107,16 @@ function whyWrongOwners(due: Owners, object: KubeObject): string | null {
   return null;
 }
 
-/** The paths are those of `fieldsV1`. An owner reference is atomic. */
+/** The paths are those of `fieldsV1`. An owner reference and a slot are atomic. */
 function leavesOf(object: KubeObject | null): Leaves {
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = object?.metadata ?? {};
-  const { data = {} } = (object ?? {}) as { readonly data?: Fields };
+  const { data = {}, spec: { limits = {}, whole = {}, tags = [], slots = [] } = {} }: Value = object ?? {};
   return Object.fromEntries([
-    ...Object.entries({ data, labels, annotations }).flatMap(([name, map]) =>
+    ...Object.entries({ data, labels, annotations, limits, whole }).flatMap(([name, map]) =>
       Object.entries(map).map(([key, value]) => [`f:${name} f:${key}`, value]),
     ),
+    ...tags.map((one: string) => [`f:tags v:"${one}"`, true]),
+    ...slots.map((one: Value) => [`f:slots k:{"name":"${one.name}"}`, one]),
     ...finalizers.map((one) => [`f:finalizers v:"${one}"`, true]),
     ...ownerReferences.map((one) => [`f:ownerReferences k:{"uid":"${one.uid}"}`, one]),
   ]);
@@ -117,8 +133,8 @@ function ownersOf(object: KubeObject | null): Owners {
   return Object.fromEntries(
     entries.map(({ operation, manager, fieldsV1 }) => [
       `${operation} ${manager}`,
-      Object.entries({ "f:data": fieldsV1["f:data"], ...fieldsV1["f:metadata"] }).flatMap(([name, parts]) =>
-        Object.keys(parts ?? {}).flatMap((part) => (part === "." ? [] : [`${name} ${part}`])),
+      Object.entries({ "f:data": fieldsV1["f:data"], ...fieldsV1["f:metadata"], ...fieldsV1["f:spec"] }).flatMap(
+        ([name, parts]) => Object.keys(parts ?? {}).flatMap((part) => (part === "." ? [] : [`${name} ${part}`])),
       ),
     ]),
   );
