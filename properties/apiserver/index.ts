@@ -26,6 +26,7 @@ import { oneControllerOwner } from "./one-controller-owner.ts";
 import { onlyLeadersWrite } from "./only-leaders-write.ts";
 import { patchesAreExact } from "./patches-are-exact.ts";
 import { podSecurityIsEnforced } from "./pod-security-is-enforced.ts";
+import { policiesAreTypeChecked } from "./policies-are-type-checked.ts";
 import { quotaUsageConverges } from "./quota-usage-converges.ts";
 import { quotaUsageIsCounted } from "./quota-usage-is-counted.ts";
 import { quotasAreCharged } from "./quotas-are-charged.ts";
@@ -80,6 +81,7 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   compactionsAreDue,
   patchesAreExact,
   fieldsHaveTheirManagers,
+  policiesAreTypeChecked,
   ...admissionProperties,
   ...apiServerSituations,
 ];

@@ -10,6 +10,7 @@ import { ClusterDrill, type Loose, objectOf, withMeta } from "../../cluster/test
 import { merged } from "../kinds/judge.ts";
 import { certificatesNeedPermission } from "./certificates-need-permission.ts";
 import { claimsGrowOnlyIfAllowed } from "./claims-grow-only-if-allowed.ts";
+import { definitionsGetFreeNames } from "./definitions-get-free-names.ts";
 import { ingressesGetTheDefaultClass } from "./ingresses-get-the-default-class.ts";
 import { mutatingPoliciesAreApplied } from "./mutating-policies-are-applied.ts";
 import { parametersNeedReadAccess } from "./parameters-need-read-access.ts";
@@ -20,6 +21,7 @@ import { podsGetTheirTopology } from "./pods-get-their-topology.ts";
 import { preemptionPoliciesFollowClasses } from "./preemption-policies-follow-classes.ts";
 import { requestsAreAuthorized } from "./requests-are-authorized.ts";
 import { resizesFitTheirNodes } from "./resizes-fit-their-nodes.ts";
+import { schemasAreRatcheted } from "./schemas-are-ratcheted.ts";
 import { validatingPoliciesAreEnforced } from "./validating-policies-are-enforced.ts";
 import { validationRulesAreEnforced } from "./validation-rules-are-enforced.ts";
 
@@ -89,6 +91,15 @@ describe("requests-are-authorized", () => {
     const toGroup = (name: string) => [role, bindingTo("held", "ClusterRoleBinding", { kind: "Group", name })];
     expect(answers(toGroup("system:authenticated"), creating(pod()))).toBe("admit");
     expect(answers(toGroup("ann"), creating(pod()))).toBe("refuse");
+  });
+
+  test("a node needs no binding to write events", () => {
+    const ofNodes = rbac("ClusterRole", "system:node", { rules: [rule("create", "events")] });
+    const creates = (user: string, object: Loose) =>
+      answers([ofNodes], [impersonating(user, createRequest(object)), object]);
+    expect(creates("system:node:n", objectOf("Event", "a"))).toBe("admit");
+    expect(creates("system:node:n", objectOf("Secret", "a"))).toBe("refuse");
+    expect(creates("ann", objectOf("Event", "a"))).toBe("refuse");
   });
 
   test("a rule counts for its names and subresources", () => {
@@ -301,6 +312,8 @@ test("pods-follow-their-runtime-classes", () => {
     { nodeSelector: null },
     { tolerations: [] },
     { tolerations: [{ operator: "Exists" }] },
+    { tolerations: [...scheduling.tolerations, { key: "sandbox", operator: "Equal", value: "strict" }] },
+    { tolerations: [{ key: "sandbox", operator: "Exists", tolerationSeconds: 5 }] },
   ])
     expect(gets({}, given)).toBe("");
 });
@@ -375,4 +388,50 @@ test("certificates-need-permission", () => {
   const writes = (subresource: string) =>
     answers(signer, patching(stored, { status: { conditions: [{ type: "Failed" }] } }, subresource));
   expect([writes("status"), writes("approval")]).toEqual(["admit", "refuse"]);
+});
+
+const definitionOf = (name: string, more: Loose) =>
+  objectOf("CustomResourceDefinition", name, more, "apiextensions.k8s.io/v1");
+
+test("definitions-get-free-names", () => {
+  const acceptedNames = { plural: "bolts", kind: "Bolt", listKind: "BoltList" };
+  const holder = definitionOf("bolts.a.b", { spec: { group: "a.b" }, status: { acceptedNames } });
+  const gets = (names: Loose, isAccepted: boolean, group = "a.b") =>
+    admitting(
+      serverWith(definitionsGetFreeNames, [holder]),
+      creating(definitionOf("nuts.a.b", { spec: { group, names } })),
+      {
+        status: { conditions: [{ type: "NamesAccepted", status: isAccepted ? "True" : "False" }] },
+      },
+    );
+  expect(gets({ kind: "BoltList" }, false)).toBeNull();
+  expect(gets({ kind: "BoltList" }, true)).toMatch(/another definition has its name BoltList/);
+  expect(gets({ shortNames: ["bolts"] }, true, "c.d")).toBeNull();
+  expect(gets({ kind: "bolts" }, false)).toMatch(/denied names that are free/);
+});
+
+test("schemas-are-ratcheted", () => {
+  const answers = answersOf(schemasAreRatcheted, 'Dial "a" is invalid: spec.plain');
+  const plain = { type: "array", items: { type: "object", properties: { size: { type: "integer", maximum: 2 } } } };
+  const spec = { type: "object", properties: { plain, keyed: { ...plain, "x-kubernetes-list-map-keys": ["name"] } } };
+  const versions = [{ schema: { openAPIV3Schema: { properties: { spec } } } }];
+  const definition = definitionOf("dials.ratchets.seatrial.io", { spec: { versions } });
+  const [large, small] = [
+    { name: "a", size: 3 },
+    { name: "b", size: 2 },
+  ];
+  const dial = objectOf("Dial", "a", { spec: { plain: [large], keyed: [large] } }, "ratchets.seatrial.io/v1");
+  const changes = [
+    { keyed: [small, large] },
+    { plain: [small] },
+    { plain: [large, small] },
+    { keyed: [{ ...large, size: 4 }] },
+  ];
+  expect(changes.map((spec) => answers([definition, dial], patching(dial, { spec })))).toEqual([
+    "admit",
+    "admit",
+    "refuse",
+    "refuse",
+  ]);
+  expect(answers([definition], creating(dial))).toBe("refuse");
 });

@@ -53,6 +53,13 @@ export const VALIDATIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth
   [WITHIN_PARAMETER, ({ data, params }) => atMost(int(data.copies), int(params?.most))],
 ]);
 
+/** These compile, but do not fit the fields of a ConfigMap. */
+export const MISTYPED: readonly string[] = [
+  "object.replicas > 1",
+  "object.data.copies > 1",
+  "oldObject.metadata.tier == 'a'",
+];
+
 /** A mutation sets one key of the data. Each has a key of its own, so their order does not matter. */
 interface Mutation {
   readonly type: "applyConfiguration" | "jsonPatch";
@@ -69,6 +76,15 @@ export const MUTATIONS: ReadonlyMap<string, Mutation> = new Map<string, Mutation
   [
     "[JSONPatch{op: 'add', path: '/data/rank', value: object.data.tier}]",
     { type: "jsonPatch", key: "rank", textOf: ({ data }) => data.tier },
+  ],
+  // A ConfigMap has no field `extra`.
+  [
+    "object.data.copies == '4' ? Object{extra: {'a': ['b']}} : Object{data: {'size': 'fits'}}",
+    {
+      type: "applyConfiguration",
+      key: "size",
+      textOf: ({ data }) => ((data.copies ?? "4") === "4" ? undefined : "fits"),
+    },
   ],
   [COPY_PARAMETER, { type: "applyConfiguration", key: "limit", textOf: ({ params }) => params?.most }],
 ]);

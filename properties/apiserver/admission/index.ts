@@ -1,6 +1,7 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { certificatesNeedPermission } from "./certificates-need-permission.ts";
 import { claimsGrowOnlyIfAllowed } from "./claims-grow-only-if-allowed.ts";
+import { definitionsGetFreeNames } from "./definitions-get-free-names.ts";
 import { ingressesGetTheDefaultClass } from "./ingresses-get-the-default-class.ts";
 import { mutatingPoliciesAreApplied } from "./mutating-policies-are-applied.ts";
 import { parametersNeedReadAccess } from "./parameters-need-read-access.ts";
@@ -11,6 +12,7 @@ import { podsGetTheirTopology } from "./pods-get-their-topology.ts";
 import { preemptionPoliciesFollowClasses } from "./preemption-policies-follow-classes.ts";
 import { AUTHORIZATION, requestsAreAuthorized } from "./requests-are-authorized.ts";
 import { resizesFitTheirNodes } from "./resizes-fit-their-nodes.ts";
+import { schemasAreRatcheted } from "./schemas-are-ratcheted.ts";
 import { validatingPoliciesAreEnforced } from "./validating-policies-are-enforced.ts";
 import { validationRulesAreEnforced } from "./validation-rules-are-enforced.ts";
 
@@ -30,6 +32,8 @@ export const admissionProperties: readonly ClusterProperty[] = [
   claimsGrowOnlyIfAllowed,
   ingressesGetTheDefaultClass,
   certificatesNeedPermission,
+  definitionsGetFreeNames,
+  schemasAreRatcheted,
 ];
 
 /** Whether one of these properties judges the refusal of a new object in a namespace that has this message. */

@@ -30,10 +30,11 @@ export const RUNTIME_CLASSES: Check = {
       return "its node selector is not its own together with that of its runtime class";
     const due = [...(asked.spec.tolerations ?? []), ...(scheduling.tolerations ?? [])];
     const given = spec.tolerations ?? [];
-    const taint = taintsNear([...due, ...given]).find((one) => tolerates(due, one) !== tolerates(given, one));
-    return taint === undefined
-      ? null
-      : `it ${tolerates(due, taint) ? "does not tolerate" : "tolerates"} ${JSON.stringify(taint)}`;
+    const taint = taintsNear([...due, ...given]).find((one) => secondsOf(due, one) !== secondsOf(given, one));
+    if (taint !== undefined)
+      return `it tolerates ${JSON.stringify(taint)} ${secondsOf(due, taint) > secondsOf(given, taint) ? "less" : "more"} than is due`;
+    const redundant = scheduling.tolerations?.length > 0 ? given.find(isRedundant) : undefined;
+    return redundant === undefined ? null : `it has the redundant toleration ${JSON.stringify(redundant)}`;
   },
 };
 
@@ -41,7 +42,7 @@ export const podsFollowTheirRuntimeClasses: ClusterProperty = {
   id: "apiserver/admission/pods-follow-their-runtime-classes",
   kind: "always",
   summary:
-    "A new pod is refused exactly if its runtime class is missing, or it contradicts the class's overhead or node selector. It gets both, and tolerates what it or its class tolerates.",
+    "A new pod is refused exactly if its runtime class is missing, or it contradicts the class's overhead or node selector. It gets both, and tolerates what it or its class tolerates, without a redundant toleration.",
   source: "kubernetes concepts, Runtime Class; Pod Overhead; plugin/pkg/admission/runtimeclass",
   monitor: monitorOf(RUNTIME_CLASSES),
 };
@@ -64,11 +65,20 @@ function taintsNear(tolerations: readonly Value[]): readonly Value[] {
     );
 }
 
-function tolerates(tolerations: readonly Value[], taint: Value): boolean {
-  return tolerations.some(
+/** Whether another one tolerates as much, for as long. Upstream keeps one that leaves out its operator. */
+function isRedundant(toleration: Value, at: number, all: readonly Value[]): boolean {
+  const taints = taintsNear([toleration]);
+  const includes = (other: Value) => taints.every((one) => secondsOf([other], one) >= secondsOf([toleration], one));
+  return Boolean(toleration.operator) && taints.length > 0 && all.some((other, i) => i !== at && includes(other));
+}
+
+/** The longest time for which one of them tolerates a taint; negative infinity if none does. */
+function secondsOf(tolerations: readonly Value[], taint: Value): number {
+  const matching = tolerations.filter(
     ({ key, operator, value = "", effect }) =>
       (!key || key === taint.key) &&
       (!effect || effect === taint.effect) &&
       (operator === "Exists" || value === taint.value),
   );
+  return Math.max(...matching.map(({ tolerationSeconds }) => tolerationSeconds ?? Number.POSITIVE_INFINITY));
 }

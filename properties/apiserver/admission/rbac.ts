@@ -32,6 +32,13 @@ export function lackOf(known: Known, user: UserInfo, namespace: string, permissi
   return `no role lets that user ${permission.verb} ${what} in ${namespace === "" ? "the cluster" : namespace}`;
 }
 
+/** Whether the role `system:node` has a permission. Nodes need no binding to it. */
+export function isForNodes(known: Known, permission: Permission): boolean {
+  return (
+    rulesOf(known, { kind: "ClusterRole", name: "system:node" }, "")?.some((one) => covers(one, permission)) ?? false
+  );
+}
+
 /** Undefined: there is no such role. */
 export function rulesOf(known: Known, { kind, name }: RoleRef, namespace: string): readonly PolicyRule[] | undefined {
   const role = kind === "ClusterRole" ? known.get(CLUSTER_ROLES, name) : known.get(ROLES, `${namespace}/${name}`);

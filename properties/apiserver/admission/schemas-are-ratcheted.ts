@@ -1,0 +1,42 @@
+import { DEFINITIONS } from "../../../models/machinery/resources.ts";
+import { isObject } from "../../../src/checkers/plain-data.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { same } from "../../cluster/objects.ts";
+import { satisfies } from "../kinds/schemas.ts";
+import type { Value } from "../kinds/shape.ts";
+import { monitorOf } from "./writes.ts";
+
+/** The custom resource whose schema generated runs tighten. It has no defaults, no rules in CEL and no subresources. */
+const DIALS = "dials.ratchets.seatrial.io";
+
+export const schemasAreRatcheted: ClusterProperty = {
+  id: "apiserver/admission/schemas-are-ratcheted",
+  kind: "always",
+  summary:
+    "A custom resource is refused exactly if a value that is new or has changed breaks its schema. Items of a list count as unchanged only if the whole list is, or if they have keys.",
+  source: "kubernetes tasks, CustomResourceDefinitions: Validation ratcheting",
+  monitor: monitorOf({
+    resources: [DIALS],
+    refusal: /is invalid: \[?spec\b/,
+    flawOf({ asked, old }, known) {
+      const schema = known.get(DEFINITIONS, DIALS)?.spec.versions[0].schema.openAPIV3Schema.properties?.spec;
+      if (schema === undefined || asked.spec === undefined) return undefined;
+      const [path] = flawsOf(schema, asked.spec, old?.spec, "spec");
+      return path === undefined ? null : `its new value of ${path} breaks the schema`;
+    },
+  }),
+};
+
+/** The paths of the changed values that break their own constraints. */
+function flawsOf(schema: Value, value: Value, old: Value, path: string): readonly string[] {
+  if (same(value, old)) return [];
+  const { items = {}, properties, additionalProperties = {}, ...own } = schema;
+  const keys: readonly string[] | undefined = schema["x-kubernetes-list-map-keys"];
+  const before = (item: Value) => keys && old?.find((one: Value) => keys.every((key) => one[key] === item[key]));
+  const inner = Array.isArray(value)
+    ? value.flatMap((item, i) => flawsOf(items, item, before(item), `${path}[${i}]`))
+    : Object.entries(isObject(value) ? value : {}).flatMap(([name, part]) =>
+        flawsOf(properties?.[name] ?? additionalProperties, part, old?.[name], `${path}.${name}`),
+      );
+  return satisfies(own, value) ? inner : [path, ...inner];
+}

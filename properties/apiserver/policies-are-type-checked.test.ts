@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { MISTYPED } from "./admission/expressions.ts";
+import { policiesAreTypeChecked } from "./policies-are-type-checked.ts";
+
+const WARNED = {
+  observedGeneration: 2,
+  typeChecking: { expressionWarnings: [{ fieldRef: "spec.validations[0].expression" }] },
+};
+
+function policy(status: Loose, version = "v1"): Loose {
+  const resourceRules = [{ apiGroups: [""], apiVersions: [version], resources: ["configmaps"] }];
+  const spec = { matchConstraints: { resourceRules }, validations: [{ expression: MISTYPED[0] }] };
+  const more = { metadata: { generation: 2 }, spec, status };
+  return objectOf("ValidatingAdmissionPolicy", "p", more, "admissionregistration.k8s.io/v1");
+}
+
+function cluster(): ClusterDrill {
+  const run = new ClusterDrill(policiesAreTypeChecked);
+  Object.assign(run.process("api-1").config, { disableAdmissionPlugins: [] });
+  return run;
+}
+
+test("a policy gets the warnings of its latest generation", () => {
+  expect(cluster().put(policy(WARNED)).pending).toBeNull();
+  expect(cluster().put(policy({ ...WARNED, observedGeneration: 1 })).pending).toMatch(/no status for its generation 2/);
+  expect(cluster().put(policy({ observedGeneration: 2 })).pending).toMatch(/has warnings for \[\]/);
+  expect(cluster().put(policy(WARNED, "*")).pending).toMatch(/where \[\] are due/);
+});
+
+test("a policy may keep the warnings of a deleted one with its name", () => {
+  expect(cluster().put(policy({})).remove(policy({})).put(policy(WARNED, "*")).pending).toBeNull();
+});

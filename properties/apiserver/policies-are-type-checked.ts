@@ -1,0 +1,60 @@
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { clusterLedgerOf } from "../cluster/ledger.ts";
+import { same } from "../cluster/objects.ts";
+import { MISTYPED, VALIDATIONS } from "./admission/expressions.ts";
+import { registered } from "./admission/writes.ts";
+import type { Value } from "./kinds/shape.ts";
+
+const POLICIES = registered("validatingadmissionpolicies");
+
+/** It knows the warnings for ConfigMaps and the expressions of generated runs. */
+export const policiesAreTypeChecked: ClusterProperty = {
+  id: "apiserver/policies-are-type-checked",
+  kind: "eventually",
+  summary:
+    "The status of a validating admission policy observes its generation, and warns of exactly the expressions that do not fit the kind that it matches.",
+  source:
+    "kubernetes reference, Validating Admission Policy: Type checking; pkg/controller/validatingadmissionpolicystatus",
+  monitor(context) {
+    const ledger = clusterLedgerOf(context);
+    const isChecked = () =>
+      context.processes.some(
+        ({ config }) =>
+          config.kind === "apiServer" && config.disableAdmissionPlugins !== undefined && !config.skipsPolicyStatus,
+      );
+    /** The write of a status names no UID, so a late one can give a policy the warnings of its namesake. */
+    const deleted = new Set<string>();
+    ledger.on([POLICIES], ({ key, after }) => {
+      if (after === null) deleted.add(key);
+    });
+    const whyUnchecked = ({ metadata: { name, generation }, spec, status }: Value) => {
+      if (status?.observedGeneration !== generation) return `has no status for its generation ${generation}`;
+      const due = deleted.has(name) ? undefined : mistypedFieldsOf(spec);
+      const given = (status.typeChecking?.expressionWarnings ?? []).map(({ fieldRef }: Value) => fieldRef);
+      return due === undefined || same(due, given) ? null : `has warnings for [${given}], where [${due}] are due`;
+    };
+    return ledger.with({
+      pending() {
+        for (const { key, object } of isChecked() ? ledger.all(POLICIES).values() : []) {
+          const why = whyUnchecked(object);
+          if (why !== null) return `policy ${key} ${why}`;
+        }
+        return null;
+      },
+    });
+  },
+};
+
+/** Undefined: the policy has something that is not known here. */
+function mistypedFieldsOf({ matchConstraints, paramKind, validations = [] }: Value): readonly string[] | undefined {
+  const [{ apiGroups, apiVersions, resources } = {} as Value, another] = matchConstraints?.resourceRules ?? [];
+  const isKnown = ({ expression, messageExpression }: Value) =>
+    messageExpression === undefined && (VALIDATIONS.has(expression) || MISTYPED.includes(expression));
+  if (another !== undefined || !same([apiGroups, resources], [[""], ["configmaps"]])) return undefined;
+  if ((paramKind?.kind ?? "ConfigMap") !== "ConfigMap" || !validations.every(isKnown)) return undefined;
+  // A rule with a wildcard is not checked.
+  if (!apiVersions.includes("v1")) return [];
+  return validations.flatMap(({ expression }: Value, i: number) =>
+    MISTYPED.includes(expression) ? `spec.validations[${i}].expression` : [],
+  );
+}
