@@ -58,7 +58,7 @@ function tokenSecrets(context: FeatureContext): Arbitrary<ClusterPart> {
 const GUARDED = "guarded";
 
 /** It meets the restricted standard. It is gated, so nothing runs for it. */
-const RESTRICTED_SPEC = {
+export const RESTRICTED_SPEC = {
   schedulingGates: [{ name: "example.com/hold" }],
   securityContext: { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
   containers: [
@@ -73,7 +73,7 @@ const RESTRICTED_SPEC = {
 const inContainer = (securityContext: object) => ({ containers: [{ name: "main", securityContext }] });
 
 /** Changes of that pod. Each meets another control just so, or breaks it. */
-const SPEC_CHANGES: readonly object[] = [
+export const SPEC_CHANGES: readonly object[] = [
   { hostNetwork: true },
   { volumes: [{ name: "host", hostPath: { path: "/" } }] },
   { initContainers: [{ name: "init", image: IMAGES.job }] },

@@ -101,10 +101,24 @@ export function authorization(context: FeatureContext): Arbitrary<ClusterPart> {
         command.patch(namespaceManifest(home), MARK, { as, subresource: "status" }),
       ),
     );
+  const ofNodes = role("", "system:node", { rules: [{ verbs: ["create"], apiGroups: [""], resources: ["events"] }] });
+  const event = manifest("v1", "Event", "east", "one", {
+    involvedObject: { kind: "Secret", namespace: "east", name: "one" },
+  });
+  const asNode = `system:node:${context.cast.nodes[0]}`;
+  const nearNodes = fc.constantFrom(
+    ...[asNode, "system:nodes"].map((as) => command.create(event, { as })),
+    command.create(secret("east", "one"), { as: asNode }),
+  );
   const objects = fc
     .tuple(...parts)
-    .map((drawn) => [...NAMESPACES.map((home) => namespaceManifest(home)), ...TARGETS, ...drawn]);
-  return inRounds(context, { objects, change: changeOf(fc.oneof(...parts)), request, count: 10 });
+    .map((drawn) => [...NAMESPACES.map((home) => namespaceManifest(home)), ...TARGETS, ofNodes, ...drawn]);
+  return inRounds(context, {
+    objects,
+    change: changeOf(fc.oneof(...parts)),
+    request: fc.oneof({ weight: 10, arbitrary: request }, { weight: 1, arbitrary: nearNodes }),
+    count: 11,
+  });
 }
 
 const WRITE_ROLES: PolicyRule = { verbs: ["create", "patch"], apiGroups: [RBAC_GROUP], resources: ["*"] };

@@ -91,6 +91,14 @@ const TOLERATIONS: readonly object[] = [
   { key: "sandbox", operator: "Equal", value: "strict" },
   { key: "sandbox", operator: "Equal", value: "loose", effect: "NoExecute" },
   { key: "gpu", operator: "Exists", effect: "NoExecute" },
+  { key: "sandbox", operator: "Exists", effect: "NoExecute", tolerationSeconds: 10 },
+];
+
+/** A class cannot have two that differ only in their duration. */
+const TOLERATIONS_OF_PODS: readonly object[] = [
+  ...TOLERATIONS,
+  ...[5, 20].map((tolerationSeconds) => ({ ...TOLERATIONS.at(-1), tolerationSeconds })),
+  { operator: "Exists", effect: "NoSchedule" },
 ];
 
 export function runtimeClasses(context: FeatureContext): Arbitrary<ClusterPart> {
@@ -111,7 +119,7 @@ export function runtimeClasses(context: FeatureContext): Arbitrary<ClusterPart> 
     .tuple(
       weighted([4, "one"], [4, "two"], [1, "absent"], [1, undefined]),
       weighted([4, undefined], [1, { cpu: "0.5" }], [1, { cpu: "1" }]),
-      scheduling,
+      fc.record({ nodeSelector: selector, tolerations: some(TOLERATIONS_OF_PODS, 0, 3) }),
     )
     .map(([runtimeClassName, overhead, drawn]) => created({ spec: { runtimeClassName, overhead, ...drawn } }));
   return inRounds(context, { ...changing(runtimeClass), request, count: 8 });

@@ -2,6 +2,7 @@
 import {
   CONDITIONS,
   COPY_PARAMETER,
+  MISTYPED,
   MUTATIONS,
   RULES,
   VALIDATIONS,
@@ -168,6 +169,25 @@ export function admissionPolicies(context: FeatureContext): Arbitrary<ClusterPar
     const versions = [...parameters, ...chosen.flat(2)];
     const objects = fc.tuple(...versions).map((drawn) => [...fixed, ...drawn]);
     return inRounds(context, { objects, change: changeOf(fc.oneof(...versions)), request, count: 12 });
+  });
+}
+
+/** A policy without a binding gets expressions that fit its kind or do not, also in quick succession. */
+export function typeChecks(context: FeatureContext): Arbitrary<ClusterPart> {
+  const policy = fc
+    .tuple(some([...MISTYPED, ...CONDITIONS.keys()], 1, 3), weighted([4, "v1"], [1, "*"]))
+    .map(([drawn, version]) =>
+      policyOf("Validating", "typed", false, {
+        matchConstraints: { resourceRules: [{ ...CONFIG_MAPS, apiVersions: [version] }] },
+        validations: drawn.map((expression) => ({ expression })),
+      }),
+    );
+  const request = policy.map((one) => command.apply(one));
+  return inRounds(context, {
+    objects: policy.map((one) => [one]),
+    change: request.map((one) => [one]),
+    request,
+    count: 1,
   });
 }
 
