@@ -21,5 +21,6 @@ expect:
   verdict: violated
   finding: block-of-a-former-leader
   property: network/node-blocks-are-disjoint
+  reached: [network/sometimes/block-chosen-by-a-later-leader]
 
 # Source: kubernetes pkg/controller/nodeipam/ipam/range_allocator.go, updateCIDRsAllocation

@@ -9,6 +9,5 @@ const here = fileURLToPath(new URL(".", import.meta.url));
 const named = describeScenarios(networkSuite, here);
 
 test.each(filesIn(here, /\.yaml$/).map((file) => basename(file, ".yaml")))("%s is shown to reach something", (name) => {
-  const { reached = [], finding } = named(name).scenario.expect ?? {};
-  expect(finding === undefined ? reached : [finding]).not.toEqual([]);
+  expect(named(name).scenario.expect?.reached ?? []).not.toEqual([]);
 });

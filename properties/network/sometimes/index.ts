@@ -49,6 +49,22 @@ const SITUATIONS: readonly Situation[] = [
   noted("block-of-a-node-given-back", "controllers/node-ipam/released-with-its-node", "kubernetes#21458"),
   noted("node-with-another-block", "runtime/network/other-block", "kindnet: a node that was made anew"),
   {
+    id: "network/sometimes/block-chosen-by-a-later-leader",
+    source: "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go: a new leader knows only the stored blocks",
+    watch(reach) {
+      const note = "controllers/node-ipam/block-allocated";
+      let firstLeader: string | undefined;
+      return {
+        concerns: { changes: [], messages: [], notes: [note] },
+        onNote({ state }, name) {
+          if (name !== note || state.kind !== "controllerManager") return;
+          firstLeader ??= state.election.identity;
+          if (state.election.identity !== firstLeader) reach();
+        },
+      };
+    },
+  },
+  {
     id: "network/sometimes/answered-by-no-endpoint",
     source: "a request that goes to a wrong endpoint is an observation",
     watch(reach, context) {

@@ -12,3 +12,12 @@ test("situations are reached by what they are called after", () => {
   expect(changed.put(service("a", { externalIPs: ["1.1.1.1"] })).reached).toBe(false);
   expect(changed.put(service("a", { type: "NodePort" })).reached).toBe(true);
 });
+
+test("a block counts as chosen by a later leader only after another leader has chosen one", () => {
+  const situation = networkSituations.find(({ id }) => id.endsWith("/block-chosen-by-a-later-leader"))!;
+  const manager = "controller-manager-1";
+  const drill = new ClusterDrill(situation, [manager]);
+  const chooses = (identity: string) =>
+    drill.step(manager, { election: { identity } }).note(manager, "controllers/node-ipam/block-allocated").reached;
+  expect(["first", "first", "second"].map(chooses)).toEqual([false, false, true]);
+});
