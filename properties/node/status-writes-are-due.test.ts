@@ -46,3 +46,17 @@ test("a status that was right for a while between two ticks gets another period"
   run.pod({ metadata: { resourceVersion: "5" }, status: READY });
   expect(unready(run, 6).tick(2).violated).toBeNull();
 });
+
+test.each([{ message: "other" }, { reason: "Other" }, { hostIP: "192.0.2.1" }, { startTime: "2026-01-01T00:00:09Z" }])(
+  "a status is written again after another writer has set %o",
+  (change) => {
+    const own = { ...READY, hostIP: "192.168.0.1", startTime: "2026-01-01T00:00:00Z" };
+    const left = (status: Loose) =>
+      computed()
+        .report(own, 2)
+        .pod({ metadata: { resourceVersion: "4" }, status })
+        .tick(1, 11).violated;
+    expect(left(own)).toBeNull();
+    expect(left({ ...own, ...change })).toMatch(/although the API shows another/);
+  },
+);

@@ -81,13 +81,16 @@ function openWrites({ state }: KubeletView): number {
   return count;
 }
 
-/** Whether a status or a patch has the phase, reasons, conditions, address and containers of the kubelet's own. */
+/** A kubelet that has no value for one of these leaves that of the API. */
+const PLAIN_FIELDS = ["podIP", "hostIP", "startTime"] as const;
+
+/** Whether a status or a patch has the phase, reasons, conditions, addresses, start and containers of the kubelet's own. */
 function shows(status: PodStatus | undefined, own: PodStatus): boolean {
   return (
     status !== undefined &&
     status.phase === own.phase &&
     isExplainedAlike(status, own) &&
-    (own.podIP === undefined || status.podIP === own.podIP) &&
+    PLAIN_FIELDS.every((field) => own[field] === undefined || status[field] === own[field]) &&
     (own.conditions ?? []).every((one) => {
       const shown = conditionOf(status.conditions, one.type);
       return shown?.status === one.status && isExplainedAlike(shown, one);

@@ -161,11 +161,17 @@ export function boundPod(
 }
 
 /** A condition that its kubelet has to correct, whatever the pod does. */
-const OTHER_STATUS = {
-  type: "strategic",
-  subresource: "status",
-  patch: { status: { conditions: [{ type: "ContainersReady", status: "Unknown" }] } },
-} as const;
+const OTHER_CONDITION = { conditions: [{ type: "ContainersReady", status: "Unknown" }] };
+
+/**
+ * One wrong field, for each way in which a kubelet compares fields. Others would mislead it after a restart, or mislead
+ * controllers: it takes the start time and the restart counts from the API, and endpoints have the pod's address.
+ */
+const otherField = fc.constantFrom<ManifestSpec[]>(
+  { message: "Set by a person." },
+  { reason: "SetByAPerson" },
+  { hostIP: "192.0.2.1" },
+);
 
 /** A pod with at most one change. If its containers keep restarting, it is deleted after a few rounds of that. */
 function podLife(
@@ -201,13 +207,25 @@ function podLife(
       seconds: fc.integer({ min: 1, max: 6 }),
       gapMs: fc.constantFrom(1, 400, 1500),
       lifeMs: fc.integer({ min: 10_000, max: 16_000 }),
+      field: fc.option(otherField, { freq: 3 }),
     })
-    .map(({ change, afterMs, on, seconds, gapMs, lifeMs }) => {
+    .map(({ change, afterMs, on, seconds, gapMs, lifeMs, field }) => {
       const atMs = createdMs + afterMs;
       const when = on === null ? {} : { on };
+      const patchStatus = (status: ManifestSpec) =>
+        ({
+          kind: "patch",
+          atMs,
+          session: SESSION,
+          ...ref,
+          type: "strategic",
+          subresource: "status",
+          patch: { status },
+        }) as const;
       const changes = {
-        none: [],
-        status: [{ kind: "patch", atMs, session: SESSION, ...ref, ...OTHER_STATUS, ...when } as const],
+        // The field does not change what the pod does. A new status would hide whether the kubelet has noticed it.
+        none: field === null ? [] : [patchStatus(field)],
+        status: [{ ...patchStatus(OTHER_CONDITION), ...when }],
         image: [{ ...kubectl.setImage(atMs, SESSION, ref, IMAGES.v2), ...when }],
         deadline: [kubectl.patch(atMs, SESSION, ref, { spec: { activeDeadlineSeconds: seconds } })],
         delete: [{ ...remove(atMs, seconds - 1), ...when }],
