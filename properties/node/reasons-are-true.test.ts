@@ -31,3 +31,15 @@ test("only exit code 0 is Completed, and only a pod that has succeeded", () => {
   expect(drill().report({ phase: "Succeeded", conditions }).violated).toBeNull();
   expect(drill().report({ phase: "Failed", conditions }).violated).toMatch(/a wrong reason for Ready/);
 });
+
+test("a condition has the reason of its status and of the pod's phase, or none", () => {
+  const judged = (phase: string, type: string, status: string, reason?: string) =>
+    new KubeletDrill(reasonsAreTrue).report({ phase, conditions: [{ type, status, reason }] }).violated;
+  const type = "AllContainersRestarting";
+  expect(judged("Running", type, "False")).toBeNull();
+  expect(judged("Running", type, "True", "RestartAllContainersStarted")).toBeNull();
+  expect(judged("Failed", type, "False", "PodFailed")).toBeNull();
+  expect(judged("Running", type, "False", "PodCompleted")).toMatch(`a wrong reason for ${type}`);
+  expect(judged("Failed", type, "False")).toMatch(`a wrong reason for ${type}`);
+  expect(judged("Running", "Ready", "True", "ContainersNotReady")).toMatch("a wrong reason for Ready");
+});

@@ -3,7 +3,7 @@ import type { Container, ContainerStatus, PodStatus, Uid } from "../../models/ma
 import type { CriRequest } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf } from "../cluster/containers.ts";
-import { conditionOf, isTrue } from "../cluster/objects.ts";
+import { isTrue } from "../cluster/objects.ts";
 import { needsOfVariables } from "../cluster/secrets.ts";
 import { dueContainers } from "./kubelet/due-containers.ts";
 import { containerText, currentSandbox, isInit, newest, podText, statusNamed } from "./kubelet/pods.ts";
@@ -120,16 +120,18 @@ function waitsSilently(kubelet: KubeletView, worker: PodWorker): Container | und
 }
 
 /** A terminating pod may have the reasons of the phase that it will get. */
-function wrongCondition({ phase }: PodWorker, { conditions, phase: shown }: PodStatus): string | undefined {
+function wrongCondition({ phase, pod }: PodWorker, { conditions, phase: shown }: PodStatus): string | undefined {
   if (phase === "terminating") return undefined;
-  const unready = shown === "Succeeded" ? "PodCompleted" : shown === "Failed" ? "PodFailed" : "ContainersNotReady";
-  const ifFalse = {
-    Initialized: "ContainersNotInitialized",
-    ContainersReady: unready,
-    Ready: isTrue(conditions, "ContainersReady") ? "ReadinessGatesNotReady" : unready,
+  const end = shown === "Succeeded" ? "PodCompleted" : shown === "Failed" ? "PodFailed" : undefined;
+  const unready = end ?? "ContainersNotReady";
+  const hasInits = (pod.spec.initContainers ?? []).length > 0;
+  const due: Record<string, { readonly True?: string | undefined; readonly False?: string | undefined }> = {
+    Initialized: { True: hasInits && shown === "Succeeded" ? end : undefined, False: "ContainersNotInitialized" },
+    ContainersReady: { False: unready },
+    Ready: { False: isTrue(conditions, "ContainersReady") ? "ReadinessGatesNotReady" : unready },
+    AllContainersRestarting: { True: "RestartAllContainersStarted", False: end },
   };
-  return Object.entries(ifFalse).find(([type, reason]) => {
-    const condition = conditionOf(conditions, type);
-    return condition?.status === "False" && condition.reason !== reason;
-  })?.[0];
+  return conditions?.find(
+    ({ type, status, reason }) => status !== "Unknown" && type in due && reason !== due[type]![status],
+  )?.type;
 }
