@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { attemptsAreCounted } from "./attempts-are-counted.ts";
-import { exited, KubeletDrill, real, shown } from "./kubelet/testing.ts";
+import { exited, KubeletDrill, real, shown, spec } from "./kubelet/testing.ts";
 
 const drill = () => new KubeletDrill(attemptsAreCounted);
 const create = (run: KubeletDrill, attempt: number) =>
@@ -29,4 +29,16 @@ test("a pod has one sandbox at a time, on its own network", () => {
   expect(run(first(), 1)).toMatch(/as attempt 1/);
   expect(run(first(), 0, true)).toMatch(/on the wrong network/);
   expect(run(drill(), 1)).toMatch(/while the old one runs/);
+});
+
+test("a sandbox on the host's network has the ports of its containers and sidecars", () => {
+  const on = (hostPort: number) => ({ ports: [{ containerPort: hostPort, hostPort }] });
+  const initContainers = [spec("init", on(1)), spec("sidecar", { restartPolicy: "Always", ...on(2) })];
+  const run = (...hostPorts: readonly number[]) =>
+    new KubeletDrill(attemptsAreCounted, null)
+      .pod({ spec: { hostNetwork: true, initContainers, containers: [spec("main", on(3))] } })
+      .ask("runPodSandbox", { attempt: 0, hostNetwork: true, hostPorts }).violated;
+  expect(run(2, 3)).toBeNull();
+  expect(run(3)).toMatch("with the ports [3] of its host");
+  expect(run(1, 2, 3)).not.toBeNull();
 });

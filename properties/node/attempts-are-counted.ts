@@ -1,7 +1,8 @@
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { CriRequest } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { containerText, newest, podText, statusNamed } from "./kubelet/pods.ts";
+import { same } from "../cluster/objects.ts";
+import { containerText, hostPortsOf, newest, podText, statusNamed } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
@@ -9,7 +10,7 @@ export const attemptsAreCounted: ClusterProperty = {
   id: "node/attempts-are-counted",
   kind: "always",
   summary:
-    "Each new container or sandbox has the next attempt number, and a pod gets a sandbox only with its network and when nothing of the old one runs.",
+    "Each new container or sandbox has the next attempt number, and a pod gets a sandbox only with its network and ports, and when nothing of the old one runs.",
   source:
     "kubernetes pkg/kubelet/kuberuntime/kuberuntime_container.go, startContainer: restartCount; util/util.go, PodSandboxChanged; pkg/kubelet/kubelet.go, SyncPod: networkErrors",
   monitor: (context) => watchKubelets(context, listen),
@@ -41,14 +42,20 @@ function listen(kubelet: KubeletView): KubeletListener {
 function wrongSandbox(
   kubelet: KubeletView,
   worker: PodWorker,
-  { attempt, hostNetwork }: CriRequest & { readonly kind: "runPodSandbox" },
+  { attempt, hostNetwork, hostPorts }: CriRequest & { readonly kind: "runPodSandbox" },
 ): string | null {
   const { sandboxes, containers } = kubelet.snapshot(worker);
   if (sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running"))
     return "while the old one runs";
   if (attempt !== (sandboxes[0]?.attempt ?? -1) + 1) return `as attempt ${attempt}`;
   if (hostNetwork !== (worker.pod.spec.hostNetwork === true)) return "on the wrong network";
+  if (hostNetwork && !hasPortsOf(worker, hostPorts)) return `with the ports [${hostPorts.join(" ")}] of its host`;
   return hostNetwork || kubelet.state.runtime.podCIDR !== "" ? null : "before its node has a network";
+}
+
+function hasPortsOf({ pod }: PodWorker, ports: readonly number[]): boolean {
+  const declared = hostPortsOf(pod.spec).map(({ hostPort }) => hostPort);
+  return same(ports.toSorted(), declared.toSorted());
 }
 
 /** If the runtime has lost the previous container, the status may already count the restart. */

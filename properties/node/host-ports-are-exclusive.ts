@@ -1,8 +1,6 @@
 import type { PodWorker } from "../../models/kubelet/types.ts";
-import type { ContainerPort } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isSidecar } from "../cluster/containers.ts";
-import { podText } from "./kubelet/pods.ts";
+import { hostPortsOf, podText } from "./kubelet/pods.ts";
 import { othersThan } from "./kubelet/resources.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 import { mayHold } from "./refusals-are-due.ts";
@@ -26,14 +24,9 @@ export const hostPortsAreExclusive: ClusterProperty = {
     })),
 };
 
-function portsOf({ pod: { spec } }: PodWorker): readonly ContainerPort[] {
-  const lasting = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
-  return lasting.flatMap(({ ports = [] }) => ports.filter(({ hostPort = 0 }) => hostPort > 0));
-}
-
 function sharePort(one: PodWorker, two: PodWorker): boolean {
-  return portsOf(one).some((a) =>
-    portsOf(two).some((b) => {
+  return hostPortsOf(one.pod.spec).some((a) =>
+    hostPortsOf(two.pod.spec).some((b) => {
       const addresses = new Set([a.hostIP || "0.0.0.0", b.hostIP || "0.0.0.0"]);
       return (
         a.hostPort === b.hostPort && a.protocol === b.protocol && (addresses.size === 1 || addresses.has("0.0.0.0"))

@@ -1,6 +1,13 @@
 /** What follows from the spec, the status and the containers of a pod. */
 import type { PodWorker } from "../../../models/kubelet/types.ts";
-import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../../models/machinery/kinds/index.ts";
+import type {
+  Container,
+  ContainerPort,
+  ContainerStatus,
+  Pod,
+  PodSpec,
+  PodStatus,
+} from "../../../models/machinery/kinds/index.ts";
 import type { PodSnapshot, RuntimeContainer, RuntimeSandbox } from "../../../models/runtime/types.ts";
 import { actionAfter, containersOf, isSidecar, restartsAfter } from "../../cluster/containers.ts";
 
@@ -46,6 +53,12 @@ export function mustRestartAll(spec: PodSpec, snapshot: PodSnapshot): boolean {
     const real = container.restartPolicyRules && newest(snapshot, container.name);
     return real?.state === "exited" && actionAfter(container, real.exitCode) === "RestartAllContainers";
   });
+}
+
+/** The ports that a running pod has on its host. On the host's network, the API makes each port one of them. */
+export function hostPortsOf(spec: PodSpec): readonly ContainerPort[] {
+  const lasting = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
+  return lasting.flatMap(({ ports = [] }) => ports.filter(({ hostPort = 0 }) => hostPort > 0));
 }
 
 export function isInit(spec: PodSpec, container: Container): boolean {

@@ -3,6 +3,7 @@ import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario
 import { fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
+import { IMAGES } from "../../workloads.ts";
 import type { FeatureTable } from "../feature.ts";
 import { type Action, barePod, deletePod, sequence } from "../lifecycle/actions.ts";
 
@@ -67,22 +68,24 @@ export const DEPENDENCY_FEATURES: FeatureTable = {
         }),
   },
 
-  /** Pods that name their node ask for the same host port, or for another address or protocol. */
+  /** Pods that name their node ask for the same host port, or for another address or protocol. Some share its network. */
   takenHostPort: {
     weight: 0.5,
     forCluster: (context) =>
       anyNode(context).chain((nodeName) => {
         const variant = fc.constantFrom({}, {}, { protocol: "UDP" }, { hostIP: "127.0.0.1" }, { hostIP: "127.0.0.2" });
         const creation = (name: string) =>
-          variant.map((more): Action => {
-            const ports = [{ containerPort: 7000, hostPort: 7000, ...more }];
-            const {
-              containers: [main],
-            } = barePod({})["spec"] as { readonly containers: readonly object[] };
-            return (atMs) => [
-              kubectl.apply(atMs, SESSION, [barePod({ name }, { nodeName, containers: [{ ...main, ports }] })]),
-            ];
-          });
+          fc
+            .tuple(variant, weighted([2, false], [1, true]), weighted([3, false], [1, true]))
+            .map(([more, hostNetwork, isOfSidecar]): Action => {
+              const main = { name: "main", image: IMAGES.v1 };
+              const listener = { ...main, ports: [{ containerPort: 7000, hostPort: 7000, ...more }] };
+              const containers = isOfSidecar
+                ? { initContainers: [{ ...listener, name: "listener", restartPolicy: "Always" }] }
+                : { containers: [listener] };
+              const pod = barePod({ name }, { nodeName, ...containers, ...(hostNetwork && { hostNetwork }) });
+              return (atMs) => [kubectl.apply(atMs, SESSION, [pod])];
+            });
         const removal = fc.constant<Action>((atMs) => [deletePod(atMs, SESSION, "port-1")]);
         return fc
           .tuple(episodeStart(context, 10_000), creation("port-1"), creation("port-2"), removal, creation("port-3"))
