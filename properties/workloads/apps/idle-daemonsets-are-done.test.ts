@@ -36,3 +36,15 @@ test("the status may count a node that went during or after the last sync", () =
   const writing = story(node(0)).enqueues().updates(set);
   expect(writing.loses(node(0)).after(1).dequeues().ends().violated).toBeNull();
 });
+
+test("during a surge, only an old pod that is ready waits for its successor", () => {
+  const beside = (ready: boolean) => {
+    const numbers = ready ? { numberReady: 1, numberAvailable: 1 } : { numberUnavailable: 1 };
+    const status = { observedGeneration: 1, desiredNumberScheduled: 1, currentNumberScheduled: 1, ...numbers };
+    const set = web("DaemonSet", { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } }, { status });
+    const pods = [webPod("DaemonSet", 0, 1, { ready }), webPod("DaemonSet", 1, 2, { node: "node-0", ready: false })];
+    return new SyncStory(idleDaemonSetsAreDone, set, [webRevision("DaemonSet", 2), node(0), ...pods]).ends().violated;
+  };
+  expect(beside(true)).toBeNull();
+  expect(beside(false)).toBe("pod web-0 is due for its update");
+});

@@ -106,7 +106,9 @@ function updateLeft({ owner: set, wakeAt }: Idle<DaemonSet>, placements: Placeme
   for (const { isWanted, live } of nodes) {
     const old = live.find((pod) => isActive(pod) && !hasRevision(set, pod, update));
     if (old === undefined || !isWanted) continue;
-    const isReplaced = live.some((pod) => isActive(pod) && hasRevision(set, pod, update) && isAvailable(pod, false));
+    // During a surge, an old pod that is not ready does not wait for its successor.
+    const canReplace = (pod: Pod) => isAvailable(pod, false) || (surges && !isReady(old));
+    const isReplaced = live.some((pod) => isActive(pod) && hasRevision(set, pod, update) && canReplace(pod));
     if (live.length === 1 ? hasRoom || !isReady(old) : isReplaced)
       return `pod ${old.metadata.name} is due for its update`;
   }
