@@ -210,6 +210,18 @@ describe("pod-gc-takes-what-is-due", () => {
     expect(removes(story(older).after(39).asks("get", node), older)).toMatch(/39000 ms after its node went/);
   });
 
+  test("the quarantine begins again after a node that was back for long enough", () => {
+    const goneAgain = (seconds: number) => story(older).after(10).put(node).after(seconds).remove(node).after(5);
+    expect(removes(goneAgain(30).asks("get", node), older)).toBeNull();
+    expect(removes(goneAgain(70).asks("get", node), older)).toMatch(/ 5000 ms after its node went/);
+  });
+
+  test("the quarantine begins again after the API has shown the node", () => {
+    const shown = () => story(older).after(40).asks("get", node, {}, { kind: "object", object: node });
+    expect(removes(shown().after(40).asks("get", node), older)).toBeNull();
+    expect(removes(shown().after(20).asks("get", node), older)).toMatch(/20000 ms after its node went/);
+  });
+
   test("the quarantine begins again after a node that the informer never shows", () => {
     const run = story(older).after(70);
     run.drill.put(node).remove(node);

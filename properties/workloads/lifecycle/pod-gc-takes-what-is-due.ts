@@ -1,10 +1,10 @@
-import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTerminal, keyOf, uidOf } from "../../cluster/objects.ts";
+import { Absences } from "./absences.ts";
 import { type Duty, expectInTime } from "./duties.ts";
 import { readinessOf } from "./node-health.ts";
 import { isMissing, type Sync } from "./sync.ts";
@@ -23,19 +23,11 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
   monitor: eachTerm((term) => {
     const quarantineUs = term.setting(CONTROLLER, "quarantineUs", 40_000_000);
     const threshold = term.setting<number>(CONTROLLER, "terminatedThreshold", 12_500);
-    /** When each node was first missing: deleted, or named by a pod without being known. */
-    const missingSince = new Map<string, Micros>();
-    const miss = (name: string) => {
-      if (name !== "" && !missingSince.has(name) && term.views.get("nodes", name) === undefined)
-        missingSince.set(name, term.nowUs);
-    };
+    const periodUs = term.setting(CONTROLLER, "periodUs", 20_000_000);
+    const absences = new Absences(term, CONTROLLER, quarantineUs + periodUs);
     let nodeChanges = 0;
-    term.onSeen<Pod>("pods", (_key, _before, after) => miss(after?.spec.nodeName ?? ""));
-    term.onSeen<Node>("nodes", (name, before, after) => {
+    term.onSeen<Node>("nodes", (_name, before, after) => {
       if (before === undefined || after === undefined) nodeChanges++;
-      // The first list of pods may come before that of nodes.
-      if (term.slot(CONTROLLER)?.started !== true) missingSince.delete(name);
-      miss(name);
     });
 
     /** What the informers showed when a sync chose its pods: after it had asked for the missing nodes. */
@@ -49,7 +41,7 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
       if (pod === undefined) return `collects pod ${key}, which it has not seen`;
       const { nodeName = "" } = pod.spec;
       const isOrphan = isMissing(sync.answerTo("get", "nodes", nodeName));
-      const missedUs = term.nowUs - (missingSince.get(nodeName) ?? term.nowUs);
+      const missedUs = absences.missedUs(nodeName);
       if (!isStranded(views, pod) && !isSurplus(views, pod, threshold)) {
         if (!isOrphan) return `collects pod ${key}, which is neither orphaned, nor stranded, nor above the threshold`;
         if (missedUs < quarantineUs)
@@ -57,7 +49,6 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
       }
       return whyImproper(term, request, sync, isOrphan);
     });
-    const periodUs = term.setting(CONTROLLER, "periodUs", 20_000_000);
     expectInTime(term, CONTROLLER, ["nodes", "pods"], function* (): Iterable<Duty> {
       const { views } = term;
       const pods = views.all<Pod>("pods").filter((pod) => !isRemoved(pod));

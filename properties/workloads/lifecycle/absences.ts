@@ -1,0 +1,72 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import { isSuccess, type Sync } from "./sync.ts";
+import type { Term } from "./terms.ts";
+
+/** After a pause, timers that are due fire in any order. */
+const SLACK_US: Micros = 2_000_000;
+
+/**
+ * The longest time for which a controller may have missed each node. An earlier absence counts until the controller must
+ * have found the node again, in its informer or in the API (podgc/gc_controller.go, discoverDeletedNodes).
+ */
+export class Absences {
+  readonly #term: Term;
+  /** When each node was first missing: deleted, or named by a pod without being known. */
+  readonly #missingSince = new Map<string, Micros>();
+  /** For how long the controller has had nothing to do in this term. */
+  #idleUs: Micros = 0;
+  /** The value of `#idleUs` when the informer began to show each node. */
+  readonly #shownAt = new Map<string, Micros>();
+
+  /** @param forgetsAfterUs how long an idle controller may take to notice that a missing node is back */
+  constructor(term: Term, controller: string, forgetsAfterUs: Micros) {
+    this.#term = term;
+    this.#countIdleTime(controller);
+    this.#followReads(controller);
+    term.onSeen<Pod>("pods", (_key, _before, after) => this.#miss(after?.spec.nodeName ?? ""));
+    term.onSeen<Node>("nodes", (name) => {
+      const shownAt = this.#shownAt.get(name) ?? this.#idleUs;
+      if (term.views.get("nodes", name) === undefined) this.#shownAt.delete(name);
+      else this.#shownAt.set(name, shownAt);
+      // The first list of pods may come before that of nodes.
+      if (term.slot(controller)?.started !== true || this.#idleUs - shownAt > forgetsAfterUs + SLACK_US)
+        this.#missingSince.delete(name);
+      this.#miss(name);
+    });
+  }
+
+  missedUs(node: string): Micros {
+    const { nowUs } = this.#term;
+    return nowUs - (this.#missingSince.get(node) ?? nowUs);
+  }
+
+  #miss(name: string): void {
+    if (name !== "" && !this.#missingSince.has(name) && this.#term.views.get("nodes", name) === undefined)
+      this.#missingSince.set(name, this.#term.nowUs);
+  }
+
+  #countIdleTime(controller: string): void {
+    const term = this.#term;
+    let idleSinceUs: Micros | null = null;
+    term.onStep(() => {
+      this.#idleUs += term.awakeUs - (idleSinceUs ?? term.awakeUs);
+      idleSinceUs = term.isIdle(controller) ? term.awakeUs : null;
+    });
+  }
+
+  /** The controller reads a node before it acts on its absence. A read that finds the node ends the absence. */
+  #followReads(controller: string): void {
+    const reads = new Map<string, { readonly sync: Sync; readonly atUs: Micros }>();
+    this.#term.judge(controller, (request, sync) => {
+      if (request.verb !== "get" || request.resource !== "nodes") return null;
+      const name = keyOfRequest(request);
+      const [last, sinceUs] = [reads.get(name), this.#missingSince.get(name)];
+      if (last !== undefined && sinceUs !== undefined && isSuccess(last.sync.answerTo("get", "nodes", name)))
+        this.#missingSince.set(name, Math.max(sinceUs, last.atUs));
+      reads.set(name, { sync, atUs: this.#term.nowUs });
+      return null;
+    });
+  }
+}
