@@ -55,3 +55,17 @@ test("violated by an assumed claim that is written for no pod", () => {
   const waiting = orderedMapFrom([["other", { toWrite: [claim], written: [] }]]);
   expect(seen({ ...good, storage, waiting })).toBeNull();
 });
+
+test("a nominated pod counts once, until it is assumed", () => {
+  const info = podInfoOf(waits);
+  const keeping = (state: Loose, ...nodes: readonly string[]) => {
+    const byPod = orderedMapFrom([[info.id, { node: "n1", pod: info }]]);
+    const byNode = orderedMapFrom(nodes.map((node) => [node, [info]] as const));
+    return seen({ ...state, queue: { ...state.queue, nominator: { byPod, byNode } } });
+  };
+  const waiting = schedulerState([n1], [waits]);
+  expect(keeping(waiting, "n1")).toBeNull();
+  expect(keeping(waiting)).toMatch("keeps room for 0 pods, but has nominated 1");
+  expect(keeping(waiting, "n1", "n2")).toMatch("keeps room on n2 for default/y, which is not nominated there");
+  expect(keeping(good, "n1")).toMatch("keeps room on n1 for default/y, which it has assumed");
+});

@@ -20,7 +20,13 @@ export const cacheIsWhatIsBound: ClusterProperty = {
       onStep({ id }, before, after) {
         if (after.kind !== "scheduler" || after.phase === "exited" || isUntouched(before as SchedulerState, after))
           return;
-        const wrong = wrongNode(after) ?? wrongPod(after) ?? missingPod(after) ?? phantom(after) ?? leftOver(after);
+        const wrong =
+          wrongNode(after) ??
+          wrongPod(after) ??
+          missingPod(after) ??
+          phantom(after) ??
+          wrongRoom(before as SchedulerState, after) ??
+          leftOver(after);
         if (wrong !== null) context.violate(`${id} ${wrong}`, { scheduler: id });
       },
     };
@@ -124,6 +130,18 @@ function phantom(state: SchedulerState): string | null {
     return wrong === null;
   });
   return wrong;
+}
+
+/** Filters count a nominated pod once, on its node, until it is assumed (schedule_one.go, assume). */
+function wrongRoom(before: SchedulerState, { queue: { nominator }, cache }: SchedulerState): string | null {
+  const counted = mapEntries(nominator.byNode).flatMap(([node, pods]) => pods.map((info) => ({ node, info })));
+  for (const { node, info } of counted) {
+    const room = `keeps room on ${node} for ${keyOf(info.pod)}`;
+    if (mapGet(nominator.byPod, info.id)?.node !== node) return `${room}, which is not nominated there`;
+    if (mapHas(cache.pods, info.id) && !mapHas(before.cache.pods, info.id)) return `${room}, which it has assumed`;
+  }
+  const { size } = nominator.byPod;
+  return counted.length === size ? null : `keeps room for ${counted.length} pods, but has nominated ${size}`;
 }
 
 /** Every assumed claim and volume is being written for some pod. */
