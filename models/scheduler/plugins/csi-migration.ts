@@ -1,11 +1,6 @@
 /** In-tree volumes that CSI drivers serve (staging/src/k8s.io/csi-translation-lib/plugins). */
 import type { Json, PersistentVolume, Volume } from "../../machinery/kinds/index.ts";
-import { annotationOf } from "../../machinery/meta.ts";
-import {
-  BETA_ZONE_LABEL,
-  MIGRATED_PLUGINS_ANNOTATION as MIGRATED_PLUGINS,
-  ZONE_LABEL,
-} from "../../machinery/well-known.ts";
+import { BETA_ZONE_LABEL, ZONE_LABEL } from "../../machinery/well-known.ts";
 import type { CSINode } from "../framework/listers.ts";
 
 type Fields = { readonly [field: string]: Json };
@@ -67,10 +62,12 @@ const MIGRATIONS: readonly Migration[] = [
   },
 ];
 
-/** Whether the kubelet of the node uses CSI for an in-tree plugin (nodevolumelimits/utils.go, isCSIMigrationOn). */
-function isMigrated(csiNode: CSINode | null, plugin: string): boolean {
-  const plugins = csiNode === null ? null : annotationOf(csiNode, MIGRATED_PLUGINS);
-  return plugins?.split(",").includes(plugin) === true;
+/**
+ * A node with a CSINode uses CSI for all of these plugins, whichever its annotation lists (nodevolumelimits/utils.go,
+ * isCSIMigrationOn).
+ */
+function isMigrated(csiNode: CSINode | null): boolean {
+  return csiNode !== null;
 }
 
 function migrationOf(sources: Fields): { readonly migration: Migration; readonly fields: Fields } | null {
@@ -110,7 +107,7 @@ export function csiVolumeOf({ spec, metadata }: PersistentVolume, csiNode: CSINo
 
 function translated(sources: Fields, csiNode: CSINode | null, zone: string): CSIVolume | null {
   const found = migrationOf(sources);
-  if (found === null || !isMigrated(csiNode, found.migration.plugin)) return null;
+  if (found === null || !isMigrated(csiNode)) return null;
   return { driver: found.migration.driver, handle: found.migration.handleOf(found.fields, zone) };
 }
 
@@ -121,5 +118,5 @@ function translated(sources: Fields, csiNode: CSINode | null, zone: string): CSI
 export function driverOfProvisioner(provisioner: string, csiNode: CSINode | null): string {
   const migration = MIGRATIONS.find(({ plugin }) => plugin === provisioner);
   if (migration === undefined) return provisioner;
-  return isMigrated(csiNode, provisioner) ? migration.driver : "";
+  return isMigrated(csiNode) ? migration.driver : "";
 }
