@@ -52,8 +52,7 @@ function gatesOf({ spec }: Pod): number {
 
 /** Whether the pod requests less of a resource (extractPodScaleDown). */
 function isScaledDown(old: Pod, pod: Pod): boolean {
-  if (deepEqual(old.spec.containers, pod.spec.containers) && deepEqual(resourcesHeld(old), resourcesHeld(pod)))
-    return false;
+  if (deepEqual(old.spec, pod.spec) && deepEqual(resourcesHeld(old), resourcesHeld(pod))) return false;
   const before = podRequests(old);
   const after = podRequests(pod);
   if (after.milliCpu < before.milliCpu || after.memoryBytes < before.memoryBytes) return true;
