@@ -78,3 +78,11 @@ test("the deletion of a nominated pod counts only if its status shows the nomina
   expect(deleted({ nominatedNodeName: "n1" })).toContain("the end of the nomination of Pod default/b");
   expect(deleted({})).toBeNull();
 });
+
+test("a pod is queued when another one gives up the room that it needs", () => {
+  const beside = (cpu: string, place?: string) =>
+    stateOf(nodeOf("n1", { cpu: "10" }), [pendingPod("b", { node: "n1", cpu })], "NodeResourcesFit", place);
+  expect(after(beside("3"), beside("2"))).toBeNull();
+  expect(after(beside("3"), beside("1", "backoff"))).toBeNull();
+  expect(after(beside("3"), beside("1"))).toMatch("the resize of Pod default/b can make NodeResourcesFit accept n1");
+});

@@ -77,6 +77,7 @@ function describe({ kind, before, after }: Change): string {
   const object = (after ?? before)!;
   const name = `${object.kind} ${keyOf(object)}`;
   if (kind === "nominatedPod") return `the end of the nomination of ${name}`;
+  if (kind === "scaledDownPod") return `the resize of ${name}`;
   if (kind === "untaintedNode") return `the removal of a taint from ${name}`;
   if (before === null) return `the ${kind === "placedPod" ? "binding" : "creation"} of ${name}`;
   return `the ${after === null ? "removal" : "change"} of ${name}`;

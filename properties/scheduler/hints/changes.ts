@@ -5,6 +5,7 @@ import type { SchedulerState } from "../../../models/scheduler/types.ts";
 import { same, uidOf } from "../../cluster/objects.ts";
 import { informerObjects } from "../decisions.ts";
 import { onNode, STORAGE_RESOURCES, waitsForNode } from "../feasible.ts";
+import { requested } from "../naive/requests.ts";
 
 /** Two versions of an object; null where it does not exist. */
 interface Versions<O> {
@@ -15,6 +16,8 @@ interface Versions<O> {
 export type Change =
   /** A pod that is bound or assumed, or a nominated one that gives up its node. All have `spec.nodeName`. */
   | ({ readonly kind: "placedPod" | "nominatedPod" } & Versions<Pod>)
+  /** A bound pod that holds less CPU or memory than before. */
+  | { readonly kind: "scaledDownPod"; readonly before: Pod; readonly after: Pod }
   | { readonly kind: "waitingPod"; readonly before: Pod; readonly after: Pod }
   | ({ readonly kind: "node" } & Versions<Node>)
   /** A node that has lost a taint, as each new one does when it becomes ready. It counts as new once more. */
@@ -38,8 +41,7 @@ export function changesBetween(old: SchedulerState, state: SchedulerState): read
     // An assumed pod is no event until the informer shows it on its node.
     else if (before === undefined || before.assumed)
       changes.push({ kind: "placedPod", before: null, after: after.info.pod });
-    else if (!same(before.info.pod.metadata.labels, after.info.pod.metadata.labels))
-      changes.push({ kind: "placedPod", before: before.info.pod, after: after.info.pod });
+    else changes.push(...changesOfBoundPod(before.info.pod, after.info.pod));
   });
   each<Pod>("pods", (before, after) => {
     if (before !== null && waitsForNode(before) && !mapHas(old.cache.pods, uidOf(before)))
@@ -58,6 +60,14 @@ export function changesBetween(old: SchedulerState, state: SchedulerState): read
       if ((after === null) === (kind === "volumeattachments.storage.k8s.io")) changes.push({ kind, before, after });
     });
   return changes;
+}
+
+function changesOfBoundPod(before: Pod, after: Pod): readonly Change[] {
+  const isScaledDown = ["cpu", "memory"].some((name) => requested(after, name) < requested(before, name));
+  return [
+    ...(same(before.metadata.labels, after.metadata.labels) ? [] : [{ kind: "placedPod", before, after } as const]),
+    ...(isScaledDown ? [{ kind: "scaledDownPod", before, after } as const] : []),
+  ];
 }
 
 function changesOfWaitingPod(old: SchedulerState, before: Pod, after: Pod | null): readonly Change[] {

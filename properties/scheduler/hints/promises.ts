@@ -33,6 +33,8 @@ export function isPromised(plugin: string, pod: Pod, change: Change): boolean {
       return isPromisedForPod(plugin, pod, change.before, null);
     case "placedPod":
       return isPromisedForPod(plugin, pod, change.before, change.after);
+    case "scaledDownPod":
+      return plugin === "NodeResourcesFit";
     case "waitingPod":
       return uidOf(change.after) === uidOf(pod) && hasSameSpreadKeys(change.before, change.after);
     case "node":

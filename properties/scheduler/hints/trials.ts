@@ -27,8 +27,10 @@ export function trialsOf(state: SchedulerState, change: Change): readonly Trial[
   });
   switch (change.kind) {
     case "placedPod":
-    case "nominatedPod": {
-      const [before, after] = versionsOfPod(change.before, change.after);
+    case "nominatedPod":
+    case "scaledDownPod": {
+      const [before, after] =
+        change.kind === "scaledDownPod" ? [change.before, change.after] : versionsOfPod(change.before, change.after);
       const others = pods.filter((other) => uidOf(other) !== uidOf((before ?? after)!));
       const among = (rest: readonly Pod[]): Trial => [
         view({ pods: before === null ? rest : [...rest, before] }),

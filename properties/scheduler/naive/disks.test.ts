@@ -58,3 +58,21 @@ test("the node is in one of the zones of a volume", () => {
   expect(refused(claiming("far"), [], "c")).toEqual([]);
   expect(refused(claiming("far"), [])).toEqual(["VolumeZone"]);
 });
+
+test("an in-tree disk counts once against the limit of the driver that replaces its plugin", () => {
+  const ebs = (volumeID: string) => ({ awsElasticBlockStore: { volumeID } });
+  const migrated: Loose = {
+    ...objects,
+    persistentvolumes: [objectOf("PersistentVolume", "far", { spec: ebs("aws://a/vol-1") })],
+    storageclasses: [{ metadata: { name: "made" }, provisioner: "kubernetes.io/aws-ebs" }],
+    "csinodes.storage.k8s.io": [
+      { metadata: { name: "n1" }, spec: { drivers: [{ name: "ebs.csi.aws.com", allocatable: { count: 1 } }] } },
+    ],
+  };
+  const known = storageOf((resource) => migrated[resource]);
+  const beside = (pod: Loose) => diskRefusals(known, [claiming("far", "n1")], pod, nodeOf("n1"));
+  expect(beside(withVolume(ebs("vol-1")))).toEqual([]);
+  expect(beside(withVolume({ cinder: { volumeID: "vol-2" } }))).toEqual([]);
+  expect(beside(withVolume(ebs("vol-2")))).toEqual(["NodeVolumeLimits"]);
+  expect(beside(claiming("one"))).toEqual(["NodeVolumeLimits"]);
+});

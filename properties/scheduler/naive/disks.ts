@@ -1,6 +1,7 @@
 /** The filters that compare the volumes of a pod with those of other pods, and with the zone of a node. */
 import type { Node, PersistentVolume, Pod } from "../../../models/machinery/kinds/index.ts";
 import { BETA_REGION_LABEL, BETA_ZONE_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
+import { driverFor, migratedDisks } from "./csi-migration.ts";
 import { claimKeys, namedClaims, type Storage } from "./storage.ts";
 
 interface Source {
@@ -65,7 +66,7 @@ function volumeNamed({ volumes }: Storage, name: string | undefined): Persistent
   return volumes.find(({ metadata }) => metadata.name === name);
 }
 
-/** Whether the pod adds a volume of a driver that then has more than its limit. Only claims count here. */
+/** Whether the pod adds a volume of a driver that then has more than its limit. */
 function exceedsLimit(storage: Storage, there: readonly Pod[], pod: Pod, node: Node): boolean {
   const drivers = storage.csiNodes?.find(({ metadata }) => metadata.name === node.metadata.name)?.spec?.drivers ?? [];
   return drivers.some(({ name, allocatable }) => {
@@ -91,15 +92,18 @@ function csiSourceOf(volume: PersistentVolume | undefined) {
 
 /** The volumes of a pod that belong to a driver. A claim without a volume stands for the one that it will get. */
 function volumesOf(storage: Storage, pod: Pod, driver: string): readonly string[] {
-  return claimKeys(pod).flatMap((key) => {
+  const inline = (pod.spec.volumes ?? []).flatMap((volume) => migratedDisks(driver, volume));
+  const claimed = claimKeys(pod).flatMap((key) => {
     const claim = storage.claims.get(key);
     if (claim === undefined) return [];
     const volume = volumeNamed(storage, claim.spec.volumeName);
     if (volume === undefined)
-      return storage.classes.get(claim.spec.storageClassName ?? "")?.provisioner === driver ? [key] : [];
+      return driverFor(storage.classes.get(claim.spec.storageClassName ?? "")?.provisioner) === driver ? [key] : [];
     const csi = csiSourceOf(volume);
-    return csi?.driver === driver ? [csi.volumeHandle] : [];
+    if (csi === undefined) return migratedDisks(driver, volume.spec, volume.metadata.labels);
+    return csi.driver === driver ? [csi.volumeHandle] : [];
   });
+  return [...inline, ...claimed];
 }
 
 /** Each label of a volume's place, and the label of a node that stands in for it. */

@@ -73,6 +73,8 @@ describe("a generated scenario", () => {
       "hostIP",
       "UDP",
       "gcePersistentDisk",
+      "ebs.csi.aws.com",
+      "allocatedResources",
       "schedulerName",
       "nodeName",
       ...Object.keys(PRIORITIES),

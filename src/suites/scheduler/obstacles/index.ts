@@ -13,16 +13,25 @@ import { weighted } from "../../shared/arbitrary.ts";
 import { bareNode, created } from "../bare-nodes.ts";
 import { AT_ATTEMPT, podDeleted } from "../episodes/actions.ts";
 import { contestOf } from "./contest.ts";
-import { CONTESTED, contender, type Obstacle, occupantOf } from "./obstacle.ts";
+import { CONTESTED, contender, type Obstacle, type ObstacleTable, occupantOf } from "./obstacle.ts";
 import { occupiedDomainsOf } from "./occupied-domains.ts";
 import { PLACEMENT_OBSTACLES } from "./placement.ts";
-import { STORAGE_OBSTACLES } from "./storage.ts";
-
-const OBSTACLES = { ...PLACEMENT_OBSTACLES, ...STORAGE_OBSTACLES };
+import { RESIZE_OBSTACLES } from "./resizes.ts";
+import { MIGRATION_OBSTACLES, STORAGE_OBSTACLES } from "./storage.ts";
 
 /** Each kind of obstacle with each of its remedies, so that all hints are reached equally often. */
-const CASES = Object.entries(OBSTACLES).flatMap(([kind, { remedies }]) =>
-  remedies.map((_, remedy) => ({ kind, remedy })),
+function casesOf(table: ObstacleTable) {
+  return Object.entries(table).flatMap(([kind, { draw, remedies }]) =>
+    remedies.map((remedy, i) => ({ name: `${kind}-${i + 1}`, draw, remedy })),
+  );
+}
+
+const CASES = casesOf({ ...PLACEMENT_OBSTACLES, ...STORAGE_OBSTACLES });
+
+/** Half of the runs have one of these too. They are drawn apart, so that they make no other case rarer. */
+const rareTrials = weighted<ObstacleTable | null>([5, null], [3, RESIZE_OBSTACLES], [2, MIGRATION_OBSTACLES]).chain(
+  (table): Arbitrary<readonly Trial[]> =>
+    table === null ? fc.constant([]) : fc.tuple(fc.constantFrom(...casesOf(table)).chain(trialOf)),
 );
 
 /** The time from the creation of the obstacles to their last remedy. */
@@ -63,16 +72,14 @@ interface Trial extends Obstacle {
   readonly remedyMs: number;
 }
 
-function trialOf({ kind, remedy }: (typeof CASES)[number]): Arbitrary<Trial> {
-  const name = `${kind}-${remedy + 1}`;
-  const { draw, remedies } = OBSTACLES[kind]!;
+function trialOf({ name, draw, remedy }: (typeof CASES)[number]): Arbitrary<Trial> {
   return draw(name).chain((obstacle) =>
     fc
       .record({
         variant: variantsOf(name, obstacle),
         remedyMs: fc.integer({ min: OBSTACLES_MS - 2000, max: OBSTACLES_MS }),
       })
-      .map((drawn) => ({ ...obstacle, ...drawn, name, remedy: remedies[remedy]!(name) })),
+      .map((drawn) => ({ ...obstacle, ...drawn, name, remedy: remedy(name) })),
   );
 }
 
@@ -102,8 +109,10 @@ export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
     fc.shuffledSubarray(CASES, COUNT).chain((cases) => fc.tuple(...cases.map(trialOf))),
     newNode,
     fc.oneof(contestOf(OBSTACLES_MS), occupiedDomainsOf(OBSTACLES_MS)),
+    rareTrials,
   )
-  .map(([trials, { pool, csiNodeAfterMs, ...added }, contest]) => {
+  .map(([usual, { pool, csiNodeAfterMs, ...added }, contest, rare]) => {
+    const trials = [...usual, ...rare];
     const labels = Object.assign({}, ...trials.map((trial) => trial.labels));
     const node = { labels, resources: { [GPU]: 1 } };
     const objects = trials.flatMap((trial) => trial.objects ?? []);

@@ -15,6 +15,7 @@ import {
   zonalVolume,
 } from "../../kubernetes/features/scheduling/volumes.ts";
 import { overlay } from "../../kubernetes/overlay.ts";
+import { weighted } from "../../shared/arbitrary.ts";
 import { bareNode } from "../bare-nodes.ts";
 import { claimMountFields } from "../workloads.ts";
 import {
@@ -170,5 +171,57 @@ export const STORAGE_OBSTACLES: ObstacleTable = {
       (name) => relabel("nodes", name, REGION_LABEL, "north"),
       (name) => relabel("persistentvolumes", name, REGION_LABEL, "north__south"),
     ],
+  },
+};
+
+/** The sources of in-tree disks, by the CSI driver that attaches them. The two forms of an EBS id name one disk. */
+const MIGRATED_SOURCES: Readonly<Record<string, (disk: string, isInline: boolean) => object>> = {
+  "ebs.csi.aws.com": (disk, isInline) => ({
+    awsElasticBlockStore: { volumeID: `${isInline ? "" : "aws://zone-1/"}vol-${disk}` },
+  }),
+  "pd.csi.storage.gke.io": (pdName) => ({ gcePersistentDisk: { pdName, readOnly: true } }),
+  "disk.csi.azure.com": (diskName) => ({ azureDisk: { diskName, diskURI: `https://disks.example/${diskName}.vhd` } }),
+  "cinder.csi.openstack.org": (volumeID) => ({ cinder: { volumeID } }),
+  "pxd.portworx.com": (volumeID) => ({ portworxVolume: { volumeID } }),
+};
+
+const MIGRATED_DRIVERS = Object.keys(MIGRATED_SOURCES);
+
+/** The fields and objects with which a pod uses an in-tree disk: inline, or by a claim with the pod's name. */
+function migratedDisk(user: string, driver: string, disk: string, isInline: boolean) {
+  const source = MIGRATED_SOURCES[driver]!(disk, isInline);
+  if (isInline) return { fields: { volumes: [{ name: "data", ...source }] }, objects: [] };
+  return {
+    fields: claimMountFields(user),
+    objects: pair(user, { spec: { hostPath: null, nodeAffinity: null, ...source } }),
+  };
+}
+
+export const MIGRATION_OBSTACLES: ObstacleTable = {
+  /** The occupant has the one disk that the driver can attach. It may be the pod's own, or one of another driver. */
+  "migrated-limit": {
+    draw: (name) =>
+      fc
+        .record({
+          drivers: fc.shuffledSubarray(MIGRATED_DRIVERS, { minLength: 2, maxLength: 2 }),
+          taken: weighted([4, "otherDisk"], [1, "sameDisk"], [1, "otherDriver"]),
+          isInline: fc.tuple(fc.boolean(), fc.boolean()),
+        })
+        .map(({ drivers, taken, isInline }) => {
+          const own = migratedDisk(name, drivers[0]!, name, isInline[0]);
+          const disk = taken === "sameDisk" ? name : occupantOf(name);
+          const other = migratedDisk(occupantOf(name), drivers[taken === "otherDriver" ? 1 : 0]!, disk, isInline[1]);
+          return {
+            wish: onOwnNode(name, own.fields),
+            objects: [
+              bareNode(name, name),
+              csiNode(name, 1, MIGRATED_DRIVERS),
+              ...own.objects,
+              ...other.objects,
+              occupant(name, name, { pod: other.fields }, name),
+            ],
+          };
+        }),
+    remedies: [deleteOccupant, (name) => kubectl.apply(0, 3, [csiNode(name, 2, MIGRATED_DRIVERS)])],
   },
 };

@@ -127,9 +127,9 @@ export const VOLUME_PLACEMENTS: PlacementTable = {
   inlineDisk: { blocks: true, draw: () => inlineDisk },
 };
 
-/** Says how many volumes of the driver a node can attach. */
-export function csiNode(name: string, count: number): ManifestSpec {
-  const drivers = [{ name: DRIVER, nodeID: name, allocatable: { count } }];
+/** Says how many volumes of each driver a node can attach. */
+export function csiNode(name: string, count: number, driverNames: readonly string[] = [DRIVER]): ManifestSpec {
+  const drivers = driverNames.map((driver) => ({ name: driver, nodeID: name, allocatable: { count } }));
   return { apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name }, spec: { drivers } };
 }
 
