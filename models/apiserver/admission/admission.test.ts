@@ -5,6 +5,7 @@ import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
 import { frozen, OBJECTS, POD, spoiled } from "../kinds/testing/objects.ts";
 import type { AdmissionContext } from "../strategy.ts";
 import { ADMISSION, authorize } from "./index.ts";
+import { runtimeClass } from "./runtime-class.ts";
 
 const RESOURCE_OF: Readonly<Record<string, string>> = {
   Namespace: "namespaces",
@@ -249,4 +250,14 @@ describe("who may", () => {
     });
     expect(authorize("bob", get)).toMatchObject({ code: 403 });
   });
+});
+
+test("a runtime class with any scheduling rule takes redundant tolerations from its pods", () => {
+  const wide = { key: "a", operator: "Exists" };
+  const tolerations = [{ key: "a", operator: "Equal", value: "b" }, wide];
+  const pod = { ...POD, spec: { ...POD.spec, runtimeClassName: "one", tolerations } };
+  const tolerationsWith = (chosen) =>
+    runtimeClass.admit({ get: () => chosen }, createRequest(pod), pod, null).spec.tolerations;
+  expect(tolerationsWith({ scheduling: { nodeSelector: { disk: "ssd" } } })).toEqual([wide]);
+  expect(tolerationsWith({})).toEqual(tolerations);
 });

@@ -22,13 +22,12 @@ export const runtimeClass: AdmissionPlugin = {
     const chosen = spec === undefined ? null : classOf(context, spec);
     if (spec === undefined || chosen === null) return object;
     const { podFixed } = chosen.overhead ?? {};
-    const { nodeSelector, tolerations } = chosen.scheduling ?? {};
+    const { nodeSelector, tolerations: ofClass = [] } = chosen.scheduling ?? {};
+    const tolerations = chosen.scheduling === undefined ? [] : [...(spec.tolerations ?? []), ...ofClass];
     const added = {
       ...(podFixed === undefined || Object.keys(spec.overhead ?? {}).length > 0 ? {} : { overhead: podFixed }),
       ...(nodeSelector === undefined ? {} : { nodeSelector: { ...nodeSelector, ...spec.nodeSelector } }),
-      ...(tolerations === undefined
-        ? {}
-        : { tolerations: withoutRedundant([...(spec.tolerations ?? []), ...tolerations]) }),
+      ...(tolerations.length === 0 ? {} : { tolerations: withoutRedundant(tolerations) }),
     };
     return { ...object, spec: { ...spec, ...added } } as Pod;
   },

@@ -23,7 +23,8 @@ export const RUNTIME_CLASSES: Check = {
     return key === undefined ? null : `its node selector contradicts its runtime class in ${key}`;
   },
   differenceOf({ asked, admitted: { spec } }, known) {
-    const { overhead, scheduling = {} } = classOf(asked.spec.runtimeClassName, known);
+    const chosen = classOf(asked.spec.runtimeClassName, known);
+    const { overhead, scheduling = {} } = chosen;
     if (!same(amountsOf(spec.overhead), amountsOf(overhead?.podFixed)))
       return "it lacks the overhead of its runtime class";
     if (!same(spec.nodeSelector ?? {}, { ...asked.spec.nodeSelector, ...scheduling.nodeSelector }))
@@ -33,7 +34,7 @@ export const RUNTIME_CLASSES: Check = {
     const taint = taintsNear([...due, ...given]).find((one) => secondsOf(due, one) !== secondsOf(given, one));
     if (taint !== undefined)
       return `it tolerates ${JSON.stringify(taint)} ${secondsOf(due, taint) > secondsOf(given, taint) ? "less" : "more"} than is due`;
-    const redundant = scheduling.tolerations?.length > 0 ? given.find(isRedundant) : undefined;
+    const redundant = chosen.scheduling === undefined ? undefined : given.find(isRedundant);
     return redundant === undefined ? null : `it has the redundant toleration ${JSON.stringify(redundant)}`;
   },
 };
