@@ -29,6 +29,26 @@ test("a pod changes only its images, and gets stricter", () => {
   expect(changing(pod, { activeDeadlineSeconds: 10 })).toMatch(/later deadline/);
 });
 
+test("the resources of a container change only through the subresource resize", () => {
+  const sized = (cpu: string) =>
+    podOf("a", { spec: { containers: [{ name: "main", resources: { limits: { cpu } } }] } });
+  const after = (asked: Loose) => {
+    const run = new ClusterDrill(invalidChangesAreRefused).put(sized("1"));
+    run.call("kubectl", {
+      verb: "update",
+      resource: "pods",
+      namespace: "default",
+      name: "a",
+      object: sized("2"),
+      ...asked,
+    });
+    return run.put(sized("2")).violated;
+  };
+  expect(after({ subresource: "resize" })).toBeNull();
+  expect(after({ subresource: "" })).toMatch(/its containers/);
+  expect(after({ subresource: "resize", dryRun: true })).toMatch(/its containers/);
+});
+
 test("an immutable ConfigMap keeps its data, but may leave out an empty map", () => {
   const map = (fields: Loose) => objectOf("ConfigMap", "settings", { immutable: true, ...fields });
   const becoming = (fields: Loose) =>

@@ -1,8 +1,8 @@
 import type { Job, KubeObject, Pod, ReplicaSet } from "../../models/machinery/kinds/index.ts";
+import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { type Fields, same, selects } from "../cluster/objects.ts";
-import { sameOrEmpty } from "./effects.ts";
+import { isAbout, sameOrEmpty } from "./effects.ts";
 
 /** By resource: the fields of its spec that never change. */
 const IMMUTABLE: Readonly<Record<string, readonly string[]>> = {
@@ -24,17 +24,23 @@ export const invalidChangesAreRefused: ClusterProperty = {
   source:
     "kubernetes pkg/apis/core/validation, ValidatePodUpdate, ValidateConfigMapUpdate; pkg/apis/apps/validation; pkg/apis/batch/validation, ValidateJobSpecUpdate",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    ledger.on([...Object.keys(IMMUTABLE), "configmaps", "secrets"], ({ resource, key, before, after, revision }) => {
+    const calls = callLedgerOf(context);
+    calls.ledger.on([...Object.keys(IMMUTABLE), "configmaps", "secrets"], (change) => {
+      const { resource, key, before, after, revision } = change;
       if (before === null || after === null) return;
-      const why = whyInvalid(resource, before, after);
+      const mayResize = () => [...calls.unsettled()].some((call) => isResize(call) && isAbout(call.request, change));
+      const why = whyInvalid(resource, before, after, mayResize);
       if (why !== null) context.violate(`${resource} ${key} ${why}`, { revision });
     });
-    return ledger.with();
+    return calls.with();
   },
 };
 
-function whyInvalid(resource: string, before: KubeObject, after: KubeObject): string | null {
+function isResize({ request }: ApiCall): boolean {
+  return (request.verb === "update" || request.verb === "patch") && request.subresource === "resize" && !request.dryRun;
+}
+
+function whyInvalid(resource: string, before: KubeObject, after: KubeObject, mayResize: () => boolean): string | null {
   const [old, now] = [before, after] as unknown as [Fields, Fields];
   if (before.metadata.creationTimestamp !== after.metadata.creationTimestamp) return "changes its time of creation";
   const isKept = (name: string) => sameOrEmpty(old[name], now[name]);
@@ -45,7 +51,7 @@ function whyInvalid(resource: string, before: KubeObject, after: KubeObject): st
     (name) => !same((old["spec"] as Fields)[name], (now["spec"] as Fields)[name]),
   );
   if (changed !== undefined) return `changes its immutable field ${changed}`;
-  if (resource === "pods") return whyInvalidPod(before as Pod, after as Pod);
+  if (resource === "pods") return whyInvalidPod(before as Pod, after as Pod, mayResize());
   if (resource === "persistentvolumeclaims") return null;
   const { selector, template, replicas = 0 } = (after as ReplicaSet).spec;
   if (!selects(selector, template?.metadata?.labels)) return "does not select its own template";
@@ -53,10 +59,11 @@ function whyInvalid(resource: string, before: KubeObject, after: KubeObject): st
   return resource === "jobs" ? whyInvalidJob(before as Job, after as Job) : null;
 }
 
-function whyInvalidPod({ spec: old }: Pod, { spec }: Pod): string | null {
-  const withoutImages = ({ containers, initContainers = [] }: Pod["spec"]) =>
-    [...initContainers, ...containers].map((container) => ({ ...container, image: "" }));
-  if (!same(withoutImages(old), withoutImages(spec))) return "changes more of its containers than their images";
+function whyInvalidPod({ spec: old }: Pod, { spec }: Pod, mayResize: boolean): string | null {
+  const mutable = mayResize ? { image: "", resources: {}, resizePolicy: [] } : { image: "" };
+  const fixedPartOf = ({ containers, initContainers = [] }: Pod["spec"]) =>
+    [...initContainers, ...containers].map((container) => ({ ...container, ...mutable }));
+  if (!same(fixedPartOf(old), fixedPartOf(spec))) return "changes more of its containers than their images";
   const gates = old.schedulingGates ?? [];
   if (spec.schedulingGates?.some(({ name }) => !gates.some((gate) => gate.name === name))) return "gets a new gate";
   const isNarrowed = Object.entries(old.nodeSelector ?? {}).every(([key, value]) => spec.nodeSelector?.[key] === value);

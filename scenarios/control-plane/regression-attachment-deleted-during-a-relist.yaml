@@ -44,4 +44,6 @@ faults:
 
 phases: { chaosMs: 40000, settleMs: 60000 }
 
+expect: { verdict: holds, regressionOf: workloads/lifecycle/attachments-follow-pods }
+
 # Source: kubernetes pkg/volume/csi/csi_attacher.go, waitForVolumeAttachmentWithLister
