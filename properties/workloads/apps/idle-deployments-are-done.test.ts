@@ -33,14 +33,19 @@ test("the new set inherits the annotations of the Deployment", () => {
   expect(story(1, {}, { note: "a" }).ends(11).violated).toBe("web-2 has not got its annotation note");
 });
 
-test("Recreate may wait for the status of an old set whose last pod has ended", () => {
-  const ended = (generation: number) => {
-    const set = withMeta(webSet(1, 0), { generation });
+test("Recreate may wait for the status of an old set whose last pod has ended, or for its removal", () => {
+  const ended = (generation: number, more = {}) => {
+    const old = webSet(1, 0);
+    const selector = { matchLabels: { app: "web" } };
+    const set = withMeta({ ...old, spec: { ...old.spec, selector } }, { generation });
     const status = { observedGeneration: 1, conditions: [{ type: "Available", status: "False" }] };
     const owner = web("Deployment", { strategy: { type: "Recreate" } }, { status });
-    const pod = podOf("web-1-a", { owner: set, phase: "Failed" });
+    const pod = podOf("web-1-a", { owner: set, phase: "Failed", ...more });
     return new SyncStory(idleDeploymentsAreDone, owner, [set, pod]).ends().violated;
   };
   expect(ended(1)).toBe("no old pod runs, and the new ones are missing");
   expect(ended(2)).toBeNull();
+  const leaving = (labels: object) => ended(1, { deleting: true, metadata: { labels } });
+  expect(leaving({ app: "other" })).toBeNull();
+  expect(leaving({ app: "web" })).toMatch(/the new ones are missing/);
 });

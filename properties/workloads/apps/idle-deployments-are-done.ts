@@ -1,9 +1,9 @@
 import type { Micros } from "../../../models/kernel/index.ts";
-import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import type { Deployment, KubeObject, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import { LAST_APPLIED_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { conditionOf, isDeleting, isTrue, uidOf } from "../../cluster/objects.ts";
+import { conditionOf, isDeleting, isTrue, selects, uidOf } from "../../cluster/objects.ts";
 import { sum, wrongCount } from "./counts.ts";
 import { COMPLETE, deadlineOf, hasDeadline, PAUSED, TIMED_OUT } from "./deployment-progress-is-reported.ts";
 import {
@@ -88,17 +88,19 @@ function scalingLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | n
 
 /**
  * Recreate does nothing else until the last old pod wakes it, through the status of its set. The end of a pod does not
- * wake it by itself, so it also waits for a set with such a pod whose status is still to come.
+ * wake it by itself, so it also waits for a set with such a pod whose status is still to come. No status counts a
+ * terminating pod that has lost its labels, but its removal wakes the controller.
  */
 function awaitsOldPods(owner: Deployment, sets: readonly ReplicaSet[], view: View): boolean {
   if (!isRecreate(owner)) return false;
   const newSet = newSetOf(owner, sets);
-  const owesStatus = (set: ReplicaSet) =>
-    set !== newSet &&
-    set.status?.observedGeneration !== set.metadata.generation &&
-    view.controlledBy("pods", uidOf(set)).length > 0;
+  const owesEvent = (set: ReplicaSet) => {
+    const pods = set === newSet ? [] : view.controlledBy("pods", uidOf(set));
+    const isUncounted = (pod: KubeObject) => isDeleting(pod) && !selects(set.spec.selector, pod.metadata.labels);
+    return (pods.length > 0 && set.status?.observedGeneration !== set.metadata.generation) || pods.some(isUncounted);
+  };
   return (
-    oldSetInUse(owner, sets, view) !== null || sets.some((set) => set.status?.terminatingReplicas || owesStatus(set))
+    oldSetInUse(owner, sets, view) !== null || sets.some((set) => set.status?.terminatingReplicas || owesEvent(set))
   );
 }
 
