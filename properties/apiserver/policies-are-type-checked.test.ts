@@ -28,6 +28,6 @@ test("a policy gets the warnings of its latest generation", () => {
   expect(cluster().put(policy(WARNED, "*")).pending).toMatch(/where \[\] are due/);
 });
 
-test("a policy may keep the warnings of a deleted one with its name", () => {
-  expect(cluster().put(policy({})).remove(policy({})).put(policy(WARNED, "*")).pending).toBeNull();
+test("a policy must not keep the warnings of a deleted one with its name", () => {
+  expect(cluster().put(policy({})).remove(policy({})).put(policy(WARNED, "*")).pending).toMatch(/where \[\] are due/);
 });

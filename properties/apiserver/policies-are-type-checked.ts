@@ -22,14 +22,9 @@ export const policiesAreTypeChecked: ClusterProperty = {
         ({ config }) =>
           config.kind === "apiServer" && config.disableAdmissionPlugins !== undefined && !config.skipsPolicyStatus,
       );
-    /** The write of a status names no UID, so a late one can give a policy the warnings of its namesake. */
-    const deleted = new Set<string>();
-    ledger.on([POLICIES], ({ key, after }) => {
-      if (after === null) deleted.add(key);
-    });
-    const whyUnchecked = ({ metadata: { name, generation }, spec, status }: Value) => {
+    const whyUnchecked = ({ metadata: { generation }, spec, status }: Value) => {
       if (status?.observedGeneration !== generation) return `has no status for its generation ${generation}`;
-      const due = deleted.has(name) ? undefined : mistypedFieldsOf(spec);
+      const due = mistypedFieldsOf(spec);
       const given = (status.typeChecking?.expressionWarnings ?? []).map(({ fieldRef }: Value) => fieldRef);
       return due === undefined || same(due, given) ? null : `has warnings for [${given}], where [${due}] are due`;
     };

@@ -17,12 +17,12 @@ type Lister = Pick<ObjectReader, "list">;
 
 const KINDS_MAX = 10;
 
-/** The writes of the policies that have changed since their last check. */
+/** The writes of the policies whose generation is beyond the observed one. As in `reconcile`, a write names no UID. */
 export function typeChecksDue(objects: Lister, expressions: Expressions): readonly (readonly [string, ApiRequest])[] {
   const resource = REGISTERED.validating.policies;
   return (objects.list(resource, "") as readonly Policy[]).flatMap((policy) => {
     const { name, generation } = policy.metadata;
-    if (generation === undefined || policy.status?.observedGeneration === generation) return [];
+    if (generation === undefined || generation <= (policy.status?.observedGeneration ?? 0)) return [];
     const warnings = warningsOf(objects, expressions, policy);
     const typeChecking = { expressionWarnings: warnings.length === 0 ? null : warnings };
     const patch = { status: { observedGeneration: generation, typeChecking } };
