@@ -122,9 +122,8 @@ function whyStillHeld(term: Term, request: ApiRequest, patch: Partial<ObjectMeta
   const foreign = removed.find((one) => one !== ORPHAN && one !== FOREGROUND);
   if (foreign !== undefined) return `removes the finalizer ${foreign} of ${nameOf(owner)}`;
   const dependents = unchangedDependents(term, sync.views, uidOf(owner));
-  const left = dependents.find(
-    (one) => removed.includes(ORPHAN) || (blocks(one, uidOf(owner)) && !waitsFor(sync.views, one, uidOf(owner))),
-  );
+  const isInCycle = (one: KubeObject) => [sync.views, term.views].some((views) => waitsFor(views, one, uidOf(owner)));
+  const left = dependents.find((one) => removed.includes(ORPHAN) || (blocks(one, uidOf(owner)) && !isInCycle(one)));
   if (left === undefined || removed.length === 0) return null;
   return `removes the finalizer ${removed[0]} of ${nameOf(owner)}, which still has the dependent ${nameOf(left)}`;
 }

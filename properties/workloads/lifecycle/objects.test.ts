@@ -62,6 +62,21 @@ describe("collection-follows-policy", () => {
     expect(ends(false)).toBeNull();
     expect(ends(true)).toMatch(/which still has the dependent ConfigMap default\/dependent/);
   });
+
+  test("it may also end if the collector sees a cycle close during its sync", () => {
+    const item = deleting(dependent(true), "foregroundDeletion");
+    const waiting = deleting(owner, "foregroundDeletion");
+    const ends = (blockOwnerDeletion: boolean) => {
+      const back = { ...reference, name: "dependent", uid: item.metadata.uid, blockOwnerDeletion };
+      const run = story(item, waiting).asks("get", owner);
+      run.put(withMeta(waiting, { ownerReferences: [back] }));
+      const { uid, resourceVersion } = run.cached(owner).metadata;
+      const patch = { metadata: { uid, resourceVersion, finalizers: [] } };
+      return run.asks("get", owner).asks("patch", owner, { patch }).violated;
+    };
+    expect(ends(true)).toBeNull();
+    expect(ends(false)).toMatch(/which still has the dependent/);
+  });
 });
 
 test("garbage-goes-at-once is violated when the collector rests before its work is done", () => {
