@@ -256,8 +256,10 @@ test("a runtime class with any scheduling rule takes redundant tolerations from 
   const wide = { key: "a", operator: "Exists" };
   const tolerations = [{ key: "a", operator: "Equal", value: "b" }, wide];
   const pod = { ...POD, spec: { ...POD.spec, runtimeClassName: "one", tolerations } };
-  const tolerationsWith = (chosen) =>
-    runtimeClass.admit({ get: () => chosen }, createRequest(pod), pod, null).spec.tolerations;
+  const tolerationsWith = (chosen: object) => {
+    const context = { ...contextOf("admin"), get: () => chosen as KubeObject };
+    return (runtimeClass.admit!(context, createRequest(pod), pod, null) as Pod).spec.tolerations;
+  };
   expect(tolerationsWith({ scheduling: { nodeSelector: { disk: "ssd" } } })).toEqual([wide]);
   expect(tolerationsWith({})).toEqual(tolerations);
 });
