@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import type { FoundViolation } from "../../harness/campaign.ts";
-import { type MutantOutcome, OUTPUTS, type TestedMutant } from "../../harness/mutation.ts";
+import { type MutantOutcome, OUTPUTS, type OutputDifference, type TestedMutant } from "../../harness/mutation.ts";
 import type { SuiteResult } from "../../harness/result.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { SHRINK_BUDGET } from "../bug-search/search.ts";
@@ -30,7 +30,7 @@ export interface TrialContext extends Session {
 
 /** After this many runs that crash or time out, a mutant is given up. Until then, another run may still kill it. */
 const FAILED_RUNS_MAX = 3;
-/** How many runs of a survivor are compared output by output. One comparison costs about five runs. */
+/** How many runs of a survivor are compared output by output. One comparison costs at least five runs. */
 const COMPARED_RUNS_MAX = 5;
 /** No further comparison begins after this part of the time for a mutant. */
 const COMPARING_SHARE = 0.1;
@@ -158,7 +158,7 @@ export class Trial {
     const started = performance.now();
     for (const [i, baseline] of (changed.length > 0 ? changed : this.#tried).slice(0, COMPARED_RUNS_MAX).entries()) {
       if (i > 0 && secondsSince(started) >= COMPARING_SHARE * this.#context.options.seconds) break;
-      const difference = await this.#context.worker.run("compareOutputs", this.#taskFor(baseline), this.#longSeconds);
+      const difference = await this.#differenceIn(baseline);
       if (difference === null) continue;
       if (best === undefined || OUTPUTS.indexOf(difference.output) < OUTPUTS.indexOf(best.difference!.output))
         best = { kind: "changed", ...nameOf(baseline), difference };
@@ -166,6 +166,19 @@ export class Trial {
     }
     if (best !== undefined) return best;
     return changed.length > 0 ? { kind: "changed", ...nameOf(changed[0]!), difference: null } : { kind: "unchanged" };
+  }
+
+  /** The mutant has survived this run, so a comparison that ends its worker is no crash of the mutant. */
+  async #differenceIn(baseline: BaselineRun): Promise<OutputDifference | null> {
+    const { worker, progress, signal } = this.#context;
+    try {
+      return await worker.run("compareOutputs", this.#taskFor(baseline), this.#longSeconds);
+    } catch (error) {
+      if (!(error instanceof WorkerDeath) || signal.aborted) throw error;
+      await worker.close();
+      progress.say(`! ${this.#mutant.id}: the outputs of run ${baseline.run} could not be compared: ${error.message}`);
+      return null;
+    }
   }
 
   /**

@@ -1,4 +1,5 @@
 /** The tasks of mutation testing. The mutant is the task's seeded bug. */
+import { createHash } from "node:crypto";
 import type { Patch } from "../../harness/bugs.ts";
 import { type CampaignPlan, describeError, type FoundViolation, scenarioOf } from "../../harness/campaign.ts";
 import { OUTPUTS, type OutputDifference } from "../../harness/mutation.ts";
@@ -81,14 +82,14 @@ export async function compareOutputs(
 ): Promise<OutputDifference | null> {
   const original = await attributor.original();
   const scenario = scenarioOf(original, plan, run);
-  const [before, after] = [outputsOf(original, scenario), outputsOf(suite, scenario)];
+  const [before, after] = [digestsOf(original, scenario), digestsOf(suite, scenario)];
   for (const output of OUTPUTS) {
     const [left, right] = [before[output], after[output]];
     for (let i = 0; i < Math.max(left.length, right.length); i++) {
-      const [a, b] = [left[i], right[i]];
-      if (a?.process === b?.process && a?.text === b?.text) continue;
+      if (left[i] === right[i]) continue;
       const redactor = redactorFor(original, scenario);
-      const [x, y] = [a, b].map((line) => line && { ...line, text: redactor.text(line.text.trim()) });
+      const lines = [original, suite].map((one) => lineOf(one, scenario, output, i));
+      const [x, y] = lines.map((line) => line && { ...line, text: redactor.text(line.text.trim()) });
       return { output, original: excerptOf(x, y), mutated: excerptOf(y, x) };
     }
   }
@@ -101,13 +102,40 @@ function runAfresh(suite: AnySuite, scenario: Scenario, options?: RunOptions) {
   return runScenario(suite, scenario, options);
 }
 
-function outputsOf(suite: AnySuite, scenario: Scenario): Record<OutputDifference["output"], readonly TraceLine[]> {
-  const lines: Record<string, TraceLine[]> = { reply: [], send: [], persist: [] };
+type Output = OutputDifference["output"];
+
+const OUTPUT_OF_EFFECT: Readonly<Record<string, Output>> = {
+  reply: "replies",
+  send: "messages",
+  persist: "disk writes",
+};
+
+function eachOutput(suite: AnySuite, scenario: Scenario, take: (output: Output, entry: TraceEntry) => void): void {
   const tell = (entry: TraceEntry) => {
-    if (entry.what.kind === "effect") lines[entry.what.effect.kind]?.push(traceLineOf(entry));
+    const output = entry.what.kind === "effect" ? OUTPUT_OF_EFFECT[entry.what.effect.kind] : undefined;
+    if (output !== undefined) take(output, entry);
   };
   runAfresh(suite, scenario, { trace: { tell } });
-  return { replies: lines["reply"]!, messages: lines["send"]!, "disk writes": lines["persist"]! };
+}
+
+/** The outputs of a long cluster run have gigabytes of text, so only their digests are kept. */
+function digestsOf(suite: AnySuite, scenario: Scenario): Record<Output, readonly string[]> {
+  const digests: Record<Output, string[]> = { replies: [], messages: [], "disk writes": [] };
+  eachOutput(suite, scenario, (output, entry) => {
+    const { process, text } = traceLineOf(entry);
+    digests[output].push(createHash("sha1").update(`${process} `).update(text).digest("base64"));
+  });
+  return digests;
+}
+
+/** Repeats a run to get one of its outputs. */
+function lineOf(suite: AnySuite, scenario: Scenario, wanted: Output, position: number): TraceLine | undefined {
+  let line: TraceLine | undefined;
+  let seen = 0;
+  eachOutput(suite, scenario, (output, entry) => {
+    if (output === wanted && seen++ === position) line = traceLineOf(entry);
+  });
+  return line;
 }
 
 /** How many characters an excerpt has on each side of a difference. */
