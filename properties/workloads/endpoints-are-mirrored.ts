@@ -26,7 +26,7 @@ export const endpointsAreMirrored: ClusterProperty = {
         for (const { key, object } of ledger.all<Service>("services").values()) {
           if (object.spec.selector !== undefined || object.spec.type === "ExternalName") continue;
           const [wanted, told] = [writtenFor(ledger, key), mirroredFor(ledger, key)];
-          if (!same(wanted, told))
+          if (isGoing(ledger, key) ? told.some((one) => !wanted.includes(one)) : !same(wanted, told))
             return `the Endpoints ${key} have [${wanted.join(", ")}], but their slices [${told.join(", ")}]`;
         }
         return null;
@@ -34,6 +34,12 @@ export const endpointsAreMirrored: ClusterProperty = {
     });
   },
 };
+
+/** Endpoints that are being deleted get no new slices (reconciler.go, finalize). */
+function isGoing(ledger: ClusterLedger, service: string): boolean {
+  const stored = ledger.get("endpoints", service);
+  return stored !== undefined && isDeleting(stored.object);
+}
 
 function textOf(address: string, port: number | undefined, isReady: boolean): string {
   return `${address}:${port}${isReady ? "" : " (not ready)"}`;

@@ -50,6 +50,12 @@ describe("endpoints-are-mirrored", () => {
     expect(pending(service(), slice(80))).toMatch(/have \[\], but/);
   });
 
+  test("Endpoints that are being deleted may lack a slice, but have no wrong one", () => {
+    const going = withMeta(endpoints(READY), { deletionTimestamp: "2026-01-01T00:00:00Z" });
+    expect(pending(service(), going)).toBeNull();
+    expect(pending(service(), going, slice(81))).toMatch(/their slices \[10.0.0.1:81\]/);
+  });
+
   test("a slice that a user manages does not count", () => {
     const own = slice(80, true, "web", "staff");
     expect(pending(service(), own)).toBeNull();
