@@ -1,11 +1,10 @@
 /** The writes of ConfigMaps by a scenario's kubectl. A ConfigMap has no defaults, so each result is known exactly. */
 import type { ApiRequest, ApiResponse, ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
-import { DEFINITIONS } from "../../models/machinery/resources.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { hasWebhooks } from "./admissions.ts";
-import { cachedRevisionOf, versionsSince } from "./history.ts";
+import { cachedDefinitionOf, versionsSince } from "./history.ts";
 
 /** Why an answer is wrong if the request has met this version of its object (null: none), or null. */
 type Judge = (request: ApiRequest, before: KubeObject | null, response: ApiResponse) => string | null;
@@ -24,7 +23,8 @@ export function judgeConfigMapWrites(context: ClusterContext, judge: Judge, cust
   calls.listen({
     resources: ["configmaps", ...custom],
     called(call) {
-      if (custom.includes(call.request.resource) && !knowsDefinition(context, call)) untyped.add(call.request.resource);
+      if (custom.includes(call.request.resource) && cachedDefinitionOf(context, call) === undefined)
+        untyped.add(call.request.resource);
       for (const other of calls.unsettled()) if (other !== call && mayMeet(call, other)) racing.add(call).add(other);
     },
     answered(call, response) {
@@ -42,11 +42,6 @@ export function judgeConfigMapWrites(context: ClusterContext, judge: Judge, cust
     },
   });
   return calls.with();
-}
-
-function knowsDefinition(context: ClusterContext, { server, request }: ApiCall): boolean {
-  const stored = callLedgerOf(context).ledger.get(DEFINITIONS, request.resource);
-  return stored !== undefined && stored.revision <= cachedRevisionOf(context, server);
 }
 
 function mayMeet({ request: one }: ApiCall, { request: two }: ApiCall): boolean {

@@ -5,7 +5,7 @@ import type { ClusterContext, ClusterProperty } from "../cluster/cluster-propert
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { namespaceOf, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
-import { cachedRevisionOf, versionsSince } from "./history.ts";
+import { cachedDefinitionOf, versionsSince } from "./history.ts";
 import { namesFlaw } from "./kinds/causes.ts";
 import { firstStatusFlawOf } from "./kinds/first-status.ts";
 import {
@@ -20,7 +20,6 @@ import {
 import { differenceOf } from "./kinds/judge.ts";
 import type { KindRules, Value } from "./kinds/shape.ts";
 
-const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
 /** These plugins change new pods, and have properties of their own. */
 const POD_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PodTopologyLabels"];
 const RULES = new Map(KINDS.map((rules) => [resourceOfRules(rules).name, rules]));
@@ -43,10 +42,9 @@ export const dryRunsFollowTheRules: ClusterProperty = {
     calls.listen({
       resources: [...RULES].filter(([, rules]) => rules.definition !== undefined).map(([resource]) => resource),
       called(call) {
-        const { object, revision } = calls.ledger.get(DEFINITIONS, call.request.resource) ?? { revision: Infinity };
+        const definition: Value = cachedDefinitionOf(context, call);
         const { versions } = RULES.get(call.request.resource)!.definition.spec;
-        if (revision <= cachedRevisionOf(context, call.server) && same((object as Value).spec.versions, versions))
-          defined.add(call);
+        if (definition !== undefined && same(definition.spec.versions, versions)) defined.add(call);
       },
     });
     calls.listen({

@@ -1,8 +1,11 @@
 /** What the store had while a request was on its way. */
+
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import { DEFINITIONS } from "../../models/machinery/resources.ts";
 import type { Revision } from "../../models/store/types.ts";
+import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 
@@ -39,4 +42,10 @@ export function cachedRevisionOf({ processes }: ClusterContext, server: ProcessI
 export function remember<K, V>(map: Map<K, V>, key: K, value: V): void {
   map.set(key, value);
   if (map.size > 4_096) map.delete(map.keys().next().value!);
+}
+
+/** The stored definition of the custom resource of a call, if the cache of its server has it. */
+export function cachedDefinitionOf(context: ClusterContext, { server, request }: ApiCall): KubeObject | undefined {
+  const stored = callLedgerOf(context).ledger.get(DEFINITIONS, request.resource);
+  return stored !== undefined && stored.revision <= cachedRevisionOf(context, server) ? stored.object : undefined;
 }

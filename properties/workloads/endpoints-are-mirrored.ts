@@ -26,7 +26,7 @@ export const endpointsAreMirrored: ClusterProperty = {
         for (const { key, object } of ledger.all<Service>("services").values()) {
           if (object.spec.selector !== undefined || object.spec.type === "ExternalName") continue;
           const [wanted, told] = [writtenFor(ledger, key), mirroredFor(ledger, key)];
-          if (isGoing(ledger, key) ? told.some((one) => !wanted.includes(one)) : !same(wanted, told))
+          if (isBeingDeleted(ledger, key) ? told.some((one) => !wanted.includes(one)) : !same(wanted, told))
             return `the Endpoints ${key} have [${wanted.join(", ")}], but their slices [${told.join(", ")}]`;
         }
         return null;
@@ -36,7 +36,7 @@ export const endpointsAreMirrored: ClusterProperty = {
 };
 
 /** Endpoints that are being deleted get no new slices (reconciler.go, finalize). */
-function isGoing(ledger: ClusterLedger, service: string): boolean {
+function isBeingDeleted(ledger: ClusterLedger, service: string): boolean {
   const stored = ledger.get("endpoints", service);
   return stored !== undefined && isDeleting(stored.object);
 }

@@ -1,8 +1,8 @@
-import type { Node, Pod, Taint } from "../../models/machinery/kinds/index.ts";
+import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { tolerates } from "../cluster/desired.ts";
 import { cachedObject } from "../cluster/informers.ts";
+import { FOR_EVER, toleratedUs } from "../cluster/tolerations.ts";
 
 const REASON = "DeletionByTaintManager";
 
@@ -25,7 +25,7 @@ export const evictionsByTaintAreDue: ClusterProperty = {
         const node = cachedObject(process.state, "nodes", pod?.spec.nodeName ?? "") as Node | null;
         if (pod === null || node === null) return;
         const taints = (node.spec?.taints ?? []).filter(({ effect }) => effect === "NoExecute");
-        if (taints.some((taint) => !toleratesForEver(pod, taint))) return;
+        if (taints.some((taint) => toleratedUs(pod, [taint]) !== FOR_EVER)) return;
         context.violate(
           `${process.id} evicts pod ${keyOfRequest(request)} for a taint, but the pod tolerates all taints of node ${node.metadata.name}`,
           { taints: taints.map(({ key }) => key) },
@@ -35,11 +35,6 @@ export const evictionsByTaintAreDue: ClusterProperty = {
     return calls.with();
   },
 };
-
-function toleratesForEver({ spec: { tolerations = [] } }: Pod, taint: Taint): boolean {
-  const used = tolerations.find((toleration) => tolerates([toleration], taint));
-  return used !== undefined && used.tolerationSeconds === undefined;
-}
 
 function isMark(patch: unknown): boolean {
   const { status } = patch as { readonly status?: { readonly conditions?: readonly { readonly reason?: string }[] } };
