@@ -4,7 +4,7 @@ import { createRequest, getRequest, updateRequest } from "../../machinery/client
 import type { KubeObject, Pod, StorageClass } from "../../machinery/kinds/index.ts";
 import { annotationOf, isDeleting, keyOf, withMeta } from "../../machinery/meta.ts";
 import { isPodTerminal } from "../../machinery/pods.ts";
-import { isAlreadyExists, isConflict, objectOf } from "../../machinery/status.ts";
+import { isAlreadyExists, isConflict, isNotFound, objectOf } from "../../machinery/status.ts";
 import { classOfClaim } from "../../machinery/storage-class.ts";
 import { NO_PROVISIONER } from "../../machinery/well-known.ts";
 import { DONE } from "../controller.ts";
@@ -153,6 +153,21 @@ function syncBound(turn: VolumeTurn, claim: Claim): VolumeOutcome {
   if (volume !== null && (volume.spec.claimRef === undefined || volume.spec.claimRef.uid === claim.metadata.uid))
     return isDeleting(claim) ? DONE : bind(turn, volume, claim);
   if (claim.status?.phase === "Lost") return DONE;
+  if (volume !== null || volumeName !== provisionedNameOf(claim)) return markLost(turn, claim);
+  // The real controller binds only volumes that it has seen. This one binds its new volume before the cache shows it.
+  return {
+    kind: "call",
+    request: getRequest("persistentvolumes", "", volumeName),
+    task: { step: "volumeRead", claim },
+  };
+}
+
+export function volumeRead(turn: VolumeTurn, claim: Claim, response: ApiResponse | null): VolumeOutcome {
+  if (isNotFound(response)) return markLost(turn, claim);
+  return retry(objectOf(response) === null ? errorOf(response) : "the cache does not show the volume yet");
+}
+
+function markLost(turn: VolumeTurn, claim: Claim): VolumeOutcome {
   turn.note(note.lost);
   return write({ ...claim, status: { ...claim.status, phase: "Lost" } }, "status");
 }
@@ -171,7 +186,7 @@ function provision(turn: VolumeTurn, claim: Claim, storageClass: StorageClass): 
     apiVersion: "v1",
     kind: "PersistentVolume",
     metadata: {
-      name: `pvc-${uid}`,
+      name: provisionedNameOf(claim),
       annotations: { [PROVISIONED_BY]: storageClass.provisioner },
       finalizers: [VOLUME_PROTECTION],
     },
@@ -188,6 +203,10 @@ function provision(turn: VolumeTurn, claim: Claim, storageClass: StorageClass): 
   return { kind: "call", request: createRequest(volume), task: { step: "provision", claim } };
 }
 
+function provisionedNameOf({ metadata }: Claim): string {
+  return `pvc-${metadata.uid ?? ""}`;
+}
+
 /** Every volume here is a CSI disk. The names of other provisioners, such as `kubernetes.io/aws-ebs`, fit no driver. */
 function driverOf({ provisioner }: StorageClass): string {
   if (!/[/_]/.test(provisioner)) return provisioner;
@@ -201,7 +220,7 @@ export function provisionAnswered(turn: VolumeTurn, claim: Claim, response: ApiR
   const volume = objectOf<Volume>(response);
   if (volume !== null) return bind(turn, volume, claim);
   if (!isAlreadyExists(response)) return retry(errorOf(response));
-  const request = getRequest("persistentvolumes", "", `pvc-${claim.metadata.uid ?? ""}`);
+  const request = getRequest("persistentvolumes", "", provisionedNameOf(claim));
   return { kind: "call", request, task: { step: "provisioned", claim } };
 }
 

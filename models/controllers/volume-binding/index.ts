@@ -8,7 +8,7 @@ import { isConflict, isNotFound, isSuccess } from "../../machinery/status.ts";
 import { classOfClaim, classOfVolume } from "../../machinery/storage-class.ts";
 import { type Controller, DONE, NO_SETTINGS } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
-import { bindAnswered, provisionAnswered, provisionedRead, syncClaim } from "./claims.ts";
+import { bindAnswered, provisionAnswered, provisionedRead, syncClaim, volumeRead } from "./claims.ts";
 import { note } from "./notes.ts";
 import { unprotectClaim, unprotectVolume, usersListed } from "./protection.ts";
 import type { Claim, Volume, VolumeOutcome, VolumeTask, VolumeTurn } from "./types.ts";
@@ -134,6 +134,8 @@ function answered(turn: VolumeTurn, _key: string, task: VolumeTask, response: Ap
       return provisionAnswered(turn, task.claim, response);
     case "provisioned":
       return provisionedRead(turn, task.claim, response);
+    case "volumeRead":
+      return volumeRead(turn, task.claim, response);
     case "claimRead":
       return claimRead(turn, task.volume, response);
     case "release":

@@ -18,6 +18,8 @@ export type VolumeTask =
   | { readonly step: "provision"; readonly claim: Claim }
   /** Reads the existing volume with the name of the one that was to be provisioned. */
   | { readonly step: "provisioned"; readonly claim: Claim }
+  /** Asks the API whether the volume that was provisioned for a claim is gone. */
+  | { readonly step: "volumeRead"; readonly claim: Claim }
   /** Asks the API whether the claim of a volume is gone. */
   | { readonly step: "claimRead"; readonly volume: Volume }
   | { readonly step: "release"; readonly volume: Volume }

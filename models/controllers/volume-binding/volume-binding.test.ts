@@ -219,6 +219,17 @@ describe("volume binding", () => {
     expect(claimOf(d)?.status?.phase).toBe("Lost");
   });
 
+  test("a claim is lost only when its provisioned volume is gone, not while the cache lacks it", () => {
+    const d = drill(storageClass("fast"), claim("data", { storageClassName: "fast" }));
+    const [provisioned] = volumes(d);
+    d.hide(provisioned!);
+    expect(d.run("claim:default/data").kind).toBe("retry");
+    expect(claimOf(d)?.status?.phase).toBe("Bound");
+    d.api.remove("persistentvolumes", provisioned!.metadata.name);
+    d.run("claim:default/data");
+    expect(claimOf(d)?.status?.phase).toBe("Lost");
+  });
+
   test("a claim that only the cache lacks keeps its volume", () => {
     const d = drill(volume("v", "8Gi"), claim("data"));
     const stored = claimOf(d)!;
