@@ -31,3 +31,10 @@ test("a policy gets the warnings of its latest generation", () => {
 test("a policy must not keep the warnings of a deleted one with its name", () => {
   expect(cluster().put(policy({})).remove(policy({})).put(policy(WARNED, "*")).pending).toMatch(/where \[\] are due/);
 });
+
+test("a policy whose warnings are not known is named beside the verdict", () => {
+  const known = policy(WARNED);
+  const unknown = { ...known, spec: { ...known.spec, validations: [{ expression: "object.isUnknown()" }] } };
+  expect(cluster().put(known).remarks).toEqual([]);
+  expect(cluster().put(unknown).remarks).toEqual([expect.stringContaining("were not checked")]);
+});

@@ -36,6 +36,11 @@ export const policiesAreTypeChecked: ClusterProperty = {
         }
         return null;
       },
+      remarks() {
+        const policies = isChecked() ? [...ledger.all(POLICIES).values()] : [];
+        const hasUnknown = policies.some(({ object }: Value) => mistypedFieldsOf(object.spec) === undefined);
+        return hasUnknown ? ["the type warnings of some admission policies were not checked"] : [];
+      },
     });
   },
 };

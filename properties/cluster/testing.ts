@@ -219,6 +219,10 @@ export class ClusterDrill {
     return this.#monitor.exemptions?.() ?? [];
   }
 
+  get remarks(): readonly string[] {
+    return this.#monitor.remarks?.() ?? [];
+  }
+
   get violated(): string | null {
     return this.violations[0] ?? null;
   }

@@ -251,6 +251,13 @@ test("validation-rules-are-enforced", () => {
   const grows = (ceiling: number) =>
     answers([defining("oldSelf.ceiling <= self.ceiling"), gauges[0]], patching(gauges[0], { spec: { ceiling } }));
   expect([grows(5), grows(3)]).toEqual(["admit", "refuse"]);
+  const remarksWith = (definition: Loose) => {
+    const run = serverWith(validationRulesAreEnforced, [definition]);
+    expect(admitting(run, creating(gauges[0]))).toBeNull();
+    return run.remarks;
+  };
+  expect(remarksWith(divides)).toEqual([]);
+  expect(remarksWith(defining("self.isUnknown()"))).toEqual([expect.stringContaining("could not judge some writes")]);
 });
 
 describe("pods-follow-their-accounts", () => {

@@ -55,6 +55,8 @@ export interface Check {
   differenceOf?(write: Write, known: Known): string | null;
 }
 
+const SKIPPED = "the properties of admission could not judge some writes";
+
 /**
  * The monitor of a check. A server decides in one step, by its caches or by a read of the store. So an answer is right
  * if some revision explains it, from that of the caches when the request was sent to that of the store now. A patch may
@@ -64,6 +66,7 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
   return (context) => {
     const calls = callLedgerOf(context);
     const knownFrom = new WeakMap<ApiCall, Revision>();
+    let hasSkipped = false;
     calls.listen({
       ...(check.resources && { resources: check.resources }),
       called(call, { config }) {
@@ -77,11 +80,12 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
         const refusal = refusalOf(response);
         if (refusal !== null && check.refusal?.test(refusal) !== true) return;
         const why = whyWrong(check, calls.ledger, call, response, from);
-        if (why !== null)
+        if (why === undefined) hasSkipped = true;
+        else if (why !== null)
           context.violate(`${call.server} ${refusal === null ? "admits" : "refuses"} ${describe(call)}${why}`);
       },
     });
-    return calls.with();
+    return calls.with({ remarks: () => (hasSkipped ? [SKIPPED] : []) });
   };
 }
 
@@ -101,25 +105,26 @@ function describe({ request, user }: ApiCall): string {
   return `a ${verb} of ${resource}${subresource && `/${subresource}`} ${keyOfRequest(request)} by ${username}`;
 }
 
-/** Null: some revision explains the answer, or one that the ledger has forgotten may. */
+/** Null: some revision explains the answer. Undefined: one may, but the ledger or the check does not know. */
 function whyWrong(check: Check, ledger: ClusterLedger, call: ApiCall, response: ApiResponse, from: Revision) {
   const writes = writesOf(ledger, call, response, from);
-  if (writes === null || from < ledger.knownFrom - 1 || mayBeMutated(ledger, call.request.resource)) return null;
+  if (writes === null || from < ledger.knownFrom - 1 || mayBeMutated(ledger, call.request.resource)) return undefined;
   let why: string | null = null;
   for (let revision = ledger.revision; revision >= from; revision--) {
     const known = new Snapshot(ledger, revision, revision >= call.sentAt);
     for (const write of writes) {
       const mistake = mistakeOf(check, write, known, response);
-      if (mistake === null || known.isForgotten) return null;
+      if (mistake === undefined || known.isForgotten) return undefined;
+      if (mistake === null) return null;
       why ??= mistake;
     }
   }
   return why;
 }
 
-function mistakeOf(check: Check, write: Write, known: Known, response: ApiResponse): string | null {
+function mistakeOf(check: Check, write: Write, known: Known, response: ApiResponse): string | null | undefined {
   const flaw = check.flawOf === undefined ? null : check.flawOf(write, known);
-  if (flaw === undefined) return null;
+  if (flaw === undefined) return undefined;
   const refusal = refusalOf(response);
   if (refusal !== null) return flaw === null ? ` without a reason: ${refusal}` : null;
   const difference = flaw ?? (write.admitted && check.differenceOf?.(write, known)) ?? null;
