@@ -42,13 +42,18 @@ export interface OutputDifference {
   readonly mutated: string | null;
 }
 
+interface Comparison {
+  /** Why the outputs of some run could not be compared. */
+  readonly comparisonError?: string;
+}
+
 export type MutantOutcome =
   /** A run violates a property with the mutant, and holds without it. */
   | (RunOfSuite & { readonly kind: "killed"; readonly property: string; readonly replay: string | null })
   /** Runs differ, and all hold. Without `difference`, only their trace hashes were seen to differ. */
-  | (RunOfSuite & { readonly kind: "changed"; readonly difference: OutputDifference | null })
+  | (RunOfSuite & Comparison & { readonly kind: "changed"; readonly difference: OutputDifference | null })
   /** Runs reach the code, and none was seen to differ. */
-  | { readonly kind: "unchanged" }
+  | (Comparison & { readonly kind: "unchanged" })
   | { readonly kind: "unreached" }
   /** `timedOut` includes runs that a property could not decide. `run` is null if the mutant could not be loaded. */
   | {

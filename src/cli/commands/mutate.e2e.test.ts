@@ -87,6 +87,14 @@ test("a mutant is not blamed for the end of a worker that has tried others", asy
   expect((await mutate("one", "--mutant", ...ids)).stdout).toMatch(/^Crashed +0$/m);
 });
 
+test("a mutant whose outputs cannot be compared is a survivor, and is not called equal", async () => {
+  vi.stubEnv("LARGE_OUTPUTS", "1");
+  const { stdout } = await mutate("one", "--mutant", entryOf("last < 3", "last >= 3").id);
+  expect(stdout).toMatch(/^Crashed +0$/m);
+  expect(stdout.replace(/\s+/g, " ")).toContain("the outputs could not be compared");
+  expect(stdout).not.toContain("no difference");
+});
+
 test("no mutant is tested if the suite does not hold", async () => {
   vi.stubEnv("TICKET_1_IS_TAKEN", "1");
   const { status, stdout } = await mutate("one", "--no-shrink");

@@ -46,12 +46,14 @@ export function describeOutcome({ outcome, runsReaching, runsTried, lostSituatio
     case "killed":
       return `violates ${outcome.property} in run ${outcome.run} of ${outcome.suite}`;
     case "changed": {
-      const what = outcome.difference === null ? "only the trace hash differs" : `${outcome.difference.output} differ`;
+      const hash = outcome.comparisonError === undefined ? "only the trace hash" : "the trace hash";
+      const what = outcome.difference === null ? `${hash} differs` : `${outcome.difference.output} differ`;
       const lost = lostSituations.length > 0 ? `; no run reaches ${joinNames(lostSituations)} any more` : "";
-      return `${what} in run ${outcome.run} of ${outcome.suite} (${tried})${lost}`;
+      return `${what} in run ${outcome.run} of ${outcome.suite} (${tried})${lost}${describeComparison(outcome.comparisonError)}`;
     }
     case "unchanged":
-      return `no difference (${tried})`;
+      if (outcome.comparisonError === undefined) return `no difference (${tried})`;
+      return `the same trace hash (${tried})${describeComparison(outcome.comparisonError)}`;
     case "unreached":
       return "no run reaches it";
     case "crashed":
@@ -60,6 +62,10 @@ export function describeOutcome({ outcome, runsReaching, runsTried, lostSituatio
       return `${outcome.kind === "crashed" ? "crashes" : "is not decided"} ${where} ${outcome.suite}: ${truncate(outcome.reason.split("\n")[0]!, 200)}`;
     }
   }
+}
+
+function describeComparison(error: string | undefined): string {
+  return error === undefined ? "" : `; the outputs could not be compared: ${truncate(error.split("\n")[0]!, 200)}`;
 }
 
 /** The first output that differs, without and with the mutant. */

@@ -50,6 +50,7 @@ export class Trial {
   /** The run that the worker is busy with. */
   #current: BaselineRun | null = null;
   #seconds = 0;
+  #comparisonError: string | null = null;
 
   /** @param runs those that reach the mutant, in the order in which they are tried */
   constructor(mutant: PlannedMutant, runs: readonly BaselineRun[], context: TrialContext) {
@@ -165,18 +166,20 @@ export class Trial {
       if (difference.output === OUTPUTS[0]) break;
     }
     if (best !== undefined) return best;
-    return changed.length > 0 ? { kind: "changed", ...nameOf(changed[0]!), difference: null } : { kind: "unchanged" };
+    const error = this.#comparisonError === null ? {} : { comparisonError: this.#comparisonError };
+    if (changed.length === 0) return { kind: "unchanged", ...error };
+    return { kind: "changed", ...nameOf(changed[0]!), difference: null, ...error };
   }
 
   /** The mutant has survived this run, so a comparison that ends its worker is no crash of the mutant. */
   async #differenceIn(baseline: BaselineRun): Promise<OutputDifference | null> {
-    const { worker, progress, signal } = this.#context;
+    const { worker, signal } = this.#context;
     try {
       return await worker.run("compareOutputs", this.#taskFor(baseline), this.#longSeconds);
     } catch (error) {
       if (!(error instanceof WorkerDeath) || signal.aborted) throw error;
       await worker.close();
-      progress.say(`! ${this.#mutant.id}: the outputs of run ${baseline.run} could not be compared: ${error.message}`);
+      this.#comparisonError = error.message;
       return null;
     }
   }
