@@ -5,6 +5,7 @@
 import type { Micros } from "../kernel/index.ts";
 import type { ResourceName } from "./api.ts";
 import type {
+  ContainerStatus,
   KubeObject,
   PersistentVolumeClaim,
   Pod,
@@ -15,7 +16,7 @@ import type {
   Service,
 } from "./kinds/index.ts";
 import { valueAt } from "./meta.ts";
-import { isPodTerminal, podRequests, qosClass, requestOf } from "./pods.ts";
+import { isPodTerminal, podRequests, qosClass, requestOf, requestsOfList } from "./pods.ts";
 import { formatQuantity, milliValue, value } from "./quantity.ts";
 import { resourceNamed } from "./resources.ts";
 import { meets } from "./selectors.ts";
@@ -100,10 +101,13 @@ function isCharged(pod: Pod, wall: Micros): boolean {
 function podUsage(pod: Pod): Amounts {
   const requests = podRequests(pod);
   const limits = podRequests(limitsAsRequests(pod));
+  const overhead = requestsOfList(pod.spec.overhead);
   const usage: Record<string, number> = { pods: 1 };
   for (const name of COMPUTE) {
     usage[name] = usage[`requests.${name}`] = requestOf(requests, name);
-    usage[`limits.${name}`] = requestOf(limits, name);
+    // A resource without a limit stays without one.
+    const limit = requestOf(limits, name);
+    usage[`limits.${name}`] = limit === 0 ? 0 : limit + requestOf(overhead, name);
   }
   for (const [name, amount] of Object.entries(requests.others)) {
     if (name.startsWith("hugepages-")) usage[name] = amount;
@@ -112,15 +116,22 @@ function podUsage(pod: Pod): Amounts {
   return usage;
 }
 
-/** The limits of a pod add up like its requests (component-helpers resource/helpers.go, PodLimits). */
+/** The limits of a pod add up like its requests (component-helpers resource/helpers.go, PodLimits), but for overhead. */
 export function limitsAsRequests(pod: Pod): Pod {
   const swapped = <T extends { readonly resources?: { readonly limits?: ResourceList } }>(part: T): T =>
     part.resources === undefined ? part : { ...part, resources: { requests: part.resources.limits ?? {} } };
   const { containers, initContainers, overhead: _, ...spec } = pod.spec;
   const own = { ...swapped(spec), containers: containers.map(swapped) };
+  const reported = ({ allocatedResources: _, ...status }: ContainerStatus) => swapped(status);
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   return {
     ...pod,
     spec: initContainers === undefined ? own : { ...own, initContainers: initContainers.map(swapped) },
+    status: {
+      ...pod.status,
+      containerStatuses: containerStatuses.map(reported),
+      initContainerStatuses: initContainerStatuses.map(reported),
+    },
   } as Pod;
 }
 

@@ -10,6 +10,7 @@ import type {
 } from "../../models/machinery/kinds/index.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import { isTerminal, podAffinityTermsOf, quantityOf, requestOf, selects } from "./objects.ts";
+import { asHeld } from "./resizes.ts";
 
 /** An amount in thousandths, so that sums are exact. */
 export function milliOf(quantity: string | number | undefined): number {
@@ -36,7 +37,7 @@ function amountOf(name: string, resource: ResourceName, object: KubeObject): num
   if (name === `count/${resource}` || name === `count/${resource}.${group}`) return 1;
   switch (resource) {
     case "pods": {
-      const amount = podAmount(name, object as Pod);
+      const amount = podAmount(name, asHeld(object as Pod));
       return amount !== null && isTerminal(object as Pod) ? 0 : amount;
     }
     case "services":
@@ -51,7 +52,11 @@ function amountOf(name: string, resource: ResourceName, object: KubeObject): num
 function podAmount(name: string, pod: Pod): number | null {
   if (name === "pods") return 1;
   const [, side, compute] = /^(?:(requests|limits)\.)?(cpu|memory|ephemeral-storage|hugepages-.*)$/.exec(name) ?? [];
-  if (compute !== undefined) return side === "limits" ? limitOf(pod, compute) : requestOf(pod, compute);
+  if (compute !== undefined && side === "limits") {
+    const limit = limitOf(pod, compute);
+    return limit === 0 ? 0 : limit + quantityOf(pod.spec.overhead?.[compute]);
+  }
+  if (compute !== undefined) return requestOf(pod, compute);
   const [, extended] = /^requests\.(.*\/.*)$/.exec(name) ?? [];
   return extended === undefined ? null : requestOf(pod, extended);
 }

@@ -103,7 +103,8 @@ function amountsOf({ type, min, max, maxLimitRequestRatio }: LimitRangeItem, obj
   if (type !== "Pod") return [];
   const names = Object.keys({ ...min, ...max, ...maxLimitRequestRatio });
   const sums = (of: Pod, kind: "requests" | "limits"): ResourceList => {
-    const amounts = podRequests(of);
+    // A limit range judges the spec, whatever the pod holds during a resize.
+    const amounts = podRequests({ ...of, status: {} });
     const given = names.filter((name) => all.some(({ resources }) => resources?.[kind]?.[name] !== undefined));
     return Object.fromEntries(given.map((name) => [name, quantityOf(name, requestOf(amounts, name))]));
   };

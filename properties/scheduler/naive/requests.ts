@@ -1,7 +1,8 @@
 /** What pods request and nodes offer, as whole numbers. CPU is in thousandths. */
-import type { Container, ContainerStatus, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { containersOf, isSidecar } from "../../cluster/containers.ts";
-import { conditionOf, quantityOf, requestOf } from "../../cluster/objects.ts";
+import type { Container, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { containersOf } from "../../cluster/containers.ts";
+import { quantityOf, requestOf } from "../../cluster/objects.ts";
+import { asHeld, showsResources } from "../../cluster/resizes.ts";
 
 /** Scores count these amounts for a container that requests none (pkg/scheduler/util/pod_resources.go). */
 const ASSUMED = { cpu: "100m", memory: "200Mi" } as const;
@@ -9,37 +10,6 @@ const ASSUMED = { cpu: "100m", memory: "200Mi" } as const;
 /** Rounds up, as Kubernetes does, but not the errors of sums such as 0.1 + 0.2. */
 function whole(resource: string, amount: number): number {
   return Math.max(0, Math.ceil((resource === "cpu" ? amount * 1000 : amount) - 1e-6));
-}
-
-/**
- * The pod with the requests that count for it. During a resize, a container or sidecar holds the most of what it
- * requests, what it has, and what its node has set aside. An infeasible request does not count (KEP-1287).
- */
-function asHeld(pod: Pod): Pod {
-  const { status: { containerStatuses: mains, initContainerStatuses: inits, conditions } = {}, ...rest } = pod;
-  const isInfeasible = conditionOf(conditions, "PodResizePending")?.reason === "Infeasible";
-  const holding = (container: Container, statuses: readonly ContainerStatus[] = []): Container => {
-    const { resources, allocatedResources } = statuses.find(({ name }) => name === container.name) ?? {};
-    if (resources === undefined) return container;
-    const lists = [isInfeasible ? {} : container.resources?.requests, resources.requests, allocatedResources];
-    const amounts = lists.flatMap((list) => Object.entries(list ?? {}));
-    const ascending = amounts.toSorted(([, one], [, two]) => quantityOf(one) - quantityOf(two));
-    return { ...container, resources: { requests: Object.fromEntries(ascending) } };
-  };
-  const containers = pod.spec.containers.map((one) => holding(one, mains));
-  const initContainers = (pod.spec.initContainers ?? []).map((one) => (isSidecar(one) ? holding(one, inits) : one));
-  return { ...rest, spec: { ...pod.spec, containers, initContainers } };
-}
-
-/** The kubelets of the model report no resources, so few pods do. */
-function showsResources({ status }: Pod): boolean {
-  return (
-    status?.containerStatuses?.some(hasResources) === true || status?.initContainerStatuses?.some(hasResources) === true
-  );
-}
-
-function hasResources({ resources }: ContainerStatus): boolean {
-  return resources !== undefined;
 }
 
 /** Remembers amounts by the spec of the pod, because every decision sums them up again for every node. */

@@ -5,17 +5,13 @@ import { fc } from "../../../harness/fast-check.ts";
 import { objectRef } from "../../kubernetes/episode.ts";
 import { IMAGES } from "../../kubernetes/workloads.ts";
 import { bareNode } from "../bare-nodes.ts";
-import { inNamespace } from "./namespaces.ts";
 import { type Obstacle, type ObstacleTable, occupant, occupantOf, onOwnNode } from "./obstacle.ts";
 
 /** The CPU of the whole node, and an amount that leaves room for the pod. */
 const [ALL, HALF] = ["1", "500m"];
 
-/** No generated quota or limit range is about this namespace. Their properties know nothing of resizes. */
-const NAMESPACE = "kube-system";
-
 function reported(name: string, status: ManifestSpec): ClusterOperation {
-  const ref = objectRef("pods", NAMESPACE, occupantOf(name));
+  const ref = objectRef("pods", "default", occupantOf(name));
   return { kind: "patch", atMs: 0, session: 3, ...ref, type: "strategic", subresource: "status", patch: { status } };
 }
 
@@ -37,7 +33,7 @@ function resizesOf(container: "main" | "sidecar"): ObstacleTable {
     const patch = isMain ? { container: sized(cpu) } : { pod: { initContainers: [sidecar] } };
     return {
       wish: onOwnNode(name),
-      objects: [bareNode(name, name, { cpu: ALL }), inNamespace(NAMESPACE, occupant(name, name, patch, name))],
+      objects: [bareNode(name, name, { cpu: ALL }), occupant(name, name, patch, name)],
       preparation: reported(name, status),
     };
   };
