@@ -13,9 +13,9 @@ const answer = (id: string, reason: string): Loose => {
 };
 
 /** The manager asks for a taint and is told this. */
-function refused(run: ClusterDrill, reason = "Conflict"): ClusterDrill {
+function refused(run: ClusterDrill, reason = "Conflict", tag = "health"): ClusterDrill {
   const id = run.call(MANAGER, patch);
-  const calls = mapSet(emptyOrderedMap<Loose>(), id, {});
+  const calls = mapSet(emptyOrderedMap<Loose>(), id, { tag });
   return run.step(MANAGER, { api: { bootedAt: 1, calls } }).step(MANAGER, {}, answer(id, reason));
 }
 
@@ -40,5 +40,11 @@ test("holds after a restart of the manager, and after five conflicts", () => {
   expect(refused(drill()).after(10).restart(MANAGER, {}).step(MANAGER, {}).violated).toBeNull();
   const run = drill();
   for (let i = 0; i < 5; i++) refused(run);
+  expect(run.after(10).step(MANAGER, {}).violated).toBeNull();
+});
+
+test("the answers to another sync for the same node do not count", () => {
+  const run = drill();
+  for (let i = 0; i < 5; i++) refused(refused(run, "NotFound", "conditions"));
   expect(run.after(10).step(MANAGER, {}).violated).toBeNull();
 });

@@ -1,4 +1,4 @@
-import { type Micros, mapHas, type RequestId } from "../../models/kernel/index.ts";
+import { type Micros, mapGet, type RequestId } from "../../models/kernel/index.ts";
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
@@ -58,14 +58,17 @@ export const refusedTaintsAreTriedAgain: ClusterProperty = {
         const node = asked.get(id);
         if (node === undefined) return;
         asked.delete(id);
+        const api = apiOf(before);
+        const call = api && mapGet(api.calls, id);
+        if (!call) return;
         const start = startOf(process);
         const key = `${process.id} ${start} ${node}`;
+        // Several syncs may change the taints of one node at a time, and each has its own tries.
+        const sync = `${key} ${JSON.stringify(call.tag)}`;
         const isConflict = response.kind === "status" && response.status.reason === "Conflict";
-        const count = isConflict ? (conflicts.get(key) ?? 0) + 1 : 0;
-        conflicts.set(key, count);
-        const api = apiOf(before);
-        if (isConflict && api !== null && mapHas(api.calls, id) && count < TRIES_MAX)
-          refusals.set(key, { by: process, start, node, atUs: context.now() });
+        const count = isConflict ? (conflicts.get(sync) ?? 0) + 1 : 0;
+        conflicts.set(sync, count);
+        if (isConflict && count < TRIES_MAX) refusals.set(key, { by: process, start, node, atUs: context.now() });
       },
       onSend(process, _to, message) {
         if (refusals.size === 0 || message.kind !== "apiCall" || message.request.resource !== "nodes") return;
