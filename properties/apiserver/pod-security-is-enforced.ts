@@ -35,6 +35,7 @@ export const podSecurityIsEnforced: ClusterProperty = {
     plugins: ["PodSecurity"],
     resources: ["namespaces", ...Object.keys(PODS)],
     isForAllClients: true,
+    isAbout: ({ subresource }) => subresource !== "status",
     refusal: /violates PodSecurity|metadata\.labels\[pod-security\./,
     flawOf(write, known) {
       const { request, old, asked } = write;

@@ -47,6 +47,8 @@ export interface Check {
   readonly verb?: "create" | "patch";
   /** Left out: it judges only the requests of kubectl. */
   readonly isForAllClients?: boolean;
+  /** Whether its property says anything about a request. Left out: about all. */
+  isAbout?(request: Write["request"]): boolean;
   /** Recognises its refusals by their message. Left out: it refuses nothing. */
   readonly refusal?: RegExp;
   /** Why it must refuse a write; null: it must not; undefined: that is not known. */
@@ -94,9 +96,10 @@ function refusalOf(response: ApiResponse): string | null {
   return response.kind === "status" && !isAlreadyExists(response) ? response.status.message : null;
 }
 
-function isJudged({ verb }: Check, { request }: ApiCall): boolean {
+function isJudged({ verb, isAbout = () => true }: Check, { request }: ApiCall): boolean {
   if (verb !== undefined && request.verb !== verb) return false;
-  return request.verb === "create" ? request.subresource === "" : request.verb === "patch" && request.type === "merge";
+  if (request.verb === "create") return request.subresource === "" && isAbout(request);
+  return request.verb === "patch" && request.type === "merge" && isAbout(request);
 }
 
 function describe({ request, user }: ApiCall): string {
