@@ -161,3 +161,26 @@ describe("a workload whose pod a CronJob preempts", () => {
     expect(preempted(2, 0).pending).toMatch(/has 1 of 2 pods/);
   });
 });
+
+describe("a workload whose pods are preempted on the node that their template names", () => {
+  const preemptor = podOf("urgent", { phase: "Pending", spec: { priority: 10 } });
+  const preempted = (times: number, nodeName = "node-1") => {
+    const pinned = { ...web, spec: { ...web.spec, template: { spec: { containers: [], nodeName } } } };
+    const cluster = drill().put(pinned).put(preemptor);
+    const conditions = [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }];
+    for (let i = 0; i < times; i++) cluster.put(running).put({ ...running, status: { ...running.status, conditions } });
+    return cluster;
+  };
+
+  test("is exempt from the second preemption on", () => {
+    expect(preempted(1).pending).toMatch(/has 1 of 2 pods/);
+    expect(preempted(2).pending).toBeNull();
+    expect(preempted(2).exemptions).toMatchObject([{ reason: expect.stringContaining("on which they are preempted") }]);
+  });
+
+  test("is not exempt if the preemptions have ended, or its pods go through the scheduler", () => {
+    expect(preempted(2).after(91).pending).toMatch(/has 1 of 2 pods/);
+    expect(preempted(2).remove(preemptor).pending).toMatch(/has 1 of 2 pods/);
+    expect(preempted(2, "").pending).toMatch(/has 1 of 2 pods/);
+  });
+});

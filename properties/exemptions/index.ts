@@ -119,9 +119,10 @@ export class Exemptions {
     return this.#preemptions.goOn(object, this.#context.now()) ? "preempted" : this.ofFlapping(object);
   }
 
-  /** The part of {@link ofPreemption} that an autoscaler or a taint causes. */
+  /** The part of {@link ofPreemption} that an autoscaler, a taint or a template with a node causes. */
   ofFlapping(object: KubeObject): Reason | null {
     if (this.#flapping.goesOn(object)) return "flapping";
+    if (this.#preemptions.areFutile(object, this.#context.now())) return "preemptedOnItsNode";
     return this.#evictions.goOn(object, this.#context.now()) ? "evicted" : null;
   }
 

@@ -1,5 +1,5 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { CronJob, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
+import type { CronJob, KubeObject, Pod, ReplicaSet } from "../../models/machinery/kinds/index.ts";
 import { rootOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isActive, keyOf, uidOf } from "../cluster/objects.ts";
@@ -17,11 +17,20 @@ interface Preemption {
   readonly isRepeated: boolean;
 }
 
-/** Finds the workloads that lose a pod to each new Job of a CronJob with a higher priority. */
+/** The preemption of a pod whose template names its node. Its successor takes the room again, without the scheduler. */
+interface FutilePreemption {
+  readonly atUs: Micros;
+  /** The UIDs of the pods with a higher priority that waited then, and of those that also did the time before. */
+  readonly waiting: readonly string[];
+  readonly stillWaiting: readonly string[];
+}
+
+/** Finds the workloads that lose their pods again and again to pods with a higher priority. */
 export class Preemptions {
   readonly #ledger: ClusterLedger;
   /** By the topmost owner of the victim. */
   readonly #latest = new Map<string, Preemption>();
+  readonly #futile = new Map<string, FutilePreemption>();
 
   constructor(ledger: ClusterLedger) {
     this.#ledger = ledger;
@@ -31,7 +40,7 @@ export class Preemptions {
     });
   }
 
-  /** Whether this happens to a workload, or to the workload of a pod or ReplicaSet. */
+  /** Whether each new Job of a CronJob preempts a pod of a workload, or of the workload of a pod or ReplicaSet. */
   goOn(object: KubeObject, now: Micros): boolean {
     const latest = this.#latest.size === 0 ? undefined : this.#latest.get(this.#rootOf(object));
     if (latest === undefined || !latest.isRepeated || now - latest.atUs > RECENT_US) return false;
@@ -39,13 +48,28 @@ export class Preemptions {
     return cronJob !== undefined && cronJob.spec.suspend !== true;
   }
 
+  /** Whether one pod keeps preempting the pods of such a workload on the node that their template names. */
+  areFutile(object: KubeObject, now: Micros): boolean {
+    const latest = this.#futile.size === 0 ? undefined : this.#futile.get(this.#rootOf(object));
+    if (latest === undefined || now - latest.atUs > RECENT_US) return false;
+    return latest.stillWaiting.some((uid) => isWaiting(this.#ledger.byUid(uid)?.object as Pod | undefined));
+  }
+
   #record(victim: Pod, atUs: Micros): void {
-    for (const { object: pod } of this.#ledger.all<Pod>("pods").values()) {
-      if (pod.spec.nodeName || !isActive(pod) || (pod.spec.priority ?? 0) <= (victim.spec.priority ?? 0)) continue;
+    const preemptors = [...this.#ledger.all<Pod>("pods").values()]
+      .map(({ object }) => object)
+      .filter((pod) => isWaiting(pod) && (pod.spec.priority ?? 0) > (victim.spec.priority ?? 0));
+    const root = this.#rootOf(victim);
+    const owner = this.#ledger.byUid(controllerOf(victim)?.uid ?? "")?.object as Partial<ReplicaSet> | undefined;
+    if (owner?.spec?.template?.spec.nodeName) {
+      const waiting = preemptors.map(uidOf);
+      const stillWaiting = waiting.filter((uid) => this.#futile.get(root)?.waiting.includes(uid));
+      this.#futile.set(root, { atUs, waiting, stillWaiting });
+    }
+    for (const pod of preemptors) {
       const job = this.#ledger.byUid(controllerOf(pod)?.uid ?? "")?.object;
       const cronJob = job && controllerOf(job);
       if (job === undefined || cronJob?.kind !== "CronJob") continue;
-      const root = this.#rootOf(victim);
       const earlier = this.#latest.get(root);
       const isRepeated = earlier !== undefined && (earlier.isRepeated || earlier.job !== uidOf(job));
       this.#latest.set(root, { atUs, job: uidOf(job), cronJob: cronJob.uid, isRepeated });
@@ -56,4 +80,8 @@ export class Preemptions {
   #rootOf(object: KubeObject): string {
     return rootOf(this.#ledger, { key: keyOf(object), object } as Stored);
   }
+}
+
+function isWaiting(pod: Pod | undefined): boolean {
+  return pod !== undefined && !pod.spec.nodeName && isActive(pod);
 }

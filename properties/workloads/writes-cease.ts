@@ -26,8 +26,8 @@ const DERIVED: readonly string[] = [
 
 /**
  * Signs of life are leases, events and statuses of nodes. A workload whose programs end again and again is exempt, and
- * so are one that an autoscaler or a taint keeps disturbing and a CronJob that is not suspended, with the objects that
- * follow their pods.
+ * so are one that an autoscaler, a taint or a preemptor keeps disturbing and a CronJob that is not suspended, with the
+ * objects that follow their pods.
  */
 export const writesCease: ClusterProperty = {
   id: "workloads/writes-cease",
