@@ -50,9 +50,13 @@ describe("a disruptive server", () => {
     expect(disruptiveServer(members([others, others, others]))).toBeNull();
   });
 
-  test("is not one whose removal is not committed: the others send it heartbeats", () => {
+  test("is not one whose removal is not committed, unless leaders back up by one entry at a time", () => {
     const uncommitted = [4, [first, without1]] as const;
     expect(disruptiveServer(members([[4, [first]], uncommitted, uncommitted]))).toBeNull();
+    const slow = scenarioWith({ preVote: false, checkQuorum: false, fastBackup: false });
+    expect(disruptiveServer(members([uncommitted, uncommitted, uncommitted], slow))).toBe("m1");
+    const unchanged = [4, [first]] as const;
+    expect(disruptiveServer(members([unchanged, unchanged, unchanged], slow))).toBeNull();
   });
 
   test("is not one that has become a learner: it gets heartbeats", () => {

@@ -75,13 +75,23 @@ function digestChain({ hash }: ChainState): number {
  *
  * The member may have the configuration without itself. While it does not know that this is committed, it is right to
  * campaign (thesis 4.2.2).
+ *
+ * It can keep its removal from being committed only if a leader backs up by one entry at a time. Each new leader starts
+ * again at the end of its log, and may be deposed before it has found the last entry that a follower shares.
  */
 export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>[]): ProcessId | null {
   const up = processes.filter(({ status, apart }) => status === "up" && apart !== true);
   const committed = up.map(({ state }) => committedConfiguration(state)).reduce((a, b) => (b.index > a.index ? b : a));
+  const newest = up.reduce((a, b) =>
+    logIsUpToDate(b.state.log, lastIndex(a.state.log), lastTerm(a.state.log)) ? a : b,
+  );
+  const isSlow = up.some(({ config }) => !config.fastBackup);
+  const served = memberIds(committed.configuration).filter(
+    (id) => !isSlow || memberIds(inForce(newest.state)).includes(id),
+  );
   for (const { id, state, config } of up) {
-    if (memberIds(committed.configuration).includes(id) || !mayCampaign(state) || config.preVote) continue;
-    const asked = voterIds(inForce(state)).filter((voter) => memberIds(committed.configuration).includes(voter));
+    if (served.includes(id) || !mayCampaign(state) || config.preVote) continue;
+    const asked = voterIds(inForce(state)).filter((voter) => served.includes(voter));
     if (up.some((other) => asked.includes(other.id) && !other.config.checkQuorum)) return id;
   }
   return null;
