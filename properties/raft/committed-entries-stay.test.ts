@@ -20,3 +20,12 @@ test("violated when a committed entry is cut off", () => {
     "m2 loses index 2 of term 1, which m1 knows to be committed",
   );
 });
+
+test("a deposed leader may overwrite the copy of a member that has not reached the term of the commit", () => {
+  const cutIn = (currentTerm: number) =>
+    drill()
+      .step("m1", { currentTerm: 4 })
+      .step("m2", { currentTerm, log: logOf(1) }).violated;
+  expect(cutIn(3)).toBeNull();
+  expect(cutIn(4)).toMatch(/m2 loses index 2/);
+});
