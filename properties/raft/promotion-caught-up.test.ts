@@ -19,3 +19,12 @@ test("violated when the learner's disk lacks more, whatever it has in memory", (
   const run = leader().stepUnwritten("m3", { log });
   expect(run.step("m1", { configurations: promoted }).violated).toBe("m1 promotes m3, which has the log up to 0 of 20");
 });
+
+test("holds when the learner has followed a later leader since", () => {
+  const promotesWith = (currentTerm: number) =>
+    leader()
+      .step("m3", { currentTerm, log: logOf(1) })
+      .step("m1", { configurations: promoted }).violated;
+  expect(promotesWith(2)).toBeNull();
+  expect(promotesWith(1)).toMatch(/up to 1 of 20/);
+});

@@ -2,7 +2,10 @@ import { lastIndex } from "./log.ts";
 import { inForce } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
-/** The learner's disk counts, not what the leader believes of it. */
+/**
+ * The learner's disk counts, not what the leader believes of it. But a deposed leader cannot know that a later one has
+ * cut off what the learner acknowledged.
+ */
 export const promotionCaughtUp: RaftProperty = {
   id: "raft/promotion-caught-up",
   kind: "always",
@@ -20,6 +23,7 @@ export const promotionCaughtUp: RaftProperty = {
         for (const learner of inForce(after).voters) {
           if (!previous.learners.includes(learner)) continue;
           const promoted = context.processes.find(({ id }) => id === learner);
+          if (promoted !== undefined && promoted.durable.hardState.currentTerm > after.currentTerm) continue;
           const learnerIndex = promoted === undefined ? 0 : lastIndex(promoted.durable.log);
           if (leaderIndex - learnerIndex <= process.config.promotionLagMax) continue;
           context.violate(
