@@ -53,6 +53,7 @@ describe("a disruptive server", () => {
   test("is not one whose removal is not committed, unless leaders back up by one entry at a time", () => {
     const uncommitted = [4, [first, without1]] as const;
     expect(disruptiveServer(members([[4, [first]], uncommitted, uncommitted]))).toBeNull();
+    expect(disruptiveServer(members([uncommitted, uncommitted, uncommitted]))).toBeNull();
     const slow = scenarioWith({ preVote: false, checkQuorum: false, fastBackup: false });
     expect(disruptiveServer(members([uncommitted, uncommitted, uncommitted], slow))).toBe("m1");
     const unchanged = [4, [first]] as const;

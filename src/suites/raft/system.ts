@@ -85,13 +85,13 @@ export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>
   const newest = up.reduce((a, b) =>
     logIsUpToDate(b.state.log, lastIndex(a.state.log), lastTerm(a.state.log)) ? a : b,
   );
-  const isSlow = up.some(({ config }) => !config.fastBackup);
-  const served = memberIds(committed.configuration).filter(
-    (id) => !isSlow || memberIds(inForce(newest.state)).includes(id),
+  const lacksFastBackup = up.some(({ config }) => !config.fastBackup);
+  const remaining = memberIds(committed.configuration).filter(
+    (id) => !lacksFastBackup || memberIds(inForce(newest.state)).includes(id),
   );
   for (const { id, state, config } of up) {
-    if (served.includes(id) || !mayCampaign(state) || config.preVote) continue;
-    const asked = voterIds(inForce(state)).filter((voter) => served.includes(voter));
+    if (remaining.includes(id) || !mayCampaign(state) || config.preVote) continue;
+    const asked = voterIds(inForce(state)).filter((voter) => remaining.includes(voter));
     if (up.some((other) => asked.includes(other.id) && !other.config.checkQuorum)) return id;
   }
   return null;
