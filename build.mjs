@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } fro
 import { dirname, posix, relative } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { RELEASED, renderReleasedModule } from "./src/loader/hooks/compat.mjs";
+import { RELEASED, renderReleasedModule } from "./src/runner/loader/hooks/compat.mjs";
 
 const top = fileURLToPath(new URL(".", import.meta.url));
 const compiler = fileURLToPath(new URL("node_modules/typescript/bin/tsc", import.meta.url));
@@ -32,9 +32,9 @@ process.exitCode = status ?? 1;
 if (status === 0) await (await import("./build-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
 
 // Go sources lie beside the modules that read them.
-for (const file of readdirSync(`${top}src/sandbox/go`, { recursive: true, encoding: "utf8" }))
+for (const file of readdirSync(`${top}src/programs/sandbox/go`, { recursive: true, encoding: "utf8" }))
   if (file.endsWith(".txt") && !file.includes("testdata"))
-    cpSync(`${top}src/sandbox/go/${file}`, `${top}dist/src/sandbox/go/${file}`);
+    cpSync(`${top}src/programs/sandbox/go/${file}`, `${top}dist/src/programs/sandbox/go/${file}`);
 
 // `exports` leads the paths of earlier releases to these modules. No other file can be imported by its path.
 cpSync(`${top}compat.json`, `${top}dist/compat.json`);

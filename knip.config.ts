@@ -1,6 +1,6 @@
 // Finds files, exports and dependencies that nothing uses.
 import type { KnipConfig } from "knip";
-import { RELEASED, renderReleasedModule } from "./src/loader/hooks/compat.mjs";
+import { RELEASED, renderReleasedModule } from "./src/runner/loader/hooks/compat.mjs";
 
 /** Users may import every released name, so compat.json counts as a module that exports them. */
 function compileCompatMap(_text: string, file: string): string {
@@ -19,11 +19,11 @@ export default {
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
     "src/**/*.mjs",
     "src/runner/coverage/hooks.ts",
-    "src/sandbox/*/server.ts",
-    "src/sandbox/postgres/native/thread.ts",
+    "src/programs/sandbox/*/server.ts",
+    "src/programs/sandbox/postgres/native/thread.ts",
     "test/fixtures/postgres/server.mjs",
-    "src/sandbox/node/{addon-thread.ts,realm/*}",
-    "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
+    "src/programs/sandbox/node/{addon-thread.ts,realm/*}",
+    "src/runner/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
     "bench/{bench.mjs,main.ts,throughput-worker.mjs}",
     "test/fixtures/{*,mutation/simulation}.ts",
     "upstream/**/record.ts",

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Lets Node read TypeScript, then runs the benchmarks.
-import { acceptOwnSources } from "../src/loader/hooks/typescript.mjs";
+import { acceptOwnSources } from "../src/runner/loader/hooks/typescript.mjs";
 
 acceptOwnSources();
 await import("./main.ts");

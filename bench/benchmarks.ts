@@ -40,7 +40,7 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
     flags: SIMULATION_FLAGS,
     async measure() {
       const { controlPlaneSimulate } = await import("./control-plane.ts");
-      const { REAL_TIMINGS: REAL, SHORT_TIMINGS: SHORT } = await import("../src/suites/kubernetes/timings.ts");
+      const { REAL_TIMINGS: REAL, SHORT_TIMINGS: SHORT } = await import("../src/kubernetes/suites/shared/timings.ts");
       return [
         ...simulationFigures("control-plane", 2_000_000, (events) => controlPlaneSimulate(REAL, events)),
         ...simulationFigures("control-plane short", 1_000_000, (events) => controlPlaneSimulate(SHORT, events)),

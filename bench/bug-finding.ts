@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { BugsResult } from "../src/harness/result.ts";
-import { PROJECT_ROOT } from "../src/loader/project.ts";
+import type { BugsResult } from "../src/engine/harness/result.ts";
+import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
 import type { Figure } from "./benchmarks.ts";
 import { RELEASE, withRelease } from "./release.ts";
 

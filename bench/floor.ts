@@ -1,5 +1,5 @@
-import { TimedAgenda } from "../src/simulator/agenda.ts";
-import { randomBits, streamKey } from "../src/simulator/random.ts";
+import { TimedAgenda } from "../src/engine/simulator/agenda.ts";
+import { randomBits, streamKey } from "../src/engine/simulator/random.ts";
 
 const PENDING = 200;
 

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { type ParsedHistory, readHistory, type SearchModelName } from "../src/checkers/formats/read.ts";
-import type { Call, SequentialModel } from "../src/checkers/history.ts";
-import { checkLinearizability } from "../src/checkers/linearizability.ts";
-import { type KvOp, type KvState, kvModel } from "../src/checkers/models/kv.ts";
-import type { MultiRegisterOp } from "../src/checkers/models/multi-register.ts";
-import { type RegisterOp, registerModel } from "../src/checkers/models/register.ts";
-import { randomInt, randomUniform, streamKey } from "../src/simulator/random.ts";
+import { type ParsedHistory, readHistory, type SearchModelName } from "../src/engine/checkers/formats/read.ts";
+import type { Call, SequentialModel } from "../src/engine/checkers/history.ts";
+import { checkLinearizability } from "../src/engine/checkers/linearizability.ts";
+import { type KvOp, type KvState, kvModel } from "../src/engine/checkers/models/kv.ts";
+import type { MultiRegisterOp } from "../src/engine/checkers/models/multi-register.ts";
+import { type RegisterOp, registerModel } from "../src/engine/checkers/models/register.ts";
+import { randomInt, randomUniform, streamKey } from "../src/engine/simulator/random.ts";
 import { dataFolder } from "../test/data-folder.ts";
 import type { Figure } from "./benchmarks.ts";
 

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { bundleProgram } from "../src/sandbox/node/bundle.ts";
-import { runUntilIdle } from "../src/sandbox/node/standalone.ts";
+import { bundleProgram } from "../src/programs/sandbox/node/bundle.ts";
+import { runUntilIdle } from "../src/programs/sandbox/node/standalone.ts";
 
 const CHECKOUT = fileURLToPath(new URL("..", import.meta.url));
 const SERVER = `require("node:http").createServer((_, response) => response.end()).listen(80);`;

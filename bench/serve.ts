@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { parseValue } from "../src/cluster/manifests/documents.ts";
+import { parseValue } from "../src/kubernetes/cluster/manifests/documents.ts";
 
 /** The program that is measured: that of an installed package, or else this checkout, which compiles as it starts. */
 export const PACKAGE_PROGRAM = process.env["SEATRIAL_PROGRAM"];

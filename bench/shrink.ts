@@ -1,6 +1,6 @@
-import { fc } from "../src/harness/fast-check.ts";
-import { reduceList } from "../src/harness/shrink.ts";
-import { randomBits, streamKey } from "../src/simulator/random.ts";
+import { fc } from "../src/engine/harness/fast-check.ts";
+import { reduceList } from "../src/engine/harness/shrink.ts";
+import { randomBits, streamKey } from "../src/engine/simulator/random.ts";
 
 const LENGTH = 200;
 const LISTS = 50;

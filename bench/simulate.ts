@@ -1,11 +1,11 @@
-import { addRun, emptyTotals, scenarioOf } from "../src/harness/campaign.ts";
-import { runScenario } from "../src/harness/run.ts";
-import type { Scenario } from "../src/harness/scenario.ts";
-import type { AnySuite } from "../src/harness/suite.ts";
-import type { RaftScenario } from "../src/suites/raft/scenario.ts";
-import { raftSuite } from "../src/suites/raft/suite.ts";
-import type { StoreScenario } from "../src/suites/store/scenario.ts";
-import { storeSuite } from "../src/suites/store/suite.ts";
+import { addRun, emptyTotals, scenarioOf } from "../src/engine/harness/campaign.ts";
+import { runScenario } from "../src/engine/harness/run.ts";
+import type { Scenario } from "../src/engine/harness/scenario.ts";
+import type { AnySuite } from "../src/engine/harness/suite.ts";
+import type { RaftScenario } from "../src/raft/suites/raft/scenario.ts";
+import { raftSuite } from "../src/raft/suites/raft/suite.ts";
+import type { StoreScenario } from "../src/raft/suites/store/scenario.ts";
+import { storeSuite } from "../src/raft/suites/store/suite.ts";
 
 /** The figures of a campaign on one core. */
 export interface SimulateFigures {

@@ -9,12 +9,12 @@ const [checkout, hooks, suiteName] = process.argv.slice(2);
 const load = (file) => import(pathToFileURL(join(checkout, file)).href);
 
 (await load(hooks)).acceptOwnSources();
-const { scenarioOf } = await load("src/harness/campaign.ts");
-const { runScenario } = await load("src/harness/run.ts");
+const { scenarioOf } = await load("src/engine/harness/campaign.ts");
+const { runScenario } = await load("src/engine/harness/run.ts");
 const isSimulation = suiteName.includes("/");
-if (isSimulation) await load("src/loader/hooks/packages.mjs");
+if (isSimulation) await load("src/runner/loader/hooks/packages.mjs");
 const suite = isSimulation
-  ? (await (await load("src/loader/suites.ts")).suitesIn(join(checkout, suiteName)))[0]
+  ? (await (await load("src/runner/loader/suites.ts")).suitesIn(join(checkout, suiteName)))[0]
   : Object.values(await load(`src/suites/${suiteName}/suite.ts`)).find(({ name }) => name === suiteName);
 if (isSimulation) (await load("src/runner/workers/v8-flags.ts")).tuneV8For(suite);
 

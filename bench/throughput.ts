@@ -1,7 +1,7 @@
 /** How much this checkout and the last release test per CPU second. */
 import { type ChildProcess, fork } from "node:child_process";
 import { join } from "node:path";
-import { PROJECT_ROOT } from "../src/loader/project.ts";
+import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
 import type { Figure } from "./benchmarks.ts";
 import { RELEASE, withRelease } from "./release.ts";
 
@@ -48,7 +48,7 @@ export async function operatorRuns(): Promise<readonly Omit<Figure, "ratio">[]> 
 function takeTurns(suiteOfRelease: string, suiteOfCheckout: string): Promise<{ before: Totals; now: Totals }> {
   return withRelease(async (release) => {
     const ofRelease = startWorker(release, "src/cli/typescript.mjs", suiteOfRelease);
-    const ofCheckout = startWorker(PROJECT_ROOT, "src/loader/hooks/typescript.mjs", suiteOfCheckout);
+    const ofCheckout = startWorker(PROJECT_ROOT, "src/runner/loader/hooks/typescript.mjs", suiteOfCheckout);
     try {
       for (let seconds = TURN_SECONDS; ; seconds += TURN_SECONDS) {
         const before = await runUntil(ofRelease, seconds);

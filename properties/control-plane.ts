@@ -1,4 +1,4 @@
-import { reading } from "../src/checkers/state-format.ts";
+import { reading } from "../src/engine/checkers/state-format.ts";
 import { apiServerProperties } from "./apiserver/index.ts";
 import type { ClusterProperty } from "./cluster/cluster-property.ts";
 import { CLUSTER_STATE } from "./cluster/state-format.ts";

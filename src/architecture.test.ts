@@ -10,21 +10,21 @@ const LAYERS = [
   "models/kernel/",
   "models/machinery/",
   "models/",
-  "src/simulator/",
-  "src/narration/",
-  "src/checkers/",
+  "src/engine/simulator/",
+  "src/engine/narration/",
+  "src/engine/checkers/",
   "properties/",
-  "src/harness/",
-  "src/reporters/",
-  "src/sandbox/",
-  "src/cluster/",
+  "src/engine/harness/",
+  "src/engine/reporters/",
+  "src/programs/sandbox/",
+  "src/kubernetes/cluster/",
   "src/suites/",
   "src/api/",
   "src/index.ts",
   "src/entries/",
-  "src/loader/",
+  "src/runner/loader/",
   "src/tools/",
-  "src/web/",
+  "src/runner/web/",
   "src/runner/",
   "src/cli/",
   "src/compat/",
@@ -35,20 +35,20 @@ const LIBRARIES = ["kernel", "machinery"];
 
 /** Where clocks, randomness, the environment and Node's modules may be used. Everything else also runs in a browser. */
 const IMPURE = [
-  "src/sandbox/",
-  "src/cluster/manifests/files.ts",
-  "src/cluster/manifests/rendering/",
-  "src/loader/",
-  "src/tools/histories/",
-  "src/tools/init/",
-  "src/tools/outages/expectations-file.ts",
-  "src/tools/schedule/writer.ts",
-  "src/tools/serve/server/",
+  "src/programs/sandbox/",
+  "src/kubernetes/cluster/manifests/files.ts",
+  "src/kubernetes/cluster/manifests/rendering/",
+  "src/runner/loader/",
+  "src/runner/histories/",
+  "src/init/",
+  "src/kubernetes/check/expectations-file.ts",
+  "src/kubernetes/schedule/writer.ts",
+  "src/kubernetes/serve/server/",
   "src/runner/",
   "src/cli/",
   "src/compat/",
 ];
-const USER_INTERFACES = ["src/web/app/", "src/web/play/app/"];
+const USER_INTERFACES = ["src/runner/web/app/", "src/kubernetes/play/app/"];
 
 /**
  * A read waits for the watch cache, and the cache answers the reads that wait. Parting the two would move code that the
@@ -183,12 +183,12 @@ describe("architecture", () => {
   });
 
   test.each([
-    ["fast-check", "src/harness/fast-check.ts"],
+    ["fast-check", "src/engine/harness/fast-check.ts"],
     ["commander", "src/cli/"],
   ])("only one place uses %s: %s", (library, place) => {
     const users = sources.filter((file) => IMPORTS.get(file)!.some(({ target }) => target === library));
     // That file only preloads packages.
-    expect(users.filter((file) => !isBelow([place, "src/loader/hooks/packages.mjs"], file))).toEqual([]);
+    expect(users.filter((file) => !isBelow([place, "src/runner/loader/hooks/packages.mjs"], file))).toEqual([]);
   });
 
   test("files stay small", () => {

@@ -2,8 +2,8 @@
  * `seatrial`: simulations of state machines, programs and operators, their invariants, and the simulator itself.
  */
 
-import type { ConditionResult, RunningProcess, Service, Services } from "./api/index.ts";
-import { integer, numberIn, type Validated, type ValidationError, validate, withDefault } from "./harness/schema.ts";
+import type { ConditionResult, RunningProcess, Service, Services } from "./entries/api.ts";
+import { integer, numberIn, type Validated, type ValidationError, validate, withDefault } from "./engine/harness/schema.ts";
 
 export * as Schema from "effect/Schema";
 
@@ -33,8 +33,8 @@ export {
   NoAnswerError,
   type SendOptions,
   withInput,
-} from "./api/clients/client.ts";
-export { type Command, type CommandStep, commands } from "./api/clients/commands.ts";
+} from "./programs/clients/client.ts";
+export { type Command, type CommandStep, commands } from "./programs/clients/commands.ts";
 // What clients have asked, and what they were told.
 export {
   type AnswerOf,
@@ -48,7 +48,7 @@ export {
   watchHistory,
 } from "./api/clients/history.ts";
 export type { Requests } from "./api/clients/workload.ts";
-export type { DeploymentOptions, SetupProgram } from "./api/deployment/options.ts";
+export type { DeploymentOptions, SetupProgram } from "./programs/deployment/options.ts";
 // A simulation: a machine, a program or a cluster, and its properties.
 export {
   always,
@@ -66,7 +66,7 @@ export {
   type SimulationSuite,
   simulate,
   sometimes,
-} from "./api/index.ts";
+} from "./entries/api.ts";
 // Ready properties, and what the option `raft` reads.
 export {
   atMostOnce,
@@ -85,14 +85,14 @@ export {
   replicasConverge,
   type StatusReader,
 } from "./api/invariants/index.ts";
-export type { ProgramSettings } from "./api/program-settings.ts";
+export type { ProgramSettings } from "./programs/program-settings.ts";
 // Models for `linearizable`.
-export { type KvOp, kvModel } from "./checkers/models/kv.ts";
-export { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./checkers/models/register.ts";
+export { type KvOp, kvModel } from "./engine/checkers/models/kv.ts";
+export { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./engine/checkers/models/register.ts";
 // A property with a monitor of its own.
-export type { Evidence, Monitor, MonitorContext, Property } from "./checkers/property.ts";
+export type { Evidence, Monitor, MonitorContext, Property } from "./engine/checkers/property.ts";
 // A suite: scenarios, how they are generated, and how they are run.
-export { type Arbitrary, fc } from "./harness/fast-check.ts";
+export { type Arbitrary, fc } from "./engine/harness/fast-check.ts";
 export {
   type RunOptions,
   type RunResult,
@@ -100,8 +100,8 @@ export {
   runScenario,
   type Verdict,
   type Violation,
-} from "./harness/run.ts";
-export { type Operation, type Scenario, scenarioFields } from "./harness/scenario.ts";
+} from "./engine/harness/run.ts";
+export { type Operation, type Scenario, scenarioFields } from "./engine/harness/scenario.ts";
 export {
   integer,
   Milliseconds,
@@ -110,17 +110,17 @@ export {
   type ValidationError,
   validate,
   withDefault,
-} from "./harness/schema.ts";
-export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./harness/suite.ts";
-export type { HttpHeaders, HttpResponse } from "./sandbox/node/http.ts";
-export type { HttpAnswer, HttpRequest, ProgramTypes } from "./sandbox/node/machine.ts";
+} from "./engine/harness/schema.ts";
+export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./engine/harness/suite.ts";
+export type { HttpHeaders, HttpResponse } from "./programs/sandbox/node/http.ts";
+export type { HttpAnswer, HttpRequest, ProgramTypes } from "./programs/sandbox/node/machine.ts";
 // Databases for programs.
-export { type PostgresOptions, postgres } from "./sandbox/postgres/index.ts";
-export { type RedisOptions, redis } from "./sandbox/redis/index.ts";
+export { type PostgresOptions, postgres } from "./programs/sandbox/postgres/index.ts";
+export { type RedisOptions, redis } from "./programs/sandbox/redis/index.ts";
 // The simulated world.
-export { hashText } from "./simulator/hash.ts";
-export type { Observer, ProcessSpec, ProcessView, System } from "./simulator/system.ts";
-export { World } from "./simulator/world.ts";
+export { hashText } from "./engine/simulator/hash.ts";
+export type { Observer, ProcessSpec, ProcessView, System } from "./engine/simulator/system.ts";
+export { World } from "./engine/simulator/world.ts";
 // Names of earlier releases.
 export type {
   ConditionResult as Answer,

@@ -1,19 +1,19 @@
 import { fc, test as property } from "@fast-check/vitest";
 import { expect } from "vitest";
-import type { Call, LinearizabilityVerdict, SequentialModel } from "../src/checkers/history.ts";
-import { INLINE_BITS } from "../src/checkers/linearizability/bit-sets.ts";
-import { indexPartition } from "../src/checkers/linearizability/indexed-partition.ts";
-import { MemoryBudget } from "../src/checkers/linearizability/memory.ts";
-import { LinearizabilitySearch, type SearchOptions } from "../src/checkers/linearizability/search.ts";
-import { partitionEvents } from "../src/checkers/linearizability/timeline.ts";
-import { checkLinearizability } from "../src/checkers/linearizability.ts";
-import { type KvOp, type KvState, kvModel } from "../src/checkers/models/kv.ts";
+import type { Call, LinearizabilityVerdict, SequentialModel } from "../src/engine/checkers/history.ts";
+import { INLINE_BITS } from "../src/engine/checkers/linearizability/bit-sets.ts";
+import { indexPartition } from "../src/engine/checkers/linearizability/indexed-partition.ts";
+import { MemoryBudget } from "../src/engine/checkers/linearizability/memory.ts";
+import { LinearizabilitySearch, type SearchOptions } from "../src/engine/checkers/linearizability/search.ts";
+import { partitionEvents } from "../src/engine/checkers/linearizability/timeline.ts";
+import { checkLinearizability } from "../src/engine/checkers/linearizability.ts";
+import { type KvOp, type KvState, kvModel } from "../src/engine/checkers/models/kv.ts";
 import {
   type CasRegisterOp,
   casRegisterModel,
   type RegisterOp,
   registerModel,
-} from "../src/checkers/models/register.ts";
+} from "../src/engine/checkers/models/register.ts";
 
 /** The definition, tried out: every order that respects time, but for configurations that were tried already. */
 function linearizable<State, Op>(model: SequentialModel<State, Op>, calls: readonly Call<Op>[]): boolean {

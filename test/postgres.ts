@@ -1,6 +1,6 @@
-import { firstUnsupportedCallOrStall, isProgramConfig } from "../src/sandbox/node/machine.ts";
-import { findInstallation } from "../src/sandbox/postgres/native/binaries.ts";
-import type { Service } from "../src/sandbox/service.ts";
+import { firstUnsupportedCallOrStall, isProgramConfig } from "../src/programs/sandbox/node/machine.ts";
+import { findInstallation } from "../src/programs/sandbox/postgres/native/binaries.ts";
+import type { Service } from "../src/programs/sandbox/service.ts";
 import { startBeside } from "./services.ts";
 
 export const hasPostgres = findInstallation() !== null;

@@ -1,6 +1,6 @@
-import type { FileCoverage } from "../src/harness/code-coverage.ts";
-import type { CampaignResult, SuiteResult } from "../src/harness/result.ts";
-import { SAMPLE_HOLDS } from "../src/reporters/sample.ts";
+import type { FileCoverage } from "../src/engine/harness/code-coverage.ts";
+import type { CampaignResult, SuiteResult } from "../src/engine/harness/result.ts";
+import { SAMPLE_HOLDS } from "../src/engine/reporters/sample.ts";
 
 /** For tests: a suite of 1,000 runs that holds and has covered nothing, with some changes. */
 export function sampleSuite(changes: Partial<SuiteResult> = {}): SuiteResult {

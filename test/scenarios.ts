@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { obstacleOf, runScenario } from "../src/harness/run.ts";
-import type { AnySuite } from "../src/harness/suite.ts";
-import { entryName, filesIn, mismatchOf } from "../src/loader/corpus.ts";
-import { type LoadedScenario, loadScenario, validateScenario } from "../src/loader/scenarios.ts";
+import { obstacleOf, runScenario } from "../src/engine/harness/run.ts";
+import type { AnySuite } from "../src/engine/harness/suite.ts";
+import { entryName, filesIn, mismatchOf } from "../src/runner/loader/corpus.ts";
+import { type LoadedScenario, loadScenario, validateScenario } from "../src/runner/loader/scenarios.ts";
 
 /**
  * Tests the named scenarios of a suite, and its example in scenarios/README.md.

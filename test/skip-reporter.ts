@@ -1,7 +1,7 @@
 /** Ends the output of vitest with the skipped tests and the reasons. */
 import process from "node:process";
 import type { Reporter, TestModule, TestRunEndReason, Vitest } from "vitest/node";
-import { pluralize } from "../src/narration/numbers.ts";
+import { pluralize } from "../src/engine/narration/numbers.ts";
 import { NO_DATA } from "./data-folder.ts";
 
 /** The reason of a test that was skipped by `skipIf` or `.skip`, which take none. */

@@ -1,10 +1,10 @@
 /** Generated histories of transactions, and a checker by brute force to compare with. */
 
-import { READING_OPTIONS, readCalls } from "../src/checkers/formats/source.ts";
-import { TransactionCalls } from "../src/checkers/formats/transactions.ts";
-import type { IsolationLevel } from "../src/checkers/transactions/levels.ts";
-import type { TransactionLog } from "../src/checkers/transactions/log.ts";
-import { randomInt, randomUniform, streamKey } from "../src/simulator/random.ts";
+import { READING_OPTIONS, readCalls } from "../src/engine/checkers/formats/source.ts";
+import { TransactionCalls } from "../src/engine/checkers/formats/transactions.ts";
+import type { IsolationLevel } from "../src/engine/checkers/transactions/levels.ts";
+import type { TransactionLog } from "../src/engine/checkers/transactions/log.ts";
+import { randomInt, randomUniform, streamKey } from "../src/engine/simulator/random.ts";
 
 /** A write of one value, or a read. A register that is read gives a list of at most one value. */
 export type TestOperation =

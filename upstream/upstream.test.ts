@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import type { StoreWorldTypes } from "../models/client/types.ts";
-import type { Property } from "../src/checkers/property.ts";
-import { runScenario } from "../src/harness/run.ts";
-import type { AnySuite } from "../src/harness/suite.ts";
-import { loadScenario } from "../src/loader/scenarios.ts";
-import { SUITES } from "../src/suites/index.ts";
+import type { Property } from "../src/engine/checkers/property.ts";
+import { runScenario } from "../src/engine/harness/run.ts";
+import type { AnySuite } from "../src/engine/harness/suite.ts";
+import { loadScenario } from "../src/runner/loader/scenarios.ts";
+import { SUITES } from "../src/entries/built-in-suites.ts";
 import { type Asked, followModel, withoutZeros } from "./model.ts";
 import { PARTS } from "./parts.ts";
 import { resultsOf, storedTranscript } from "./stored.ts";

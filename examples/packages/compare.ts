@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { runStandalone } from "../../src/sandbox/node/standalone.ts";
+import { runStandalone } from "../../src/programs/sandbox/node/standalone.ts";
 
 const folder = fileURLToPath(new URL("./programs/", import.meta.url));
 const wanted = process.argv.slice(2);

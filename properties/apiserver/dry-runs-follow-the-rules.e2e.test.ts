@@ -9,7 +9,7 @@ import { createRequest, patchRequest } from "../../models/machinery/client/reque
 import { raftRules } from "../../models/raft/index.ts";
 import { storeMember } from "../../models/store/index.ts";
 import { testConfig } from "../../models/store/testing/cluster.ts";
-import { API_SERVER_WITH_CEL } from "../../src/cluster/system/api-server-machine.ts";
+import { API_SERVER_WITH_CEL } from "../../src/kubernetes/cluster/system/api-server-machine.ts";
 import { ClusterDrill } from "../cluster/testing.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
 import { KINDS, manifestsOfRules, patchesOf, resourceOfRules, subjectOf } from "./kinds/index.ts";

@@ -3,7 +3,7 @@ import type { Micros, ProcessId, RequestId } from "../../models/kernel/index.ts"
 import type { ApiRequest, ApiResponse, ResourceName, UserName } from "../../models/machinery/api.ts";
 import type { KubeObject, Uid } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterMessage, ClusterProcess } from "./cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "./ledger.ts";
 import { joinKey } from "./objects.ts";

@@ -1,8 +1,8 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { Input } from "../../models/kernel/index.ts";
 import type { MemberTypes } from "../../models/store/types.ts";
-import type { MonitorContext, Property } from "../../src/checkers/property.ts";
-import type { ProcessView } from "../../src/simulator/system.ts";
+import type { MonitorContext, Property } from "../../src/engine/checkers/property.ts";
+import type { ProcessView } from "../../src/engine/simulator/system.ts";
 
 /** A property of a cluster: its store, API servers, controllers and nodes. */
 export type ClusterProperty = Property<ClusterTypes>;

@@ -5,7 +5,7 @@ import type { ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { isGroup, RESOURCES, type ResourceInfo } from "../../models/machinery/resources.ts";
 import type { KeyValue, Revision, StoreState } from "../../models/store/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { type ClusterContext, isMember } from "./cluster-property.ts";
 import { controllerOf } from "./objects.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";

@@ -13,7 +13,7 @@ import type {
   StringMap,
   Uid,
 } from "../../models/machinery/kinds/index.ts";
-import { LruCache } from "../../src/simulator/lru-cache.ts";
+import { LruCache } from "../../src/engine/simulator/lru-cache.ts";
 
 /** The owner that controls an object, or undefined. */
 export function controllerOf({ metadata }: KubeObject): OwnerReference | undefined {

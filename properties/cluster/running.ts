@@ -1,7 +1,7 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { RuntimeContainer, RuntimeState } from "../../models/runtime/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterProcess } from "./cluster-property.ts";
 import { subMap } from "./ledger.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";

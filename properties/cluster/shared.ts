@@ -1,5 +1,5 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
-import * as shared from "../../src/checkers/shared-monitor.ts";
+import * as shared from "../../src/engine/checkers/shared-monitor.ts";
 import type { ClusterContext } from "./cluster-property.ts";
 
 /** {@link shared.sharedByRun}, for the monitors of a cluster. */

@@ -1,5 +1,5 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { type CallLedger, type CallListener, callLedgerOf } from "./calls.ts";
 import type { ClusterContext, ClusterProperty } from "./cluster-property.ts";
 import type { Change, ClusterLedger } from "./ledger.ts";

@@ -1,5 +1,5 @@
-import { isObject } from "../../src/checkers/plain-data.ts";
-import type { StateFormat } from "../../src/checkers/state-format.ts";
+import { isObject } from "../../src/engine/checkers/plain-data.ts";
+import type { StateFormat } from "../../src/engine/checkers/state-format.ts";
 
 export const CLUSTER_STATE: StateFormat = {
   owner: "a simulated Kubernetes cluster",

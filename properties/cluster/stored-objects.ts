@@ -1,7 +1,7 @@
 import { atRevision, decode, encode, withoutVersion } from "../../models/apiserver/storage/codec.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { KeyValue } from "../../models/store/types.ts";
-import { LruCache } from "../../src/simulator/lru-cache.ts";
+import { LruCache } from "../../src/engine/simulator/lru-cache.ts";
 
 /** A stored object without its version, and with the version that was asked for last. */
 interface Read {

@@ -7,7 +7,7 @@ import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../models/machinery/resources.ts";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import type { StoreState } from "../../models/store/types.ts";
-import type { Exemption, Monitor } from "../../src/checkers/property.ts";
+import type { Exemption, Monitor } from "../../src/engine/checkers/property.ts";
 import type {
   ClusterContext,
   ClusterInput,

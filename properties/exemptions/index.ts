@@ -12,7 +12,7 @@ import type {
   ReplicaSet,
   StatefulSet,
 } from "../../models/machinery/kinds/index.ts";
-import type { Exemption, Monitor } from "../../src/checkers/property.ts";
+import type { Exemption, Monitor } from "../../src/engine/checkers/property.ts";
 import { type CallLedger, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf, templateOf } from "../cluster/desired.ts";

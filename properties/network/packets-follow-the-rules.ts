@@ -2,7 +2,7 @@ import type { ClusterTypes } from "../../models/cluster/types.ts";
 import { type Micros, mapGet } from "../../models/kernel/index.ts";
 import type { NetworkMessage, Packet, Tuple } from "../../models/network/types.ts";
 import type { ProxyState } from "../../models/proxy/types.ts";
-import type { AuditedStep } from "../../src/checkers/step-audit.ts";
+import type { AuditedStep } from "../../src/engine/checkers/step-audit.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { endpointOf, hasTimedOut, keyOfFlow, nodesFor, rulesFor } from "./kernel.ts";
 import { auditSteps } from "./steps.ts";

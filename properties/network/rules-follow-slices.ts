@@ -2,7 +2,7 @@ import { type Micros, mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { EndpointSlice, Node, Service } from "../../models/machinery/kinds/index.ts";
 import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
-import type { Exemption } from "../../src/checkers/property.ts";
+import type { Exemption } from "../../src/engine/checkers/property.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
 import { serviceOfSlice } from "./slices.ts";

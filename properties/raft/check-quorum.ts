@@ -1,6 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { MemberId } from "../../models/raft/types.ts";
-import { firesEarly, memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { firesEarly, memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { inForce, isMember, isQuorum, isVoter } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { ACKNOWLEDGEMENTS, auditSteps, isOverdue, isTimer, type RaftStep } from "./steps.ts";

@@ -1,4 +1,4 @@
-import { firesEarly, memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { firesEarly, memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { describeConfiguration } from "./log.ts";
 import { inForce, inForceSince, isVoter } from "./quorum.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";

@@ -1,5 +1,5 @@
 import type { Index, MemberId } from "../../models/raft/types.ts";
-import { memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { lastIndex } from "./log.ts";
 import { inForce } from "./quorum.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";

@@ -1,4 +1,4 @@
-import { firesEarly, memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { firesEarly, memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { inForce } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, isTimer } from "./steps.ts";

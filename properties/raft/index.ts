@@ -1,4 +1,4 @@
-import { reading } from "../../src/checkers/state-format.ts";
+import { reading } from "../../src/engine/checkers/state-format.ts";
 import { acknowledgedEntriesStay } from "./acknowledged-entries-stay.ts";
 import { appendsAreAnswered } from "./appends-are-answered.ts";
 import { campaignsFollowVotes } from "./campaigns-follow-votes.ts";

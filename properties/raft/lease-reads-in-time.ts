@@ -1,6 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { MemberId } from "../../models/raft/types.ts";
-import { memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { inForce, isQuorum } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, hasCommittedInTerm, type RaftStep, responseKind, sentTo } from "./steps.ts";

@@ -1,6 +1,6 @@
 import type { RaftState, RaftTypes } from "../../models/raft/types.ts";
-import type { MonitorContext, Property } from "../../src/checkers/property.ts";
-import type { ProcessView } from "../../src/simulator/system.ts";
+import type { MonitorContext, Property } from "../../src/engine/checkers/property.ts";
+import type { ProcessView } from "../../src/engine/simulator/system.ts";
 
 /** A property of a Raft cluster with any application. */
 export type RaftProperty = Property<RaftTypes<unknown>>;

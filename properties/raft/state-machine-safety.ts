@@ -1,6 +1,6 @@
 import type { Entry, Index, RaftTypes } from "../../models/raft/types.ts";
-import { samePlainData } from "../../src/checkers/plain-data.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import { samePlainData } from "../../src/engine/checkers/plain-data.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { IndexWindow } from "./index-window.ts";
 import { describeEntry, entryAt, sameEntry } from "./log.ts";
 import type { Member, MemberState, RaftContext, RaftProperty } from "./raft-property.ts";

@@ -9,7 +9,7 @@ import type {
   RaftTypes,
   Term,
 } from "../../models/raft/types.ts";
-import { type AuditedStep, stepAuditor } from "../../src/checkers/step-audit.ts";
+import { type AuditedStep, stepAuditor } from "../../src/engine/checkers/step-audit.ts";
 import { lastIndex, termAt } from "./log.ts";
 import type { MemberState } from "./raft-property.ts";
 

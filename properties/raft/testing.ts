@@ -14,7 +14,7 @@ import type {
   RaftTypes,
   Snapshot,
 } from "../../models/raft/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };

@@ -4,7 +4,7 @@ import { type Micros, mapEntries, mapHas, type ProcessId } from "../../models/ke
 import type { KubeObject, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { nodesOf, type Snapshot } from "../../models/scheduler/framework/snapshot.ts";
 import type { Decision, SchedulerState } from "../../models/scheduler/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";

@@ -9,7 +9,7 @@ import type {
 } from "../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { CSINode, VolumeAttachment } from "../../models/scheduler/framework/listers.ts";
-import type { Exemption } from "../../src/checkers/property.ts";
+import type { Exemption } from "../../src/engine/checkers/property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isTerminal, selects } from "../cluster/objects.ts";
 import { diskRefusals, hasRestrictions } from "./naive/disks.ts";

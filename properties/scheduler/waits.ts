@@ -3,7 +3,7 @@ import type { ClusterTypes } from "../../models/cluster/types.ts";
 import { type Micros, mapEntries, mapHas, type ProcessId } from "../../models/kernel/index.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { SchedulerState } from "../../models/scheduler/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { subMap } from "../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";

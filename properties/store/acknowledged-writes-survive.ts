@@ -1,7 +1,7 @@
 import { mapGet } from "../../models/kernel/index.ts";
 import type { Key, PutRequest, Revision, StoreResponse } from "../../models/store/types.ts";
-import type { RecordedCall } from "../../src/checkers/history-recorder.ts";
-import { isReadRequest, type StoreModelRequest, type StoreOp } from "../../src/checkers/models/store.ts";
+import type { RecordedCall } from "../../src/engine/checkers/history-recorder.ts";
+import { isReadRequest, type StoreModelRequest, type StoreOp } from "../../src/engine/checkers/models/store.ts";
 import { holds } from "../raft/log.ts";
 import { describeRequest } from "./calls.ts";
 import { finalContent, liveVersion } from "./content.ts";

@@ -1,5 +1,5 @@
 import type { RequestId } from "../../models/kernel/index.ts";
-import { combineMonitors } from "../../src/checkers/shared-monitor.ts";
+import { combineMonitors } from "../../src/engine/checkers/shared-monitor.ts";
 import { auditMembers, isTimer, type MemberStep } from "./steps.ts";
 import { isMember, type StoreProperty } from "./store-property.ts";
 

@@ -1,5 +1,5 @@
 import type { ErrorCode, StoreRequest } from "../../models/store/types.ts";
-import { isReadRequest } from "../../src/checkers/models/store.ts";
+import { isReadRequest } from "../../src/engine/checkers/models/store.ts";
 import { isBusy } from "../raft/steps.ts";
 import { isSerializable } from "./calls.ts";
 import { answerTo, auditMembers, callOf, type MemberStep } from "./steps.ts";

@@ -1,5 +1,5 @@
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
-import { memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { auditMembers, callOf, isTimer, type MemberStep } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 

@@ -1,6 +1,6 @@
 import type { Session } from "../../models/client/types.ts";
 import type { Micros } from "../../models/kernel/index.ts";
-import { firesEarly } from "../../src/checkers/step-audit.ts";
+import { firesEarly } from "../../src/engine/checkers/step-audit.ts";
 import type { ClientState, StoreInput, StoreProperty } from "./store-property.ts";
 
 /** This judges plain calls, whose outcome no recipe interprets. A call with an `endpoint` goes to no other member. */

@@ -1,6 +1,6 @@
 import { JSON_COMMANDS } from "../../models/store/index.ts";
 import type { Command, CommandText } from "../../models/store/types.ts";
-import { LruCache } from "../../src/simulator/lru-cache.ts";
+import { LruCache } from "../../src/engine/simulator/lru-cache.ts";
 
 /** Enough for all commands that members of one cluster have not applied yet. */
 const commands = new LruCache<Command>(1024);

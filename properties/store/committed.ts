@@ -1,6 +1,6 @@
 import { at } from "../../models/kernel/index.ts";
 import type { Revision, StoreState } from "../../models/store/types.ts";
-import { CommittedEvents } from "../../src/checkers/committed-events.ts";
+import { CommittedEvents } from "../../src/engine/checkers/committed-events.ts";
 import { sharedByRun } from "./shared.ts";
 
 /** The committed history of a run, taken from the first member that applies each command. */

@@ -1,4 +1,4 @@
-import { reading } from "../../src/checkers/state-format.ts";
+import { reading } from "../../src/engine/checkers/state-format.ts";
 import { accountsBalance } from "./accounts-balance.ts";
 import { acknowledgedWritesSurvive } from "./acknowledged-writes-survive.ts";
 import { answersReachTheirCallers } from "./answers-reach-their-callers.ts";

@@ -1,9 +1,9 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { Revision } from "../../models/store/types.ts";
-import type { Call, SearchBounds } from "../../src/checkers/history.ts";
-import type { RecordedCall } from "../../src/checkers/history-recorder.ts";
-import { checkLinearizability } from "../../src/checkers/linearizability.ts";
-import { isReadRequest, type StoreOp, storeModel } from "../../src/checkers/models/store.ts";
+import type { Call, SearchBounds } from "../../src/engine/checkers/history.ts";
+import type { RecordedCall } from "../../src/engine/checkers/history-recorder.ts";
+import { checkLinearizability } from "../../src/engine/checkers/linearizability.ts";
+import { isReadRequest, type StoreOp, storeModel } from "../../src/engine/checkers/models/store.ts";
 import { describeRequest, isSerializable } from "./calls.ts";
 import { type StoreLedger, storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";

@@ -1,7 +1,7 @@
 import type { ClientRequest } from "../../models/client/types.ts";
 import { mapEach, type RequestId } from "../../models/kernel/index.ts";
 import type { Key, StoreState } from "../../models/store/types.ts";
-import { QueueChecker } from "../../src/checkers/queue.ts";
+import { QueueChecker } from "../../src/engine/checkers/queue.ts";
 import { finalContent, liveVersion } from "./content.ts";
 import { storeLedgerOf } from "./ledger.ts";
 import { OtherWrites, under } from "./other-writes.ts";

@@ -1,6 +1,6 @@
 import type { RequestId } from "../../models/kernel/index.ts";
-import type { RecordedCall } from "../../src/checkers/history-recorder.ts";
-import type { StoreOp } from "../../src/checkers/models/store.ts";
+import type { RecordedCall } from "../../src/engine/checkers/history-recorder.ts";
+import type { StoreOp } from "../../src/engine/checkers/models/store.ts";
 import { describeRequest } from "./calls.ts";
 import { storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";

@@ -1,7 +1,7 @@
 import { emptyOrderedMap } from "../../models/kernel/index.ts";
 import type { Index } from "../../models/raft/types.ts";
 import type { KeyValue, Lease, StoreState } from "../../models/store/types.ts";
-import { samePlainData } from "../../src/checkers/plain-data.ts";
+import { samePlainData } from "../../src/engine/checkers/plain-data.ts";
 import { eachDifference } from "./content.ts";
 import { isMember, type Member, membersOf, type StoreContext, type StoreProperty } from "./store-property.ts";
 

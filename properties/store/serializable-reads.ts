@@ -1,4 +1,4 @@
-import { applyRequest, matchesResponse, stateAtRevision } from "../../src/checkers/models/store.ts";
+import { applyRequest, matchesResponse, stateAtRevision } from "../../src/engine/checkers/models/store.ts";
 import { describeRequest, isSerializable } from "./calls.ts";
 import { storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";

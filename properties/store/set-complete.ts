@@ -1,7 +1,7 @@
 import type { ClientRequest } from "../../models/client/types.ts";
 import { mapEach, type RequestId } from "../../models/kernel/index.ts";
 import type { Key, StoreState } from "../../models/store/types.ts";
-import { SetChecker } from "../../src/checkers/set.ts";
+import { SetChecker } from "../../src/engine/checkers/set.ts";
 import { finalContent, liveVersion } from "./content.ts";
 import { storeLedgerOf } from "./ledger.ts";
 import { OtherWrites, under } from "./other-writes.ts";

@@ -1,5 +1,5 @@
 import type { StoreWorldTypes } from "../../models/client/types.ts";
-import * as shared from "../../src/checkers/shared-monitor.ts";
+import * as shared from "../../src/engine/checkers/shared-monitor.ts";
 import type { StoreContext } from "./store-property.ts";
 
 /** {@link shared.sharedByRun}, for the monitors of a store. */

@@ -9,7 +9,7 @@ import type {
   WatchId,
   WatchResponse,
 } from "../../models/store/types.ts";
-import { type AuditedStep, type StepCheck, stepAuditor } from "../../src/checkers/step-audit.ts";
+import { type AuditedStep, type StepCheck, stepAuditor } from "../../src/engine/checkers/step-audit.ts";
 import type { MemberState, StoreContext } from "./store-property.ts";
 
 /** A step of a member, with its messages to clients and about leases. Only these never wait behind a later step. */

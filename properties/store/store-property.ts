@@ -2,8 +2,8 @@ import type { ClientTypes, StoreWorldTypes } from "../../models/client/types.ts"
 import type { Input } from "../../models/kernel/index.ts";
 import type { RaftMessage, RaftTypes } from "../../models/raft/types.ts";
 import type { MemberTypes, StoreMessage } from "../../models/store/types.ts";
-import type { Monitor, MonitorContext, Property } from "../../src/checkers/property.ts";
-import type { ProcessView } from "../../src/simulator/system.ts";
+import type { Monitor, MonitorContext, Property } from "../../src/engine/checkers/property.ts";
+import type { ProcessView } from "../../src/engine/simulator/system.ts";
 import type { Member as RaftMember, RaftProperty } from "../raft/raft-property.ts";
 
 /** A property of a store: of its members and its clients. */

@@ -24,8 +24,8 @@ import type {
   Watcher,
   WatchResponse,
 } from "../../models/store/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
-import type { ProcessView } from "../../src/simulator/system.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
+import type { ProcessView } from "../../src/engine/simulator/system.ts";
 import { configurationOf, logOf } from "../raft/testing.ts";
 import type { Client, ClientState, Member, MemberState, StoreInput, StoreProperty } from "./store-property.ts";
 

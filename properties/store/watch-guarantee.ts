@@ -1,4 +1,4 @@
-import type { WatchGuarantee } from "../../src/checkers/watch.ts";
+import type { WatchGuarantee } from "../../src/engine/checkers/watch.ts";
 import type { StoreProperty } from "./store-property.ts";
 import { watchLedgerOf } from "./watch-ledger.ts";
 

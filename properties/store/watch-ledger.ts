@@ -1,6 +1,6 @@
 import type { ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { Revision, WatchCreate, WatchId, WatchResponse } from "../../models/store/types.ts";
-import { WatchChecker, type WatchGuarantee } from "../../src/checkers/watch.ts";
+import { WatchChecker, type WatchGuarantee } from "../../src/engine/checkers/watch.ts";
 import { type CommittedHistory, committedHistoryOf } from "./committed.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";
 import {

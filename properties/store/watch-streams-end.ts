@@ -1,5 +1,5 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import { memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { auditMembers, isTimer, type MemberStep, unacknowledged, watcherOf, watchResponses } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 

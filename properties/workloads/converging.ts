@@ -9,7 +9,7 @@ import type {
   ReplicaSet,
   StatefulSet,
 } from "../../models/machinery/kinds/index.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";

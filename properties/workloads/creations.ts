@@ -2,7 +2,7 @@ import type { ClusterTypes } from "../../models/cluster/types.ts";
 import { type Micros, mapEach, mapGet, mapHas, type RequestId } from "../../models/kernel/index.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, OwnerReference, Pod, Uid } from "../../models/machinery/kinds/index.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { callLedgerOf, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
 import { apiOf, cachedObject, startOf } from "../cluster/informers.ts";

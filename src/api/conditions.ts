@@ -1,6 +1,6 @@
 /** Calls the conditions of users, and tells their answers, their failed assertions and their mistakes apart. */
-import { ConditionError } from "../harness/condition-error.ts";
-import { truncate, withoutColors } from "../narration/text.ts";
+import { ConditionError } from "../engine/harness/condition-error.ts";
+import { truncate, withoutColors } from "../engine/narration/text.ts";
 
 const SYNCHRONOUS = "a condition must answer at once, because the simulation stands still while it runs";
 const MESSAGE_LENGTH_MAX = 500;

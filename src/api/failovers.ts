@@ -1,5 +1,5 @@
-import { type Arbitrary, fc } from "../harness/fast-check.ts";
-import type { Fault } from "../simulator/faults.ts";
+import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import type { Fault } from "../engine/simulator/faults.ts";
 
 /** The kinds of fault after which the others must replace a process. */
 const KINDS = ["partition", "pause", "kill", "crash"] as const;

@@ -1,16 +1,16 @@
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
-import { SystemSchema } from "../cluster/scenario/schema.ts";
-import { Milliseconds, renderPath, validate } from "../harness/schema.ts";
-import { printable } from "../narration/text.ts";
-import type { GoOptions } from "../sandbox/go/build/index.ts";
-import type { Service } from "../sandbox/service.ts";
-import { FAULT_KINDS } from "../simulator/faults.ts";
+import { SystemSchema } from "../kubernetes/cluster/scenario/schema.ts";
+import { Milliseconds, renderPath, validate } from "../engine/harness/schema.ts";
+import { printable } from "../engine/narration/text.ts";
+import type { GoOptions } from "../programs/sandbox/go/build/index.ts";
+import type { Service } from "../programs/sandbox/service.ts";
+import { FAULT_KINDS } from "../engine/simulator/faults.ts";
 import { isArbitrary } from "./clients/generated.ts";
-import type { ClusterSimulation } from "./cluster/suite.ts";
-import type { SetupProgram } from "./deployment/options.ts";
+import type { ClusterSimulation } from "../kubernetes/operators/cluster/suite.ts";
+import type { SetupProgram } from "../programs/deployment/options.ts";
 import { isRaftOption, RAFT_OPTION_FORMS } from "./invariants/raft/status.ts";
-import type { ProgramSimulation } from "./program.ts";
+import type { ProgramSimulation } from "../programs/program.ts";
 import type { Simulation } from "./simulate.ts";
 
 type Options = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
-import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
-import type { ProcessView } from "../simulator/system.ts";
+import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
 import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 

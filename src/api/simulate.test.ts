@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/machine.ts";
 import { suite } from "../../examples/two-phase-commit/simulation.ts";
 import { contractBreach } from "../../models/kernel/index.ts";
-import { runBatch, runNumbersOf } from "../harness/campaign.ts";
-import { always, simulate } from "./index.ts";
+import { runBatch, runNumbersOf } from "../engine/harness/campaign.ts";
+import { always, simulate } from "../entries/api.ts";
 import { takeSimulations } from "./registry.ts";
 
 const planOf = (runs: number, { name, profiles }: Pick<typeof suite, "name" | "profiles"> = suite) => ({

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../test/cli.ts";
-import type { CheckResult } from "../tools/outages/index.ts";
+import type { CheckResult } from "../kubernetes/check/index.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -1,5 +1,5 @@
-import { isConditionError } from "../harness/condition-error.ts";
-import type { CampaignResult } from "../harness/result.ts";
+import { isConditionError } from "../engine/harness/condition-error.ts";
+import type { CampaignResult } from "../engine/harness/result.ts";
 
 /** The exit status, with the same meaning for every command. */
 export const EXIT = {

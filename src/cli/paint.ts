@@ -1,6 +1,6 @@
 import process from "node:process";
 import { styleText } from "node:util";
-import { type Colors, NO_COLORS } from "../reporters/text.ts";
+import { type Colors, NO_COLORS } from "../engine/reporters/text.ts";
 
 /** Colours, if the stream is a terminal and NO_COLOR is not set. */
 export function colorsFor(stream: { readonly isTTY?: boolean }): Colors {

@@ -5,11 +5,11 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, QUIET } from "../../test/browser.ts";
 import { inProcess } from "../../test/cli.ts";
-import { runScenario } from "../harness/run.ts";
-import { loadScenario } from "../loader/scenarios.ts";
+import { runScenario } from "../engine/harness/run.ts";
+import { loadScenario } from "../runner/loader/scenarios.ts";
 import { renderPlayPage } from "../runner/pages/html.ts";
-import { SUITES } from "../suites/index.ts";
-import { networkSuite } from "../suites/network/suite.ts";
+import { SUITES } from "../entries/built-in-suites.ts";
+import { networkSuite } from "../kubernetes/suites/network/suite.ts";
 
 const HOSTILE = `</script><img src=x onerror="window.broken = true">`;
 

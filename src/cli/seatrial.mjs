@@ -10,9 +10,9 @@ if (major < 20 || (major === 20 && minor < 19)) {
 }
 // Newer versions of Node.js start faster from their cache of compiled code.
 /** @type {{ enableCompileCache?: () => void }} */ (module).enableCompileCache?.();
-const { acceptOwnSources, isCheckout } = await import("../loader/hooks/typescript.mjs");
+const { acceptOwnSources, isCheckout } = await import("../runner/loader/hooks/typescript.mjs");
 if (isCheckout) {
-  await import("../loader/hooks/packages.mjs");
+  await import("../runner/loader/hooks/packages.mjs");
   acceptOwnSources();
 }
 const { main } = await import(isCheckout ? "./main.ts" : "../../dist/src/cli/main.js");

@@ -5,9 +5,9 @@ import * as https from "node:https";
 import * as k8s from "@kubernetes/client-node";
 import { afterAll, expect, test, vi } from "vitest";
 import { Reports, seatrial } from "../../test/cli.ts";
-import { Credentials } from "../tools/serve/server/authentication.ts";
-import { assertOwnKubeconfig } from "../tools/serve/server/kubeconfig.ts";
-import { LocalServer } from "../tools/serve/server/server.ts";
+import { Credentials } from "../kubernetes/serve/server/authentication.ts";
+import { assertOwnKubeconfig } from "../kubernetes/serve/server/kubeconfig.ts";
+import { LocalServer } from "../kubernetes/serve/server/server.ts";
 
 const reports = new Reports();
 const kubeconfig = reports.at("kubeconfig");

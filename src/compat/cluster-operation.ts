@@ -1,7 +1,7 @@
-import type { ClusterOperation } from "../cluster/scenario/operations.ts";
-import { type Arbitrary, fc } from "../harness/fast-check.ts";
-import { session } from "../suites/kubernetes/episode.ts";
-import { type OperationContext, type OperationKind, untimedOperation } from "../suites/kubernetes/operations.ts";
+import type { ClusterOperation } from "../kubernetes/cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { session } from "../kubernetes/suites/shared/episode.ts";
+import { type OperationContext, type OperationKind, untimedOperation } from "../kubernetes/suites/shared/operations.ts";
 
 /** Generates an operation of one of these kinds; null if the run has no object for it. */
 export function clusterOperation(

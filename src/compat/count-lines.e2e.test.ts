@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterAll, expect, test } from "vitest";
-import { simulate } from "../api/index.ts";
-import { BatchCollector, runBatch, runNumbersOf } from "../harness/campaign.ts";
-import type { FileCoverage } from "../harness/code-coverage.ts";
-import type { CampaignResult } from "../harness/result.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
+import { simulate } from "../entries/api.ts";
+import { BatchCollector, runBatch, runNumbersOf } from "../engine/harness/campaign.ts";
+import type { FileCoverage } from "../engine/harness/code-coverage.ts";
+import type { CampaignResult } from "../engine/harness/result.ts";
+import { PROJECT_ROOT } from "../runner/loader/project.ts";
 import { countLines } from "./count-lines.ts";
 
 const FILES = {
@@ -70,7 +70,7 @@ import { definition } from "./definition.ts";
 
 simulate("service", definition);
 `,
-  "service.test.ts": `import { simulate } from "${PROJECT_ROOT}/src/runner/vitest.ts";
+  "service.test.ts": `import { simulate } from "${PROJECT_ROOT}/src/entries/vitest.ts";
 import { definition } from "./definition.ts";
 
 simulate("service", definition, { runs: 3 });

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
-import { UsageError } from "../loader/usage-error.ts";
+import { UsageError } from "../runner/loader/usage-error.ts";
 
 /**
  * Lets all worker threads that start from now on count which lines run.

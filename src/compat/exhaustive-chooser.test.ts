@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { ChosenAgenda } from "../simulator/chooser.ts";
-import type { WorldEvent } from "../simulator/process.ts";
-import { putSync, runToys, send, type ToyTypes } from "../simulator/testing.ts";
+import { ChosenAgenda } from "../engine/simulator/chooser.ts";
+import type { WorldEvent } from "../engine/simulator/process.ts";
+import { putSync, runToys, send, type ToyTypes } from "../engine/simulator/testing.ts";
 import { ExhaustiveChooser } from "./exhaustive-chooser.ts";
 
 /** The order in which a chooser takes three lanes of two items each. */

@@ -1,4 +1,4 @@
-import { ChoiceError, type Chooser } from "../simulator/chooser.ts";
+import { ChoiceError, type Chooser } from "../engine/simulator/chooser.ts";
 
 /**
  * Tries every order of choices, depth first, one run after the other. Call `next` between two runs; it returns false

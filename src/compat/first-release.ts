@@ -3,8 +3,8 @@ import type { RangeChange } from "../../models/apiserver/allocation/index.ts";
 import type { Stage } from "../../models/apiserver/types.ts";
 import type { ApiResponse } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
-import type { Link } from "../simulator/link.ts";
-import type { TraceLine } from "../simulator/trace.ts";
+import type { Link } from "../engine/simulator/link.ts";
+import type { TraceLine } from "../engine/simulator/trace.ts";
 
 /** The first event whose hash differs from the recorded one, or null if none does. */
 export function firstChangedEvent(recorded: string, lines: readonly TraceLine[]): TraceLine | null {

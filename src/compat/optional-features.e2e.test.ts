@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
-import { sampleArbitrary } from "../harness/fast-check.ts";
-import { controlPlaneSuite } from "../suites/control-plane/suite.ts";
-import { clusterScenario } from "../suites/kubernetes/scenario.ts";
+import { sampleArbitrary } from "../engine/harness/fast-check.ts";
+import { controlPlaneSuite } from "../kubernetes/suites/control-plane/suite.ts";
+import { clusterScenario } from "../kubernetes/suites/shared/scenario.ts";
 import { withOptionalFeatures } from "./optional-features.ts";
 
 const profile = controlPlaneSuite.profiles.quick!;

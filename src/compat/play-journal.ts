@@ -1,7 +1,7 @@
-import type { KubectlCommand } from "../cluster/system/requests.ts";
-import type { Fault } from "../simulator/faults.ts";
-import { describeIncident, type Incident, incidentText } from "../web/play/incidents.ts";
-import type { InitialScenario } from "../web/play/protocol.ts";
+import type { KubectlCommand } from "../kubernetes/cluster/system/requests.ts";
+import type { Fault } from "../engine/simulator/faults.ts";
+import { describeIncident, type Incident, incidentText } from "../kubernetes/play/incidents.ts";
+import type { InitialScenario } from "../kubernetes/play/protocol.ts";
 
 /** @deprecated Use `Cluster.inject`. */
 export function incidentToFault(incident: Incident, atMs: number, durationMs: number): Fault {

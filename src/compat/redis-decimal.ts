@@ -1,4 +1,4 @@
-import { formatDouble } from "../sandbox/redis/reply.ts";
+import { formatDouble } from "../programs/sandbox/redis/reply.ts";
 
 /** Without an exponent, and without the digits in which binary numbers are not exact. */
 export function formatDecimal(value: number): string {

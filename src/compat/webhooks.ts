@@ -10,10 +10,10 @@ import {
 } from "../../models/apiserver/admission/dynamic/types.ts";
 import type { AdmissionContext } from "../../models/apiserver/strategy.ts";
 import type { Json } from "../../models/machinery/kinds/index.ts";
-import { compile } from "../cluster/cel/language/program.ts";
-import { DYN } from "../cluster/cel/language/types.ts";
-import { fromJson } from "../cluster/cel/language/values.ts";
-import { environmentWith } from "../cluster/cel/library/environment.ts";
+import { compile } from "../kubernetes/cluster/cel/language/program.ts";
+import { DYN } from "../kubernetes/cluster/cel/language/types.ts";
+import { fromJson } from "../kubernetes/cluster/cel/language/values.ts";
+import { environmentWith } from "../kubernetes/cluster/cel/library/environment.ts";
 
 type Variables = Readonly<Record<string, Json>>;
 

@@ -5,18 +5,18 @@ export type { ClusterTypes } from "../../models/cluster/types.ts";
 export type { ClusterContext, ClusterProperty } from "../../properties/cluster/cluster-property.ts";
 export { type ClusterLedger, clusterLedgerOf } from "../../properties/cluster/ledger.ts";
 // Running and shrinking without the command line.
-export { sampleArbitrary } from "../harness/fast-check.ts";
-export { phasesSchema } from "../harness/scenario.ts";
-export { type ShrinkResult, shrink } from "../harness/shrink.ts";
+export { sampleArbitrary } from "../engine/harness/fast-check.ts";
+export { phasesSchema } from "../engine/harness/scenario.ts";
+export { type ShrinkResult, shrink } from "../engine/harness/shrink.ts";
 // Narration of runs.
-export { type NarratedLine, type Narrator, WEIGHT } from "../narration/narrator.ts";
+export { type NarratedLine, type Narrator, WEIGHT } from "../engine/narration/narrator.ts";
 // Faults.
-export { FAULT_KINDS, type Fault, FaultSchema } from "../simulator/fault-kinds.ts";
-export type { TraceEntry } from "../simulator/trace.ts";
+export { FAULT_KINDS, type Fault, FaultSchema } from "../engine/simulator/fault-kinds.ts";
+export type { TraceEntry } from "../engine/simulator/trace.ts";
 // The built-in suites.
-export { controlPlaneSuite } from "../suites/control-plane/suite.ts";
-export { networkSuite } from "../suites/network/suite.ts";
-export { raftSuite } from "../suites/raft/suite.ts";
-export { schedulerSuite } from "../suites/scheduler/suite.ts";
-export { COMMON_FAULTS, type FaultContext, faultArbitrary } from "../suites/shared/fault-arbitrary.ts";
-export { storeSuite } from "../suites/store/suite.ts";
+export { controlPlaneSuite } from "../kubernetes/suites/control-plane/suite.ts";
+export { networkSuite } from "../kubernetes/suites/network/suite.ts";
+export { raftSuite } from "../raft/suites/raft/suite.ts";
+export { schedulerSuite } from "../kubernetes/suites/scheduler/suite.ts";
+export { COMMON_FAULTS, type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
+export { storeSuite } from "../raft/suites/store/suite.ts";

@@ -1,7 +1,7 @@
-import type { AnySuite } from "../harness/suite.ts";
-import { entryName, namedScenarios } from "../loader/corpus.ts";
-import { loadSuites, pickSuites } from "../loader/suites.ts";
-import { FAULT_KINDS } from "../simulator/faults.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import { entryName, namedScenarios } from "./loader/corpus.ts";
+import { loadSuites, pickSuites } from "./loader/suites.ts";
+import { FAULT_KINDS } from "../engine/simulator/faults.ts";
 import { loadCatalogue } from "./bugs/catalogue.ts";
 import { loadFindings } from "./bugs/known-findings.ts";
 

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers";
-import type { AnySuite } from "../harness/suite.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
 
 /** Does work that generates or runs scenarios of some suites, in a place where their async clients can run. */
 export async function outsidePromiseJobs<T>(

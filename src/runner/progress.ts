@@ -1,9 +1,9 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
-import type { BatchCollector } from "../harness/campaign.ts";
-import { formatCount, pluralize } from "../narration/numbers.ts";
-import { printable, truncate } from "../narration/text.ts";
-import { formatSeconds, shortNumber } from "../reporters/format.ts";
+import type { BatchCollector } from "../engine/harness/campaign.ts";
+import { formatCount, pluralize } from "../engine/narration/numbers.ts";
+import { printable, truncate } from "../engine/narration/text.ts";
+import { formatSeconds, shortNumber } from "../engine/reporters/format.ts";
 
 export interface ProgressState {
   readonly done: number;

@@ -3,8 +3,8 @@ import process from "node:process";
 import { expect, onTestFinished, test } from "vitest";
 import { FIXTURES, inProcess, Reports } from "../../test/cli.ts";
 import { SUITES } from "../../test/fixtures/verdicts.ts";
-import type { CampaignResult } from "../harness/result.ts";
-import { suiteNamed } from "../loader/suites.ts";
+import type { CampaignResult } from "../engine/harness/result.ts";
+import { suiteNamed } from "./loader/suites.ts";
 import { assertHolds, runTest } from "./test-run.ts";
 
 /** The part of a result that depends neither on the clock nor on the directory of the reports. */

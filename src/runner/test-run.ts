@@ -1,13 +1,13 @@
 /** The campaign of a test. It runs in the test's thread, because a suite that a test file defines lives there. */
 import { join } from "node:path";
-import type { CampaignResult } from "../harness/result.ts";
-import type { AnySuite } from "../harness/suite.ts";
-import { caveatsOf } from "../harness/verdict.ts";
-import { namedScenarios, savedFailures } from "../loader/corpus.ts";
-import type { LoadedScenario } from "../loader/scenarios.ts";
-import { warn } from "../loader/writing.ts";
-import { printable } from "../narration/text.ts";
-import { NO_COLORS, renderText } from "../reporters/text.ts";
+import type { CampaignResult } from "../engine/harness/result.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import { caveatsOf } from "../engine/harness/verdict.ts";
+import { namedScenarios, savedFailures } from "./loader/corpus.ts";
+import type { LoadedScenario } from "./loader/scenarios.ts";
+import { warn } from "./loader/writing.ts";
+import { printable } from "../engine/narration/text.ts";
+import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
 import { localBackend } from "./campaign/batches.ts";
 import { runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import { OutputFiles } from "./failure-files.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { cpSync, existsSync } from "node:fs";
 import process from "node:process";
 import { expect, test } from "vitest";
-import { PROJECT_ROOT } from "../../src/loader/project.ts";
+import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { copyCheckout, InstalledProject } from "../package.ts";
 import { deadLinks } from "./links.ts";
 import { listPaths, type Page, readPages, tableBelow } from "./markdown.ts";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
-import { PROJECT_ROOT } from "../../src/loader/project.ts";
+import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { entryPoints } from "./api-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
 import { deadLinks, packedPaths } from "./links.ts";
@@ -73,7 +73,7 @@ describe("the Markdown files", () => {
     expect(inAllCode(unknownUsage)).toEqual([]);
     const flags = program.commands.flatMap(({ options }) => options.map(({ long }) => long));
     // The flags that envtest gives to our `kube-apiserver`.
-    const ofApiServer = readFileSync(`${PROJECT_ROOT}/src/tools/serve/server/envtest/api-server-flags.ts`, "utf8");
+    const ofApiServer = readFileSync(`${PROJECT_ROOT}/src/kubernetes/serve/server/envtest/api-server-flags.ts`, "utf8");
     const isKnown = (flag: string) =>
       flag === "--help" || flags.includes(flag) || ofApiServer.includes(`"${flag.slice(2)}`);
     const unknownFlag = (code: string) => matches(code, /^(--[a-z][a-z-]*)/g).filter((flag) => !isKnown(flag));

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { expect, test } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
-import { PROJECT_ROOT } from "../../src/loader/project.ts";
+import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { entryPoints, renderApiReference } from "./api-reference.ts";
 import { renderCliReference } from "./cli-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
-import { PROJECT_ROOT } from "../../src/loader/project.ts";
+import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { InstalledProject } from "../package.ts";
 import { RELEASED_MODULES } from "./released.ts";
 
@@ -79,9 +79,9 @@ test("every other file is private", () => {
   expect(files.flatMap((file) => (file.endsWith(".js") ? `seatrial/${file.slice(0, -3)}.ts` : [])).sort()).toEqual(
     RELEASED_MODULES.flatMap(({ specifier }) => (specifier.endsWith(".ts") ? specifier : [])).sort(),
   );
-  expect(importAll(["seatrial/src/loader/project.ts", "seatrial/dist/src/loader/project.js"])).toEqual({
-    "seatrial/src/loader/project.ts": "ERR_MODULE_NOT_FOUND",
-    "seatrial/dist/src/loader/project.js": "ERR_PACKAGE_PATH_NOT_EXPORTED",
+  expect(importAll(["seatrial/src/runner/loader/project.ts", "seatrial/dist/src/runner/loader/project.js"])).toEqual({
+    "seatrial/src/runner/loader/project.ts": "ERR_MODULE_NOT_FOUND",
+    "seatrial/dist/src/runner/loader/project.js": "ERR_PACKAGE_PATH_NOT_EXPORTED",
   });
 });
 

@@ -2,7 +2,7 @@ import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
-import { PROJECT_ROOT, VERSION } from "../../src/loader/project.ts";
+import { PROJECT_ROOT, VERSION } from "../../src/runner/loader/project.ts";
 import { InstalledProject } from "../package.ts";
 
 /** A project that has installed seatrial and nothing else. */

@@ -4,7 +4,7 @@ import { listRequest } from "../../models/machinery/client/requests.ts";
 import { raftRules } from "../../models/raft/index.ts";
 import { storeMember } from "../../models/store/index.ts";
 import { testConfig } from "../../models/store/testing/cluster.ts";
-import { createApiListener, customResources } from "../../src/cluster/http/index.ts";
+import { createApiListener, customResources } from "../../src/kubernetes/cluster/http/index.ts";
 import type { Answer, Request } from "./requests.ts";
 
 /** How long a watch is followed: longer than any of `requests.yaml` lasts. */

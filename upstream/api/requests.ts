@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { parseValue } from "../../src/cluster/manifests/documents.ts";
+import { parseValue } from "../../src/kubernetes/cluster/manifests/documents.ts";
 
 /** One entry of `requests.yaml`. */
 export interface Listed {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { TestApi } from "../../src/cluster/http/testing.ts";
+import { TestApi } from "../../src/kubernetes/cluster/http/testing.ts";
 import { digestOf, type Loose } from "./probe.ts";
 import { allProbes } from "./probes.ts";
 import { convert } from "./stories.ts";

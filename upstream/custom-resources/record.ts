@@ -9,7 +9,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { json, text } from "node:stream/consumers";
 import { setTimeout as after } from "node:timers/promises";
-import { createTlsIdentity } from "../../src/tools/serve/server/certificates.ts";
+import { createTlsIdentity } from "../../src/kubernetes/serve/server/certificates.ts";
 import { ControlPlane } from "../control-plane.ts";
 import { digestOf } from "./probe.ts";
 import { allProbes } from "./probes.ts";

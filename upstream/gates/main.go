@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	file   = "../src/tools/serve/server/envtest/feature-gates.generated.ts"
+	file   = "../src/kubernetes/serve/server/envtest/feature-gates.generated.ts"
 	header = "// Written by upstream/gates from Kubernetes 1.36.3. Do not edit; see its README.\n"
 	width  = 120
 )

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { SecuredApi } from "../../src/cluster/http/testing.ts";
+import { SecuredApi } from "../../src/kubernetes/cluster/http/testing.ts";
 import { withoutOwnWarnings } from "../api/differences.ts";
 import { allSteps } from "./requests.ts";
 import { type Loose, lineOf } from "./steps.ts";

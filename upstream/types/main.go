@@ -58,7 +58,7 @@ func main() {
 	write(top+"groups.generated.ts", "GROUPS", w.sections(func(name string) bool { return name != "meta.v1" && name != "core.v1" }))
 	discovery := filepath.Join(documents, "discovery")
 	table := append(coreResources(filepath.Join(discovery, "api__v1.json")), resources(filepath.Join(discovery, "aggregated_v2.json"))...)
-	write("../src/cluster/http/discovery/table.generated.ts", "TABLE", table)
+	write("../src/kubernetes/cluster/http/discovery/table.generated.ts", "TABLE", table)
 }
 
 func typeOf[T any]() reflect.Type { return reflect.TypeOf((*T)(nil)).Elem() }

@@ -1,5 +1,5 @@
 import { DEFINITIONS } from "../../../models/machinery/resources.ts";
-import { isObject } from "../../../src/checkers/plain-data.ts";
+import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import { satisfies } from "../kinds/schemas.ts";

@@ -5,7 +5,7 @@ import { resourceNamed } from "../../../models/machinery/resources.ts";
 import { isAlreadyExists } from "../../../models/machinery/status.ts";
 import { type UserInfo, userInfoOf } from "../../../models/machinery/users.ts";
 import type { Revision } from "../../../models/store/types.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import { runsPlugins } from "../../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";

@@ -1,5 +1,5 @@
 /** Dynamic resource allocation (kubernetes pkg/apis/resource/validation, v1/defaults.go). */
-import { isObject } from "../../../src/checkers/plain-data.ts";
+import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
 import { examplesOf, statusRule } from "./judge.ts";
 import { nodeSelector } from "./scheduling.ts";

@@ -1,6 +1,6 @@
 /** What an OpenAPI schema does to a value (apiextensions-apiserver: pruning, defaulting, validation). */
 
-import { isObject } from "../../../src/checkers/plain-data.ts";
+import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
 import { FORMATS } from "./formats.ts";
 import { flawOf } from "./judge.ts";

@@ -1,6 +1,6 @@
 /** The schemas that a definition may have (apiextensions-apiserver: apiserver/schema/validation.go, apis/apiextensions/validation). */
 
-import { isObject } from "../../../src/checkers/plain-data.ts";
+import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
 import { completedBy, isResource, listOf, objectWith, satisfies } from "./schemas.ts";
 import { type Rule, rule, type Shape, type Value } from "./shape.ts";

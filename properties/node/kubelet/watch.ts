@@ -5,7 +5,7 @@ import type { CriCall, KubeletState, PodWorker } from "../../../models/kubelet/t
 import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
 import type { PodStatus } from "../../../models/machinery/kinds/index.ts";
 import type { CriRequest } from "../../../models/runtime/types.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterInput, ClusterMessage } from "../../cluster/cluster-property.ts";
 import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
 import { KubeletView, type Outcome } from "./view.ts";

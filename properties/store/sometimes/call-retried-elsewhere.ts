@@ -1,4 +1,4 @@
-import type { StoreModelRequest } from "../../../src/checkers/models/store.ts";
+import type { StoreModelRequest } from "../../../src/engine/checkers/models/store.ts";
 import { callSituation } from "./from-calls.ts";
 
 /** A member refuses a client, and another member answers the same request. */

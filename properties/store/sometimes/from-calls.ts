@@ -1,5 +1,5 @@
 import type { StoreWorldTypes } from "../../../models/client/types.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import { type LedgerListener, type StoreLedger, storeLedgerOf } from "../ledger.ts";
 import type { StoreContext, StoreProperty } from "../store-property.ts";
 

@@ -1,4 +1,4 @@
-import { isReadRequest } from "../../../src/checkers/models/store.ts";
+import { isReadRequest } from "../../../src/engine/checkers/models/store.ts";
 import { callSituation } from "./from-calls.ts";
 
 /** A transaction with writes is refused because it would read a compacted revision. */

@@ -1,4 +1,4 @@
-import { isReadRequest } from "../../../src/checkers/models/store.ts";
+import { isReadRequest } from "../../../src/engine/checkers/models/store.ts";
 import { isSerializable } from "../calls.ts";
 import { isLeading } from "../store-property.ts";
 import { callSituation } from "./from-calls.ts";

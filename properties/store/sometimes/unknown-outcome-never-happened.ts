@@ -1,5 +1,5 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
-import { isReadRequest } from "../../../src/checkers/models/store.ts";
+import { isReadRequest } from "../../../src/engine/checkers/models/store.ts";
 import { callSituation } from "./from-calls.ts";
 
 /** The outcome of a write is unknown to its client, and the write has not happened by the end of the run. */

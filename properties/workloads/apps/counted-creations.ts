@@ -1,7 +1,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { objectOf } from "../../../models/machinery/status.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { controllerOf, keyOf, selects, uidOf } from "../../cluster/objects.ts";
 import { type Creation, creationsOf, watchingCreations } from "../creations.ts";

@@ -4,7 +4,7 @@ import { type Micros, mapGet, mapHas } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { Expectations } from "../../../models/machinery/client/expectations.ts";
 import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";

@@ -16,7 +16,7 @@ import type {
   ReplicaSet,
   StatefulSet,
 } from "../../../models/machinery/kinds/index.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import { objectAnswered } from "../../cluster/calls.ts";
 import type { ClusterContext, ClusterInput, ClusterProcess } from "../../cluster/cluster-property.ts";
 import { controllerOf, keyOf, uidOf } from "../../cluster/objects.ts";

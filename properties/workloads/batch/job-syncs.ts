@@ -2,7 +2,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { isActive, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
 import { sharedByRun } from "../../cluster/shared.ts";

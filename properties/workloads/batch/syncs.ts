@@ -6,7 +6,7 @@ import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/mach
 import type { Informer, PendingCall } from "../../../models/machinery/client/types.ts";
 import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterInput } from "../../cluster/cluster-property.ts";
 import { cachedObject } from "../../cluster/informers.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";

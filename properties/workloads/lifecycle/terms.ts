@@ -5,7 +5,7 @@ import { emptyOrderedMap, type Micros, mapDifference, mapGet, mapHas } from "../
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/machinery/api.ts";
 import type { PendingCall } from "../../../models/machinery/client/types.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { Monitor } from "../../../src/checkers/property.ts";
+import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterInput, ClusterProcess } from "../../cluster/cluster-property.ts";
 import { earlierInformer } from "../../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../../cluster/ledger.ts";

@@ -1,7 +1,7 @@
 /** When clients come. At random times alone, two requests would hardly ever be in progress together. */
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import type { Profile } from "../../harness/suite.ts";
+import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import type { Profile } from "../../engine/harness/suite.ts";
 
 /** One request, or the start of one client function. */
 export interface Arrival<Kind> {

@@ -1,6 +1,6 @@
 import type { MachineTypes, ProcessId, RequestId } from "../../../models/kernel/index.ts";
-import type { Observer, ProcessView } from "../../simulator/system.ts";
-import type { World } from "../../simulator/world.ts";
+import type { Observer, ProcessView } from "../../engine/simulator/system.ts";
+import type { World } from "../../engine/simulator/world.ts";
 import { type AnswerOf, type ClientCall, Ledger, type Outcome, type RequestOf } from "./history.ts";
 
 /** How a call ends. */

@@ -1,9 +1,9 @@
 /** Values of a user's arbitrary, as a scenario stores them. */
 import * as Schema from "effect/Schema";
-import { samePlainData } from "../../checkers/plain-data.ts";
-import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { truncate } from "../../narration/text.ts";
-import { described, optional } from "../../simulator/schema.ts";
+import { samePlainData } from "../../engine/checkers/plain-data.ts";
+import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import { truncate } from "../../engine/narration/text.ts";
+import { described, optional } from "../../engine/simulator/schema.ts";
 import { conditionError, mistake } from "../conditions.ts";
 
 /** A run needs only `value`. The seed and the path lead fast-check back to it, because `map` cannot be undone. */

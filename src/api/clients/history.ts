@@ -1,9 +1,9 @@
 /** The history of a run: what its clients asked, what they were told, and when. */
 import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
-import type { MonitorContext } from "../../checkers/property.ts";
-import { ConditionError } from "../../harness/condition-error.ts";
-import type { HttpRequest, HttpResponse } from "../../sandbox/node/http.ts";
-import type { ProgramTypes } from "../../sandbox/node/machine.ts";
+import type { MonitorContext } from "../../engine/checkers/property.ts";
+import { ConditionError } from "../../engine/harness/condition-error.ts";
+import type { HttpRequest, HttpResponse } from "../../programs/sandbox/node/http.ts";
+import type { ProgramTypes } from "../../programs/sandbox/node/machine.ts";
 
 /**
  * What a client knows about the effect of a call, as in Jepsen.

@@ -1,23 +1,23 @@
 /** The workload of the options `request` and `client`. */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
-import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { requestId } from "../../harness/run.ts";
-import type { Operation } from "../../harness/scenario.ts";
-import type { HttpRequest, ProgramTypes } from "../../sandbox/node/machine.ts";
-import { optional } from "../../simulator/schema.ts";
-import type { World } from "../../simulator/world.ts";
+import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import { requestId } from "../../engine/harness/run.ts";
+import type { Operation } from "../../engine/harness/scenario.ts";
+import type { HttpRequest, ProgramTypes } from "../../programs/sandbox/node/machine.ts";
+import { optional } from "../../engine/simulator/schema.ts";
+import type { World } from "../../engine/simulator/world.ts";
 import { mistake } from "../conditions.ts";
 import { type Arrival, arrivals } from "./arrivals.ts";
 import { CallTracker } from "./calls.ts";
-import type { ClientBehaviour } from "./client.ts";
+import type { ClientBehaviour } from "../../programs/clients/client.ts";
 import { type Generated, GeneratedSchema, isArbitrary, ValueSource } from "./generated.ts";
 import type { RequestOf } from "./history.ts";
-import { HttpCallTracker } from "./http-calls.ts";
+import { HttpCallTracker } from "../../programs/clients/http-calls.ts";
 import type { Workload } from "./operations.ts";
-import { requestFlawOf } from "./request-check.ts";
+import { requestFlawOf } from "../../programs/clients/request-check.ts";
 import { requestSchema } from "./requests.ts";
-import { ClientRunner } from "./runner.ts";
+import { ClientRunner } from "../../programs/clients/runner.ts";
 
 /** The n-th request of a run, from 0; or a fast-check arbitrary, whose requests are shrunk with the faults. */
 export type Requests<Request> = ((n: number) => Request) | Arbitrary<Request>;

@@ -1,6 +1,6 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Property } from "../../checkers/property.ts";
-import { truncate } from "../../narration/text.ts";
+import type { Property } from "../../engine/checkers/property.ts";
+import { truncate } from "../../engine/narration/text.ts";
 import { always, type ConditionArguments } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn, propertyMistake } from "./functions.ts";
 

@@ -3,9 +3,9 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
 import { electionSafety } from "../../../properties/raft/election-safety.ts";
-import type { Property } from "../../checkers/property.ts";
-import { formatOf } from "../../checkers/state-format.ts";
-import { SUITES } from "../../suites/index.ts";
+import type { Property } from "../../engine/checkers/property.ts";
+import { formatOf } from "../../engine/checkers/state-format.ts";
+import { SUITES } from "../../entries/built-in-suites.ts";
 import { simulate } from "../simulate.ts";
 import { campaign } from "./testdata/campaign.ts";
 

@@ -1,8 +1,8 @@
 /** What the ready properties share: their options, and the calls of users' functions. */
 import { canonicalJson } from "../../../models/machinery/hash.ts";
-import { isObject } from "../../checkers/plain-data.ts";
-import { ConditionError } from "../../harness/condition-error.ts";
-import { printable, quoteValue } from "../../narration/text.ts";
+import { isObject } from "../../engine/checkers/plain-data.ts";
+import { ConditionError } from "../../engine/harness/condition-error.ts";
+import { printable, quoteValue } from "../../engine/narration/text.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "../conditions.ts";
 
 /** The options of a ready property. */

@@ -1,10 +1,10 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Call, LinearizabilityEvidence, SequentialModel } from "../../checkers/history.ts";
-import { checkLinearizability } from "../../checkers/linearizability.ts";
-import { isObject } from "../../checkers/plain-data.ts";
-import type { Evidence, MonitorContext, Property } from "../../checkers/property.ts";
-import { quoteValue } from "../../narration/text.ts";
-import { isProgramConfig } from "../../sandbox/node/machine.ts";
+import type { Call, LinearizabilityEvidence, SequentialModel } from "../../engine/checkers/history.ts";
+import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
+import { isObject } from "../../engine/checkers/plain-data.ts";
+import type { Evidence, MonitorContext, Property } from "../../engine/checkers/property.ts";
+import { quoteValue } from "../../engine/narration/text.ts";
+import { isProgramConfig } from "../../programs/sandbox/node/machine.ts";
 import { type ClientCall, type HistoryEntry, historyOf, type RecordedOperation } from "../clients/history.ts";
 import { guardFunction, type InvariantOptions, nameIn, propertyMistake } from "./functions.ts";
 import { type Attempt, type Model, modelOfAttempts, normalizeOperation, type OperationFor } from "./models.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ConditionError } from "../../harness/condition-error.ts";
+import { ConditionError } from "../../engine/harness/condition-error.ts";
 import { type Simulation, simulate } from "../simulate.ts";
 import { atMostOnce, linearizable, type Model, noLostWrites, replicasConverge } from "./index.ts";
 import { campaign } from "./testdata/campaign.ts";

@@ -1,9 +1,9 @@
 /** The models with which `linearizable` compares a history: ours, or a user's. */
-import type { SequentialModel } from "../../checkers/history.ts";
-import { type KvOp, kvModel } from "../../checkers/models/kv.ts";
-import { type CasRegisterOp, casRegisterModel, registerModel } from "../../checkers/models/register.ts";
-import { isObject } from "../../checkers/plain-data.ts";
-import { quoteValue, truncate } from "../../narration/text.ts";
+import type { SequentialModel } from "../../engine/checkers/history.ts";
+import { type KvOp, kvModel } from "../../engine/checkers/models/kv.ts";
+import { type CasRegisterOp, casRegisterModel, registerModel } from "../../engine/checkers/models/register.ts";
+import { isObject } from "../../engine/checkers/plain-data.ts";
+import { quoteValue, truncate } from "../../engine/narration/text.ts";
 import { guardFunction, identityOf, propertyMistake } from "./functions.ts";
 
 /**

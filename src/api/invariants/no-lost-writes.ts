@@ -1,6 +1,6 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Property } from "../../checkers/property.ts";
-import { truncate } from "../../narration/text.ts";
+import type { Property } from "../../engine/checkers/property.ts";
+import { truncate } from "../../engine/narration/text.ts";
 import { type AnswerOf, type ClientCall, historyOf } from "../clients/history.ts";
 import { type ConditionArguments, eventually } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn } from "./functions.ts";

@@ -1,8 +1,8 @@
 /** What `simulate` does for ready and built-in properties, before it makes a suite. */
 import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
-import type { Property } from "../../checkers/property.ts";
-import { type ProcessSample, unreadableReason } from "../../checkers/state-format.ts";
-import { printable } from "../../narration/text.ts";
+import type { Property } from "../../engine/checkers/property.ts";
+import { type ProcessSample, unreadableReason } from "../../engine/checkers/state-format.ts";
+import { printable } from "../../engine/narration/text.ts";
 import { raftInvariants } from "./raft/index.ts";
 import type { RaftOption } from "./raft/status.ts";
 import { needsProbe } from "./replicas-converge.ts";

@@ -1,7 +1,7 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Property } from "../../checkers/property.ts";
-import { truncate } from "../../narration/text.ts";
-import { isProgramConfig, type ProgramTypes } from "../../sandbox/node/machine.ts";
+import type { Property } from "../../engine/checkers/property.ts";
+import { truncate } from "../../engine/narration/text.ts";
+import { isProgramConfig, type ProgramTypes } from "../../programs/sandbox/node/machine.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";
 import { hasExited } from "./exited.ts";
 import { guardFunction, type InvariantOptions, identityOf, nameIn, propertyMistake } from "./functions.ts";

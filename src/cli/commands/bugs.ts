@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import type { BugResult, BugsResult } from "../../harness/result.ts";
-import { RESULT_HEADER } from "../../loader/project.ts";
-import { assertWritable } from "../../loader/writing.ts";
-import { pluralize } from "../../narration/numbers.ts";
-import { formatSeconds, formatTable } from "../../reporters/format.ts";
+import type { BugResult, BugsResult } from "../../engine/harness/result.ts";
+import { RESULT_HEADER } from "../../runner/loader/project.ts";
+import { assertWritable } from "../../runner/loader/writing.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { formatSeconds, formatTable } from "../../engine/reporters/format.ts";
 import { Counterexamples } from "../../runner/bug-search/counterexamples.ts";
 import { readRecordedRuns, renderRecordedRuns } from "../../runner/bug-search/recorded-runs.ts";
 import * as search from "../../runner/bug-search/search.ts";

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { inProcess, Reports, seatrial } from "../../../test/cli.ts";
 
-const TESTDATA = fileURLToPath(new URL("../../checkers/testdata/", import.meta.url));
+const TESTDATA = fileURLToPath(new URL("../../engine/checkers/testdata/", import.meta.url));
 
 const reports = new Reports();
 afterAll(() => reports.remove());

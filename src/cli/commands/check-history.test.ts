@@ -3,11 +3,11 @@ import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
 import { describeWithData } from "../../../test/data.ts";
-import { type HistoriesResult, HistoriesResultSchema } from "../../harness/histories.ts";
-import { validate } from "../../harness/schema.ts";
+import { type HistoriesResult, HistoriesResultSchema } from "../../engine/harness/histories.ts";
+import { validate } from "../../engine/harness/schema.ts";
 import { sizeOption } from "../options.ts";
 
-const TESTDATA = fileURLToPath(new URL("../../checkers/testdata/", import.meta.url));
+const TESTDATA = fileURLToPath(new URL("../../engine/checkers/testdata/", import.meta.url));
 
 const reports = new Reports();
 afterAll(() => reports.remove());

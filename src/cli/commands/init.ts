@@ -1,9 +1,9 @@
 import process from "node:process";
-import { printableLines } from "../../narration/text.ts";
-import type { DetectedOperator } from "../../tools/init/operator.ts";
-import { hostsFor } from "../../tools/init/render.ts";
-import type { DetectedService } from "../../tools/init/service.ts";
-import { writeFirstSimulation, writeOperatorSimulation } from "../../tools/init/simulation.ts";
+import { printableLines } from "../../engine/narration/text.ts";
+import type { DetectedOperator } from "../../init/operator.ts";
+import { hostsFor } from "../../init/render.ts";
+import type { DetectedService } from "../../init/service.ts";
+import { writeFirstSimulation, writeOperatorSimulation } from "../../init/simulation.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** Writes a first simulation for the project in the current directory. */

@@ -1,8 +1,8 @@
 import process from "node:process";
-import { describeAffected } from "../../harness/known-findings.ts";
-import type { Profile } from "../../harness/suite.ts";
-import { pluralize } from "../../narration/numbers.ts";
-import { formatTable, wrapText } from "../../reporters/format.ts";
+import { describeAffected } from "../../engine/harness/known-findings.ts";
+import type { Profile } from "../../engine/harness/suite.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { formatTable, wrapText } from "../../engine/reporters/format.ts";
 import { type Inventory, loadInventory } from "../../runner/inventory.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 

@@ -1,10 +1,10 @@
 import process from "node:process";
-import { displayPath } from "../../cluster/manifests/files.ts";
-import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import { isConditionError } from "../../harness/condition-error.ts";
-import { assertWritable, warn } from "../../loader/writing.ts";
-import { formatCount, pluralize } from "../../narration/numbers.ts";
-import { printable } from "../../narration/text.ts";
+import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
+import { holdsSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
+import { isConditionError } from "../../engine/harness/condition-error.ts";
+import { assertWritable, warn } from "../../runner/loader/writing.ts";
+import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
+import { printable } from "../../engine/narration/text.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
 import {

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
-import { mergeShards } from "../../harness/shards.ts";
-import { caveatsOf, decideVerdict } from "../../harness/verdict.ts";
-import { renderJunit } from "../../reporters/junit.ts";
-import { renderMarkdown } from "../../reporters/markdown.ts";
-import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "../../reporters/sample.ts";
-import { NO_COLORS, renderText } from "../../reporters/text.ts";
+import { mergeShards } from "../../engine/harness/shards.ts";
+import { caveatsOf, decideVerdict } from "../../engine/harness/verdict.ts";
+import { renderJunit } from "../../engine/reporters/junit.ts";
+import { renderMarkdown } from "../../engine/reporters/markdown.ts";
+import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "../../engine/reporters/sample.ts";
+import { NO_COLORS, renderText } from "../../engine/reporters/text.ts";
 import { exitStatusOf } from "../exit.ts";
 
 const SUITE = SAMPLE_HOLDS.suites[0]!;

@@ -2,8 +2,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../../test/cli.ts";
-import type { CampaignResult } from "../../harness/result.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { CampaignResult } from "../../engine/harness/result.ts";
+import { PROJECT_ROOT } from "../../runner/loader/project.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../../test/cli.ts";
-import type { Failure } from "../../harness/failure.ts";
-import type { CampaignResult } from "../../harness/result.ts";
+import type { Failure } from "../../engine/harness/failure.ts";
+import type { CampaignResult } from "../../engine/harness/result.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -2,12 +2,12 @@ import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { VERSION } from "../../loader/project.ts";
-import { UsageError } from "../../loader/usage-error.ts";
-import { assertWritable, warn } from "../../loader/writing.ts";
-import { pluralize } from "../../narration/numbers.ts";
-import { printable } from "../../narration/text.ts";
-import { REPORTERS } from "../../reporters/index.ts";
+import { VERSION } from "../../runner/loader/project.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { assertWritable, warn } from "../../runner/loader/writing.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { printable } from "../../engine/narration/text.ts";
+import { REPORTERS } from "../../engine/reporters/index.ts";
 import { RUNS_UNBOUNDED } from "../../runner/campaign/batches.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
 import { hasCodeCoverage } from "../../runner/campaign/results.ts";
@@ -54,7 +54,7 @@ function chooseSeed({ seed, shard }: RunOptions): { readonly seed: number; reado
 async function warnOfManifests(plans: readonly SuitePlan[]): Promise<void> {
   const given = plans.find(({ suite }) => suite.name === "control-plane")?.plan.given;
   if (given === undefined) return;
-  const { steadyStateProblems } = await import("../../tools/outages/index.ts");
+  const { steadyStateProblems } = await import("../../kubernetes/check/index.ts");
   for (const text of steadyStateProblems(given as readonly KubeObject[])) warn(`without any fault: ${printable(text)}`);
 }
 

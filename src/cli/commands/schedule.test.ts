@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports, seatrial } from "../../../test/cli.ts";
 import { describeWithData } from "../../../test/data.ts";
-import type { PodResult, ScheduleResult } from "../../tools/schedule/result.ts";
+import type { PodResult, ScheduleResult } from "../../kubernetes/schedule/result.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -1,12 +1,12 @@
 import process from "node:process";
 import * as Schema from "effect/Schema";
-import { BugSchema } from "../../harness/bugs.ts";
-import { FailureSchema } from "../../harness/failure.ts";
-import { HistoriesResultSchema } from "../../harness/histories.ts";
-import { BugsResultSchema, CampaignResultSchema } from "../../harness/result.ts";
-import { loadSuites, suiteNamed } from "../../loader/suites.ts";
-import { UsageError } from "../../loader/usage-error.ts";
-import { didYouMean } from "../../narration/nearest.ts";
+import { BugSchema } from "../../engine/harness/bugs.ts";
+import { FailureSchema } from "../../engine/harness/failure.ts";
+import { HistoriesResultSchema } from "../../engine/harness/histories.ts";
+import { BugsResultSchema, CampaignResultSchema } from "../../engine/harness/result.ts";
+import { loadSuites, suiteNamed } from "../../runner/loader/suites.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 const SCHEMAS = {

@@ -1,13 +1,13 @@
 import process from "node:process";
-import { displayPath } from "../../cluster/manifests/files.ts";
-import { pageListener } from "../../runner/pages/served.ts";
+import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
+import { pageListener } from "../../kubernetes/play/pages/served.ts";
 import { setOptimizationLimited } from "../../runner/workers/v8-flags.ts";
-import { type ServeCommandOptions, startServing } from "../../tools/serve/server/serving.ts";
+import { type ServeCommandOptions, startServing } from "../../kubernetes/serve/server/serving.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts } from "../interrupt.ts";
 
 // A package has this module as one bundle, which starts much faster than the modules in it.
-export { startApiServer } from "../../tools/serve/server/envtest/api-server.ts";
+export { startApiServer } from "../../kubernetes/serve/server/envtest/api-server.ts";
 export { setOptimizationLimited };
 
 /** Serves the API of a simulated cluster until it is interrupted. */

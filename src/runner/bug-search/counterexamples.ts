@@ -1,10 +1,10 @@
 /** The file of `bugs --counterexamples`: for each seeded bug, a scenario that has shown it. */
 import { existsSync } from "node:fs";
 import * as Schema from "effect/Schema";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { readDocument } from "../../loader/document.ts";
-import { validateScenario } from "../../loader/scenarios.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { readDocument } from "../loader/document.ts";
+import { validateScenario } from "../loader/scenarios.ts";
 import { decodeInline, encodeInline } from "../replay/inline.ts";
 
 const CounterexamplesSchema = Schema.Struct({

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { PROJECT_ROOT } from "../../loader/project.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 import { patchOf } from "./catalogue.ts";
 
 const document = {

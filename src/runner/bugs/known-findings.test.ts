@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { AnySuite } from "../../harness/suite.ts";
-import { SUITES } from "../../suites/index.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { SUITES } from "../../entries/built-in-suites.ts";
 import { loadFindings } from "./known-findings.ts";
 
 const findingsOf = (suite: AnySuite) =>

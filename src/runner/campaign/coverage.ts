@@ -1,9 +1,9 @@
 /** Line, branch and function coverage of `run --coverage`. */
 
 import { readFileSync } from "node:fs";
-import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
-import type { CampaignResult } from "../../harness/result.ts";
-import type { AnySuite } from "../../harness/suite.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
+import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { fillLayout, toCoverage } from "../coverage/hits.ts";
 import { layoutOf } from "../coverage/instrument.ts";

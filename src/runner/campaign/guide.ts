@@ -1,7 +1,7 @@
-import { type BatchResult, type CampaignPlan, joinBatches, type ObservedRun } from "../../harness/campaign.ts";
-import type { Parent } from "../../harness/guided/mutate.ts";
-import { ScenarioPool } from "../../harness/guided/pool.ts";
-import type { Scenario } from "../../harness/scenario.ts";
+import { type BatchResult, type CampaignPlan, joinBatches, type ObservedRun } from "../../engine/harness/campaign.ts";
+import type { Parent } from "../../engine/harness/guided/mutate.ts";
+import { ScenarioPool } from "../../engine/harness/guided/pool.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { BatchRunner } from "./batch-runner.ts";
 
 /** Runs come in rounds of this size. Changing it changes the runs of every guided campaign. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SAMPLE_HOLDS } from "../../reporters/sample.ts";
+import { SAMPLE_HOLDS } from "../../engine/reporters/sample.ts";
 import { mergeResults } from "./results.ts";
 
 test("parts of a campaign that ran with different engines are refused", () => {

@@ -1,9 +1,9 @@
 /** Result files that `run` has written. */
-import { SourceMismatchError } from "../../harness/code-coverage.ts";
-import { type CampaignResult, CampaignResultSchema } from "../../harness/result.ts";
-import { mergeShards } from "../../harness/shards.ts";
-import { readDocument } from "../../loader/document.ts";
-import { UsageError } from "../../loader/usage-error.ts";
+import { SourceMismatchError } from "../../engine/harness/code-coverage.ts";
+import { type CampaignResult, CampaignResultSchema } from "../../engine/harness/result.ts";
+import { mergeShards } from "../../engine/harness/shards.ts";
+import { readDocument } from "../loader/document.ts";
+import { UsageError } from "../loader/usage-error.ts";
 
 export function readResult(path: string): CampaignResult {
   return readDocument(path).decode(CampaignResultSchema);

@@ -1,11 +1,11 @@
 /** The one runner: `seatrial run` and the tests of `seatrial/vitest` get their result and verdict here. */
-import type { CampaignPlan } from "../../harness/campaign.ts";
-import type { CampaignResult } from "../../harness/result.ts";
-import { totalsOf } from "../../harness/shards.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { decideVerdict } from "../../harness/verdict.ts";
-import type { CorpusEntry } from "../../loader/corpus.ts";
-import { RESULT_HEADER } from "../../loader/project.ts";
+import type { CampaignPlan } from "../../engine/harness/campaign.ts";
+import type { CampaignResult } from "../../engine/harness/result.ts";
+import { totalsOf } from "../../engine/harness/shards.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { decideVerdict } from "../../engine/harness/verdict.ts";
+import type { CorpusEntry } from "../loader/corpus.ts";
+import { RESULT_HEADER } from "../loader/project.ts";
 import { unlessAborted } from "../abort.ts";
 import { projectPath } from "../failure-files.ts";
 import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";

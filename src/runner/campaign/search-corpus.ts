@@ -2,14 +2,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import * as Schema from "effect/Schema";
-import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { readDocument } from "../../loader/document.ts";
-import { validateScenario } from "../../loader/scenarios.ts";
-import { warn } from "../../loader/writing.ts";
-import { pluralize } from "../../narration/numbers.ts";
-import { printable } from "../../narration/text.ts";
+import { holdsSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { readDocument } from "../loader/document.ts";
+import { validateScenario } from "../loader/scenarios.ts";
+import { warn } from "../loader/writing.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { printable } from "../../engine/narration/text.ts";
 import type { OutputFiles } from "../failure-files.ts";
 
 const SearchCorpusSchema = Schema.Struct({ format: Schema.Literal(1), scenarios: Schema.Array(Schema.Unknown) });

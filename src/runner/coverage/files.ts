@@ -1,14 +1,14 @@
 import { realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { BuildOptions } from "esbuild";
-import { scenarioOf } from "../../harness/campaign.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { followImports } from "../../loader/imports.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import { suitesIn } from "../../loader/suites.ts";
-import { programOf } from "../../sandbox/node/bundle.ts";
-import { isProgramConfig, type ProgramConfig } from "../../sandbox/node/machine.ts";
-import { runsGo } from "../../sandbox/node/program-config.ts";
+import { scenarioOf } from "../../engine/harness/campaign.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { followImports } from "../loader/imports.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { suitesIn } from "../loader/suites.ts";
+import { programOf } from "../../programs/sandbox/node/bundle.ts";
+import { isProgramConfig, type ProgramConfig } from "../../programs/sandbox/node/machine.ts";
+import { runsGo } from "../../programs/sandbox/node/program-config.ts";
 import { selectModel } from "./selection.ts";
 import type { SourceFile } from "./sources.ts";
 

@@ -1,11 +1,11 @@
 import { join, posix, relative } from "node:path";
 import process from "node:process";
-import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
-import { VERSION } from "../../loader/project.ts";
-import { writeAtomically } from "../../loader/writing.ts";
-import { printable } from "../../narration/text.ts";
-import { escapeXml } from "../../reporters/junit.ts";
-import { renderGoProfile } from "./go.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
+import { VERSION } from "../loader/project.ts";
+import { writeAtomically } from "../loader/writing.ts";
+import { printable } from "../../engine/narration/text.ts";
+import { escapeXml } from "../../engine/reporters/junit.ts";
+import { renderGoProfile } from "../../programs/sandbox/go/coverage.ts";
 import { locateSource } from "./sources.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { type FileCoverage, mergeCodeCoverage, withBlockHits } from "../../harness/code-coverage.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
+import { type FileCoverage, mergeCodeCoverage, withBlockHits } from "../../engine/harness/code-coverage.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
 
 /** A sum of hits. Its size depends on the files, and not on the number of runs. */
 export class HitSum {

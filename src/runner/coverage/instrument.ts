@@ -1,9 +1,9 @@
 import type { ParserPlugin } from "@babel/parser";
-import type { FileCoverage } from "../../harness/code-coverage.ts";
-import { COUNTERS_GLOBAL } from "../../sandbox/node/counters.ts";
-import { applyInsertions, sourceMapComment } from "../../sandbox/node/instrument/insertions.ts";
-import { sourceMapOf } from "../../sandbox/node/instrument/source-map.ts";
-import { parseSyntax, type SyntaxTree } from "../../sandbox/node/instrument/syntax.ts";
+import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import { COUNTERS_GLOBAL } from "../../instrumentation/counters.ts";
+import { applyInsertions, sourceMapComment } from "../../instrumentation/insertions.ts";
+import { sourceMapOf } from "../../instrumentation/source-map.ts";
+import { parseSyntax, type SyntaxTree } from "../../instrumentation/syntax.ts";
 import { type Probes, placeProbes } from "./probes.ts";
 import { hashSource, type SourceFile } from "./sources.ts";
 

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
 import { InstalledProject } from "../../../test/package.ts";
-import type { CampaignResult } from "../../harness/result.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { CampaignResult } from "../../engine/harness/result.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 
 const COMMON = ["--coverage", "--runs", "4", "--seed", "1", "--workers", "1", "--no-corpus"];
 

@@ -1,6 +1,6 @@
-import type { FileCoverage } from "../../harness/code-coverage.ts";
-import type { Insertion } from "../../sandbox/node/instrument/insertions.ts";
-import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../sandbox/node/instrument/syntax.ts";
+import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import type { Insertion } from "../../instrumentation/insertions.ts";
+import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 
 /** The counted parts of a file. Each number of hits is the index of a counter. */
 export type Layout = Pick<FileCoverage, "lines" | "branches" | "functions">;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { expect, onTestFinished, test } from "vitest";
-import { PROJECT_ROOT } from "../../loader/project.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 import { FileSelection } from "./selection.ts";
 import { type CoverageSettings, readCoverageSettings } from "./settings.ts";
 

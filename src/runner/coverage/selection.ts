@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { isAbsolute, join, relative, resolve, sep } from "node:path";
-import { PROJECT_ROOT } from "../../loader/project.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 import type { CoverageSettings } from "./settings.ts";
 import type { SourceFile } from "./sources.ts";
 

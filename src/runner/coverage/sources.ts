@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
-import type { FileCoverage } from "../../harness/code-coverage.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 
 /** A file that is measured. */
 export interface SourceFile extends Pick<FileCoverage, "origin" | "path"> {

@@ -1,6 +1,6 @@
 /** The campaign without mutants. It is that of `run --coverage --no-corpus`, and also keeps the coverage of each run. */
 import { join } from "node:path";
-import type { CampaignResult } from "../../harness/result.ts";
+import type { CampaignResult } from "../../engine/harness/result.ts";
 import { findingsForWorkers } from "../bugs/known-findings.ts";
 import { type BatchRunner, LocalBatchRunner } from "../campaign/batch-runner.ts";
 import { type CampaignBackend, localBackend, runCampaign } from "../campaign/batches.ts";

@@ -2,7 +2,7 @@
  * The changes that make mutants. They have the names of Stryker's mutators where it has the same one. Stryker's
  * instrumenter itself needs Node.js 22 and all of Babel 8.
  */
-import { childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../sandbox/node/instrument/syntax.ts";
+import { childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 
 /** The further fields of Babel's nodes that mutators read. */
 interface Node extends SyntaxNode {

@@ -1,11 +1,11 @@
 /** A mutant as text edits: for a worker, and for the file of a seeded bug. */
 import { pathToFileURL } from "node:url";
 import { stringify } from "yaml";
-import { applyEdits, type Bug, type Edit, EditError, type Patch } from "../../harness/bugs.ts";
-import type { Mutant } from "../../harness/mutation.ts";
-import { describeChange, placeOf } from "../../reporters/mutation/text.ts";
-import { applyInsertions, type Insertion } from "../../sandbox/node/instrument/insertions.ts";
-import { childrenOf, LOOPS, type SyntaxNode } from "../../sandbox/node/instrument/syntax.ts";
+import { applyEdits, type Bug, type Edit, EditError, type Patch } from "../../engine/harness/bugs.ts";
+import type { Mutant } from "../../engine/harness/mutation.ts";
+import { describeChange, placeOf } from "../../engine/reporters/mutation/text.ts";
+import { applyInsertions, type Insertion } from "../../instrumentation/insertions.ts";
+import { childrenOf, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 import { analyzeSource } from "../coverage/instrument.ts";
 import type { SourceFile } from "../coverage/sources.ts";
 import { ENDLESS_LOOP } from "../tasks/mutant.ts";

@@ -2,12 +2,12 @@
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isAbsolute, join, sep } from "node:path";
-import { displayPath } from "../../cluster/manifests/files.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import { UsageError } from "../../loader/usage-error.ts";
-import { joinNames } from "../../narration/text.ts";
-import { compareText } from "../../simulator/collections.ts";
+import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import { joinNames } from "../../engine/narration/text.ts";
+import { compareText } from "../../engine/simulator/collections.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { FileSelection } from "../coverage/selection.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";

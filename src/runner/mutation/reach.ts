@@ -1,8 +1,8 @@
-import type { CampaignPlan } from "../../harness/campaign.ts";
-import { type FileCoverage, keyOfFile } from "../../harness/code-coverage.ts";
-import { UsageError } from "../../loader/usage-error.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
-import { groupBy } from "../../simulator/collections.ts";
+import type { CampaignPlan } from "../../engine/harness/campaign.ts";
+import { type FileCoverage, keyOfFile } from "../../engine/harness/code-coverage.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
 import { hashSource } from "../coverage/sources.ts";
 import type { PlannedMutant } from "./mutants.ts";
 

@@ -1,10 +1,10 @@
 /** Tries one mutant against the runs that reach it. */
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import type { FoundViolation } from "../../harness/campaign.ts";
-import { type MutantOutcome, OUTPUTS, type OutputDifference, type TestedMutant } from "../../harness/mutation.ts";
-import type { SuiteResult } from "../../harness/result.ts";
-import { UsageError } from "../../loader/usage-error.ts";
+import type { FoundViolation } from "../../engine/harness/campaign.ts";
+import { type MutantOutcome, OUTPUTS, type OutputDifference, type TestedMutant } from "../../engine/harness/mutation.ts";
+import type { SuiteResult } from "../../engine/harness/result.ts";
+import { UsageError } from "../loader/usage-error.ts";
 import { SHRINK_BUDGET } from "../bug-search/search.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { saveCounterexample } from "../campaign/violations.ts";

@@ -3,18 +3,18 @@ import { basename, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { gzipSync } from "node:zlib";
 import type { Plugin } from "esbuild";
-import { secretValuesIn } from "../../cluster/scenario/scenario-secrets.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import { Redactor } from "../../narration/redactor.ts";
+import { secretValuesIn } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { Redactor } from "../../engine/narration/redactor.ts";
 import {
   definitionAround,
   locateProperty,
   type PackedSources,
   type SourceFile,
   type SourceFunction,
-} from "../../web/code/sources.ts";
+} from "../web/code/sources.ts";
 
 /** A source file, and whether it is the user's. */
 export interface PageFile extends SourceFile {

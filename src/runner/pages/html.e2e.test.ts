@@ -15,14 +15,14 @@ import {
   suiteWithSecrets,
 } from "../../../test/fixtures/secrets.ts";
 import { InstalledProject } from "../../../test/package.ts";
-import type { HistoryResult } from "../../harness/histories.ts";
-import { runScenario } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import { decode, validate } from "../../harness/schema.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import type { StoryLine } from "../../narration/story.ts";
-import { SUITES } from "../../suites/index.ts";
-import type { IncidentResult } from "../../tools/outages/index.ts";
+import type { HistoryResult } from "../../engine/harness/histories.ts";
+import { runScenario } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import { decode, validate } from "../../engine/harness/schema.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import type { StoryLine } from "../../engine/narration/story.ts";
+import { SUITES } from "../../entries/built-in-suites.ts";
+import type { IncidentResult } from "../../kubernetes/check/index.ts";
 import { recordForPage } from "../tasks/recorded.ts";
 import { type RunPageInput, renderCheckPage, renderHistoriesPage, renderRunPage } from "./html.ts";
 

@@ -1,17 +1,17 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import type { HistoriesResult } from "../../harness/histories.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import { BUILT_IN_NAMES } from "../../loader/suites.ts";
-import type { StoryLine } from "../../narration/story.ts";
-import { escapeXml } from "../../reporters/junit.ts";
-import { type CheckData, describeProperties, type PageData } from "../../web/data.ts";
-import type { InitialScenario } from "../../web/play/protocol.ts";
-import type { PackedRecording } from "../../web/recording.ts";
+import { withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
+import type { HistoriesResult } from "../../engine/harness/histories.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { BUILT_IN_NAMES } from "../loader/suites.ts";
+import type { StoryLine } from "../../engine/narration/story.ts";
+import { escapeXml } from "../../engine/reporters/junit.ts";
+import { type CheckData, describeProperties, type PageData } from "../web/data.ts";
+import type { InitialScenario } from "../../kubernetes/play/protocol.ts";
+import type { PackedRecording } from "../web/recording.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
@@ -38,7 +38,7 @@ export interface RunSource {
   readonly story: () => Promise<readonly StoryLine[]>;
 }
 
-const APP = `${PROJECT_ROOT}/src/web/app`;
+const APP = `${PROJECT_ROOT}/src/runner/web/app`;
 
 /**
  * One file that holds a scenario, its suite and the simulator. It runs the scenario when it is opened, without a network.
@@ -178,9 +178,9 @@ function showing(file: string, start: string): string {
 }
 
 const PLAYING = `
-  import { servePage } from "${PROJECT_ROOT}/src/web/play/worker.ts";
-  import { startPlay } from "${PROJECT_ROOT}/src/web/play/app/main.tsx";
-  import { networkSuite } from "${PROJECT_ROOT}/src/suites/network/suite.ts";
+  import { servePage } from "${PROJECT_ROOT}/src/kubernetes/play/worker.ts";
+  import { startPlay } from "${PROJECT_ROOT}/src/kubernetes/play/app/main.tsx";
+  import { networkSuite } from "${PROJECT_ROOT}/src/kubernetes/suites/network/suite.ts";
   import { startRunPage } from "${APP}/main.tsx";
   const data = typeof document === "undefined" ? null : ${DATA};
   if (data === null) servePage(self);
@@ -191,8 +191,8 @@ const PLAYING = `
   }`;
 
 const SERVED = `
-  import { RemoteWorker } from "${PROJECT_ROOT}/src/web/play/app/remote.ts";
-  import { startPlay } from "${PROJECT_ROOT}/src/web/play/app/main.tsx";
+  import { RemoteWorker } from "${PROJECT_ROOT}/src/kubernetes/play/app/remote.ts";
+  import { startPlay } from "${PROJECT_ROOT}/src/kubernetes/play/app/main.tsx";
   startPlay(${DATA}, new RemoteWorker("page"), true);`;
 
 const ONLY_SHOWN = `

@@ -1,7 +1,7 @@
 import { runInNewContext } from "node:vm";
 import { buildSync } from "esbuild";
 import { describe, expect, test } from "vitest";
-import { allCalls, callTreeOf, type Probes, probesSince } from "../../web/code/calls.ts";
+import { allCalls, callTreeOf, type Probes, probesSince } from "../web/code/calls.ts";
 import { instrumentForPage, PROBES_GLOBAL } from "./instrument.ts";
 
 /** Runs the function `main` of a source with and without probes. A statement that must run has `// ran` in its line. */

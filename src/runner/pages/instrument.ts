@@ -6,7 +6,7 @@
  * and gives the file and line of each statement.
  */
 import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
-import type { SourceFile, SourceFunction } from "../../web/code/sources.ts";
+import type { SourceFile, SourceFunction } from "../web/code/sources.ts";
 
 /** The name under which the bundle finds its `Probes`. */
 export const PROBES_GLOBAL = "__seatrialProbes";

@@ -1,16 +1,16 @@
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { scenarioOf } from "../../harness/campaign.ts";
-import { runScenario } from "../../harness/run.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import { SUITES } from "../../suites/index.ts";
-import { locateProperty } from "../../web/code/sources.ts";
+import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { runScenario } from "../../engine/harness/run.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { SUITES } from "../../entries/built-in-suites.ts";
+import { locateProperty } from "../web/code/sources.ts";
 import { bundleSimulator } from "./script.ts";
 
 test("with probes, every suite has the same run, and the page finds each invariant", async () => {
   const { script, files } = await bundleSimulator(
-    `import { runScenario } from "${PROJECT_ROOT}/src/harness/run.ts";
-     import { SUITES } from "${PROJECT_ROOT}/src/suites/index.ts";
+    `import { runScenario } from "${PROJECT_ROOT}/src/engine/harness/run.ts";
+     import { SUITES } from "${PROJECT_ROOT}/src/entries/built-in-suites.ts";
      exported.run = (one, options) => runScenario(SUITES.find(({ name }) => name === one.suite), one, options);`,
     [],
   );

@@ -1,12 +1,12 @@
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildOptions, Plugin } from "esbuild";
-import type { Patch } from "../../harness/bugs.ts";
-import { isOwnImporter, withReleasedNames } from "../../loader/hooks/compat.mjs";
-import { isCheckout } from "../../loader/hooks/typescript.mjs";
-import { patchedSources } from "../../loader/patched-suites.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import type { PackedSources } from "../../web/code/sources.ts";
+import type { Patch } from "../../engine/harness/bugs.ts";
+import { isOwnImporter, withReleasedNames } from "../loader/hooks/compat.mjs";
+import { isCheckout } from "../loader/hooks/typescript.mjs";
+import { patchedSources } from "../loader/patched-suites.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import type { PackedSources } from "../web/code/sources.ts";
 import { type PageFile, packSources, pageFileOf } from "./files.ts";
 import { instrumentForPage } from "./instrument.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { type FileCoverage, SourceMismatchError } from "../../harness/code-coverage.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
+import { type FileCoverage, SourceMismatchError } from "../../engine/harness/code-coverage.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
 import { layoutOf } from "../coverage/instrument.ts";
 import { listModels } from "../coverage/selection.ts";
 

@@ -18,16 +18,16 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { displayPath } from "../../cluster/manifests/files.ts";
-import { followImports } from "../../loader/imports.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import { UsageError } from "../../loader/usage-error.ts";
-import { pluralize } from "../../narration/numbers.ts";
-import { preparedGoPrograms } from "../../sandbox/go/build/index.ts";
-import { packShipments } from "../../sandbox/go/build/shipped.ts";
-import { packageRootOf, preparedPrograms } from "../../sandbox/node/bundle.ts";
-import { foldersUpFrom, packageNameOf, WITHHELD_FILE, type WithheldList } from "../../sandbox/node/modules/withheld.ts";
-import { listLeftBehind } from "./left-behind.ts";
+import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
+import { followImports } from "../loader/imports.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { preparedGoPrograms } from "../../programs/sandbox/go/build/index.ts";
+import { packShipments } from "../../programs/sandbox/go/build/shipped.ts";
+import { packageRootOf, preparedPrograms } from "../../programs/sandbox/node/bundle.ts";
+import { foldersUpFrom, packageNameOf, WITHHELD_FILE, type WithheldList } from "../../programs/sandbox/node/modules/withheld.ts";
+import { listLeftBehind } from "../../programs/sandbox/left-behind.ts";
 
 /** The user's own files, for other machines: those of their projects, and the packages that they import. */
 export interface Bundle {

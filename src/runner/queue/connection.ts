@@ -1,6 +1,6 @@
 import type { Redis } from "ioredis";
-import { UsageError } from "../../loader/usage-error.ts";
-import { printable } from "../../narration/text.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import { printable } from "../../engine/narration/text.ts";
 import { unlessAborted } from "../abort.ts";
 
 /** The start of all keys in Redis. */

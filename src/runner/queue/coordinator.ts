@@ -6,11 +6,11 @@ import {
   runCount,
   runNumbersOf,
   scenarioOf,
-} from "../../harness/campaign.ts";
-import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
+} from "../../engine/harness/campaign.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
 import { unlessAborted } from "../abort.ts";
 import { type BatchRunner, LocalBatchRunner } from "../campaign/batch-runner.ts";
 import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCampaign } from "../campaign/batches.ts";

@@ -1,8 +1,8 @@
 import { realpathSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { PROJECT_ROOT } from "../../loader/project.ts";
-import { bundledPrograms } from "../../sandbox/node/bundle.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { bundledPrograms } from "../../programs/sandbox/node/bundle.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
 import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
 

@@ -1,9 +1,9 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import type { Queue, QueueEvents } from "bullmq";
-import type { BatchResult } from "../../harness/campaign.ts";
-import { pluralize } from "../../narration/numbers.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
+import type { BatchResult } from "../../engine/harness/campaign.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
 import { unlessAborted } from "../abort.ts";
 import { type BatchRunner, internalErrorResult } from "../campaign/batch-runner.ts";
 import { HitLedger } from "../coverage/hits.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { PROJECT_ROOT } from "../../loader/project.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 import { UNHASHED_FILES } from "./requirements.ts";
 
 test("a checkout and its package hash the same sources, so that they can share a queue", () => {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { NODE_VERSION, PROJECT_ROOT, VERSION } from "../../loader/project.ts";
+import { NODE_VERSION, PROJECT_ROOT, VERSION } from "../loader/project.ts";
 
 /** A worker must meet these, so that its runs are those of the command. */
 export interface WorkerRequirements {

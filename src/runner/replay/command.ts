@@ -1,9 +1,9 @@
 /** The `seatrial replay` commands that reports print. None of them needs a file that the campaign wrote. */
 
-import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { type CorpusEntry, isNamedScenario, scenarioOfEntry } from "../../loader/corpus.ts";
+import { holdsSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { type CorpusEntry, isNamedScenario, scenarioOfEntry } from "../loader/corpus.ts";
 import { type FoundRun, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";

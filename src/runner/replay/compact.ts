@@ -1,8 +1,8 @@
 /** The short form of a scenario, and its identity. */
 import { createHash } from "node:crypto";
-import type { Scenario } from "../../harness/scenario.ts";
-import { validate } from "../../harness/schema.ts";
-import type { AnySuite } from "../../harness/suite.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import { validate } from "../../engine/harness/schema.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
 
 type Fields = Record<string, unknown>;
 

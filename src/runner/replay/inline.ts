@@ -1,6 +1,6 @@
 /** A scenario as one word of a command line: the version of the encoding, a dot, and compressed JSON in base64url. */
 import { deflateSync, inflateSync } from "node:zlib";
-import { UsageError } from "../../loader/usage-error.ts";
+import { UsageError } from "../loader/usage-error.ts";
 
 const PREFIX = "1.";
 const JSON_BYTES_MAX = 64 * 2 ** 20;

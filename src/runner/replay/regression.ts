@@ -1,11 +1,11 @@
 /** Regression scenarios: what `replay --save` writes. */
 import { dirname, join, resolve } from "node:path";
 import { Document, isScalar, isSeq, visit } from "yaml";
-import type { Verdict } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { printable, truncate } from "../../narration/text.ts";
-import { wrapText } from "../../reporters/format.ts";
+import type { Verdict } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { printable, truncate } from "../../engine/narration/text.ts";
+import { wrapText } from "../../engine/reporters/format.ts";
 import { projectPath, propertySlug } from "../failure-files.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
 

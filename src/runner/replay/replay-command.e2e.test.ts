@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { scenarioOf } from "../../harness/campaign.ts";
-import { runScenario } from "../../harness/run.ts";
-import { validateScenario } from "../../loader/scenarios.ts";
-import { BUILT_IN_NAMES } from "../../loader/suites.ts";
-import { SUITES } from "../../suites/index.ts";
+import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { runScenario } from "../../engine/harness/run.ts";
+import { validateScenario } from "../loader/scenarios.ts";
+import { BUILT_IN_NAMES } from "../loader/suites.ts";
+import { SUITES } from "../../entries/built-in-suites.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
 import { decodeInline, encodeInline } from "./inline.ts";
 import { renderRegression } from "./regression.ts";

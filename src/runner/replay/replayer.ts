@@ -1,10 +1,10 @@
 /** The steps of `replay`. They run in a worker, so that the command can report a run that kills its thread. */
 import { EventEmitter, once } from "node:events";
 import { MessageChannel } from "node:worker_threads";
-import type { Violation } from "../../harness/run.ts";
-import { suitesIn } from "../../loader/suites.ts";
-import type { LineFormat } from "../../narration/trace-lines.ts";
-import { SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
+import type { Violation } from "../../engine/harness/run.ts";
+import { suitesIn } from "../loader/suites.ts";
+import type { LineFormat } from "../../engine/narration/trace-lines.ts";
+import { SERVED_SUITE_MODULE } from "../../kubernetes/serve/server/recording.ts";
 import { bugOfFailure, patchedBug } from "../bugs/catalogue.ts";
 import { findingsForWorkers, type KnownFinding } from "../bugs/known-findings.ts";
 import { Progress } from "../progress.ts";

@@ -1,20 +1,20 @@
-import { isConditionError } from "../../harness/condition-error.ts";
-import type { Failure } from "../../harness/failure.ts";
-import type { Finding } from "../../harness/known-findings.ts";
-import { describeAffected } from "../../harness/known-findings.ts";
-import { distinctExemptions, type RunResult, type Violation } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { mismatchOf } from "../../loader/corpus.ts";
-import { NODE_VERSION, VERSION } from "../../loader/project.ts";
-import type { LoadedScenario } from "../../loader/scenarios.ts";
-import { formatCount, pluralize } from "../../narration/numbers.ts";
-import { actorsOf, ColumnFormatter, relativeTimeText } from "../../narration/render.ts";
-import { printable, printableLines, truncate } from "../../narration/text.ts";
-import { formatSeconds, wrapText } from "../../reporters/format.ts";
-import { nameOfFinding } from "../../reporters/known-findings.ts";
-import type { Colors } from "../../reporters/text.ts";
-import { renderLine } from "../../simulator/trace.ts";
+import { isConditionError } from "../../engine/harness/condition-error.ts";
+import type { Failure } from "../../engine/harness/failure.ts";
+import type { Finding } from "../../engine/harness/known-findings.ts";
+import { describeAffected } from "../../engine/harness/known-findings.ts";
+import { distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { mismatchOf } from "../loader/corpus.ts";
+import { NODE_VERSION, VERSION } from "../loader/project.ts";
+import type { LoadedScenario } from "../loader/scenarios.ts";
+import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
+import { actorsOf, ColumnFormatter, relativeTimeText } from "../../engine/narration/render.ts";
+import { printable, printableLines, truncate } from "../../engine/narration/text.ts";
+import { formatSeconds, wrapText } from "../../engine/reporters/format.ts";
+import { nameOfFinding } from "../../engine/reporters/known-findings.ts";
+import type { Colors } from "../../engine/reporters/text.ts";
+import { renderLine } from "../../engine/simulator/trace.ts";
 import { type ReplayResult, violationOf } from "../tasks/replay.ts";
 
 /** The scenario that is replayed, and where it comes from. */

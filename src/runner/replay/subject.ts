@@ -1,13 +1,13 @@
 /** Finds the scenario that the arguments of `replay` name, and verifies it. */
 
-import { scenarioOf } from "../../harness/campaign.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { readDocument, SourceDocument } from "../../loader/document.ts";
-import { loadScenarioOrFailure, modulesNamedIn, validateScenario } from "../../loader/scenarios.ts";
-import { loadSuites, suiteNamed } from "../../loader/suites.ts";
-import { UsageError } from "../../loader/usage-error.ts";
-import { warn } from "../../loader/writing.ts";
-import { isRecording, readRecording, SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
+import { scenarioOf } from "../../engine/harness/campaign.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { readDocument, SourceDocument } from "../loader/document.ts";
+import { loadScenarioOrFailure, modulesNamedIn, validateScenario } from "../loader/scenarios.ts";
+import { loadSuites, suiteNamed } from "../loader/suites.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import { warn } from "../loader/writing.ts";
+import { isRecording, readRecording, SERVED_SUITE_MODULE } from "../../kubernetes/serve/server/recording.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import type { ReplayCheck } from "./command.ts";

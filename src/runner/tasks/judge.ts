@@ -1,12 +1,12 @@
-import { EditError, type Patch } from "../../harness/bugs.ts";
-import { differingVariants } from "../../harness/differing-variants.ts";
-import { attributeToFindings, candidateFindings, type Finding, isFixed } from "../../harness/known-findings.ts";
-import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { IsSameCause } from "../../harness/shrink.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import type { PatchedSuites } from "../../loader/patched-suites.ts";
-import { withOnlyProperties } from "../../loader/suites.ts";
+import { EditError, type Patch } from "../../engine/harness/bugs.ts";
+import { differingVariants } from "../../engine/harness/differing-variants.ts";
+import { attributeToFindings, candidateFindings, type Finding, isFixed } from "../../engine/harness/known-findings.ts";
+import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { IsSameCause } from "../../engine/harness/shrink.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { PatchedSuites } from "../loader/patched-suites.ts";
+import { withOnlyProperties } from "../loader/suites.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 
 /** A known finding in the form that workers need. */

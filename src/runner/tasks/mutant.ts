@@ -1,13 +1,13 @@
 /** The tasks of mutation testing. The mutant is the task's seeded bug. */
 import { createHash } from "node:crypto";
-import type { Patch } from "../../harness/bugs.ts";
-import { type CampaignPlan, describeError, type FoundViolation, scenarioOf } from "../../harness/campaign.ts";
-import { OUTPUTS, type OutputDifference } from "../../harness/mutation.ts";
-import { type RunOptions, runScenario } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { clearAllCaches } from "../../simulator/lru-cache.ts";
-import { renderLine, type TraceEntry, type TraceLine, traceLineOf } from "../../simulator/trace.ts";
+import type { Patch } from "../../engine/harness/bugs.ts";
+import { type CampaignPlan, describeError, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
+import { OUTPUTS, type OutputDifference } from "../../engine/harness/mutation.ts";
+import { type RunOptions, runScenario } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
+import { renderLine, type TraceEntry, type TraceLine, traceLineOf } from "../../engine/simulator/trace.ts";
 import type { PatchedBug, ViolationAttributor } from "./judge.ts";
 import { redactCounterexample, redactorFor } from "./redaction.ts";
 

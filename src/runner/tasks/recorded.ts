@@ -1,7 +1,7 @@
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { isProgramConfig } from "../../sandbox/node/program-config.ts";
-import { type PackedRecording, type ProcessSnapshot, packRecording, recordRun } from "../../web/recording.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { isProgramConfig } from "../../programs/sandbox/node/program-config.ts";
+import { type PackedRecording, type ProcessSnapshot, packRecording, recordRun } from "../web/recording.ts";
 import { redactorFor } from "./redaction.ts";
 
 /** The processes of a scenario that are programs of the user. They need Node, so no browser can run them. */

@@ -9,13 +9,13 @@ import {
   servedWithSecrets,
   suiteWithSecrets,
 } from "../../../test/fixtures/secrets.ts";
-import { holdsSecretValues, withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import { runScenario } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import { decode } from "../../harness/schema.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { controlPlaneSuite } from "../../suites/control-plane/suite.ts";
-import { servedSuite } from "../../tools/serve/suite.ts";
+import { holdsSecretValues, withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
+import { runScenario } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import { decode } from "../../engine/harness/schema.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { controlPlaneSuite } from "../../kubernetes/suites/control-plane/suite.ts";
+import { servedSuite } from "../../kubernetes/serve/suite.ts";
 import { replayScenario } from "./replay.ts";
 
 const reports = new Reports();

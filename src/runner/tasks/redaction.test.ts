@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { COUNTER, Reports, scenariosOf } from "../../../test/cli.ts";
 import { canariesIn, secretWith } from "../../../test/fixtures/secrets.ts";
-import type { MonitorContext } from "../../checkers/property.ts";
-import type { AnySuite } from "../../harness/suite.ts";
+import type { MonitorContext } from "../../engine/checkers/property.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
 import { runTest } from "../test-run.ts";
 import { inThisThread } from "./tasks.ts";
 

@@ -1,12 +1,12 @@
-import { SecretCollector } from "../../api/cluster-secrets.ts";
-import { secretValuesIn, withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import { type BatchResult, type CampaignPlan, type FoundViolation, scenarioOf } from "../../harness/campaign.ts";
-import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { Redactor } from "../../narration/redactor.ts";
-import { isProgramConfig } from "../../sandbox/node/program-config.ts";
-import type { PageData } from "../../web/data.ts";
+import { SecretCollector } from "../../kubernetes/operators/cluster/secret-collector.ts";
+import { secretValuesIn, withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
+import { type BatchResult, type CampaignPlan, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
+import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { Redactor } from "../../engine/narration/redactor.ts";
+import { isProgramConfig } from "../../programs/sandbox/node/program-config.ts";
+import type { PageData } from "../web/data.ts";
 
 /**
  * Knows all values of Kubernetes Secrets in the run of a scenario. With programs beside a cluster, that takes a run of

@@ -1,15 +1,15 @@
 import type { MessagePort } from "node:worker_threads";
-import { describeError } from "../../harness/campaign.ts";
-import { DivergenceFinder } from "../../harness/failure.ts";
-import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { CHUNK_LENGTH, StreamedFile } from "../../loader/writing.ts";
-import type { Redactor } from "../../narration/redactor.ts";
-import { Story, type StoryLine, withNote } from "../../narration/story.ts";
-import { truncateMiddle } from "../../narration/text.ts";
-import { createLineWriter, type LineFormat, narrationOf } from "../../narration/trace-lines.ts";
-import type { TraceLine } from "../../simulator/trace.ts";
+import { describeError } from "../../engine/harness/campaign.ts";
+import { DivergenceFinder } from "../../engine/harness/failure.ts";
+import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { CHUNK_LENGTH, StreamedFile } from "../loader/writing.ts";
+import type { Redactor } from "../../engine/narration/redactor.ts";
+import { Story, type StoryLine, withNote } from "../../engine/narration/story.ts";
+import { truncateMiddle } from "../../engine/narration/text.ts";
+import { createLineWriter, type LineFormat, narrationOf } from "../../engine/narration/trace-lines.ts";
+import type { TraceLine } from "../../engine/simulator/trace.ts";
 import { redactorFor, redactResult } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 

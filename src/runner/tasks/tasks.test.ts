@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { scenarioOf } from "../../harness/campaign.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import { raftSuite } from "../../suites/raft/suite.ts";
+import { scenarioOf } from "../../engine/harness/campaign.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { type PatchedBug, type PatchedFinding, ViolationAttributor } from "./judge.ts";
 import { performTask } from "./tasks.ts";
 

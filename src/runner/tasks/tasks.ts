@@ -8,15 +8,15 @@ import {
   type KnownRun,
   runBatch,
   scenarioOf,
-} from "../../harness/campaign.ts";
-import { eventHashes, type Failure } from "../../harness/failure.ts";
-import { runScenario, type Violation } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../../harness/shrink.ts";
-import type { AnySuite } from "../../harness/suite.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
-import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../simulator/trace.ts";
-import type { ExperimentsTask, NumberedResult } from "../../tools/outages/experiment-tasks.ts";
+} from "../../engine/harness/campaign.ts";
+import { eventHashes, type Failure } from "../../engine/harness/failure.ts";
+import { runScenario, type Violation } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../../engine/harness/shrink.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
+import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../engine/simulator/trace.ts";
+import type { ExperimentsTask, NumberedResult } from "../../kubernetes/check/experiment-tasks.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PatchedBug, ViolationAttributor } from "./judge.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";

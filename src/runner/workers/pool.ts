@@ -3,8 +3,8 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import type { MessagePort } from "node:worker_threads";
 import { Piscina } from "piscina";
-import type { BatchResult } from "../../harness/campaign.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
+import type { BatchResult } from "../../engine/harness/campaign.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
 import type { PatchedBug, PatchedFinding } from "../tasks/judge.ts";
@@ -109,6 +109,6 @@ export class WorkerPool implements TaskRunner {
     await this.#piscina.destroy();
     const { NODE_V8_COVERAGE: coverage } = process.env;
     if (coverage === undefined || coverage === "") return;
-    (await import("../../sandbox/node/coverage.ts")).coverSources(coverage, process.pid);
+    (await import("../coverage/v8-reports.ts")).coverSources(coverage, process.pid);
   }
 }

@@ -1,6 +1,6 @@
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";
-import type { Suite } from "../../harness/suite.ts";
+import type { Suite } from "../../engine/harness/suite.ts";
 
 /** Flags of the V8 of Node.js 20, each with its default and with its value for clusters. */
 const FLAGS = [

@@ -1,8 +1,8 @@
 // The start of a worker thread. It returns errors as values: if the pool throws, the thread itself has died.
 import { workerData } from "node:worker_threads";
-import "../../loader/hooks/packages.mjs";
-import "../../loader/hooks/edits.mjs";
-import { acceptOwnSources } from "../../loader/hooks/typescript.mjs";
+import "../loader/hooks/packages.mjs";
+import "../loader/hooks/edits.mjs";
+import { acceptOwnSources } from "../loader/hooks/typescript.mjs";
 
 acceptOwnSources();
 

@@ -1,6 +1,6 @@
 import { workerData } from "node:worker_threads";
-import { PatchedSuites } from "../../loader/patched-suites.ts";
-import type { ExperimentsTask } from "../../tools/outages/experiment-tasks.ts";
+import { PatchedSuites } from "../loader/patched-suites.ts";
+import type { ExperimentsTask } from "../../kubernetes/check/experiment-tasks.ts";
 import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { ViolationAttributor } from "../tasks/judge.ts";
@@ -16,7 +16,7 @@ const patchedSuites = new PatchedSuites(suites);
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
   if (kind === "experiments")
-    return (await import("../../tools/outages/experiment-tasks.ts")).performExperimentsTask(input as ExperimentsTask);
+    return (await import("../../kubernetes/check/experiment-tasks.ts")).performExperimentsTask(input as ExperimentsTask);
   if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
   if (kind === "batch") tuneV8For(await patchedSuites.suite(task.suite));

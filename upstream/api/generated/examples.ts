@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { parseValue } from "../../../src/cluster/manifests/documents.ts";
+import { parseValue } from "../../../src/kubernetes/cluster/manifests/documents.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of any kind, also wrong ones
 export type Loose = any;

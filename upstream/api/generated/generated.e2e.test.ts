@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { BUILT_IN_RESOURCES } from "../../../src/cluster/http/index.ts";
+import { BUILT_IN_RESOURCES } from "../../../src/kubernetes/cluster/http/index.ts";
 import { ourAnswers } from "./asking.ts";
 import { stepsOf } from "./cases.ts";
 import { EXAMPLES } from "./examples.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { BUILT_IN_RESOURCES } from "../../../src/cluster/http/index.ts";
-import { SecuredApi } from "../../../src/cluster/http/testing.ts";
+import { BUILT_IN_RESOURCES } from "../../../src/kubernetes/cluster/http/index.ts";
+import { SecuredApi } from "../../../src/kubernetes/cluster/http/testing.ts";
 import { SETUP } from "./cases.ts";
 import { EXAMPLES, type Loose, named } from "./examples.ts";
 

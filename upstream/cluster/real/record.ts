@@ -4,7 +4,7 @@ import type { VolumeAttachment } from "../../../models/machinery/attachments.ts"
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, EndpointSlice, KubeObject, Lease, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
-import { parseDocuments } from "../../../src/cluster/manifests/documents.ts";
+import { parseDocuments } from "../../../src/kubernetes/cluster/manifests/documents.ts";
 import { ControlPlane, until } from "../../control-plane.ts";
 import { manifestsOf } from "../model.ts";
 import { HELP_AFTER_SECONDS, OUT_OF_SERVICE, PAIRS, type Pair } from "../pairs.ts";

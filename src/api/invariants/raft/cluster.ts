@@ -2,8 +2,8 @@
 import type { Input, MachineTypes } from "../../../../models/kernel/index.ts";
 import type { RaftTypes } from "../../../../models/raft/types.ts";
 import type { MemberState, RaftProperty } from "../../../../properties/raft/raft-property.ts";
-import type { Monitor, MonitorContext, Property } from "../../../checkers/property.ts";
-import type { ProcessView } from "../../../simulator/system.ts";
+import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { ObservedMember } from "./member.ts";
 import type { CheckedStatus, RaftReader } from "./status.ts";
 

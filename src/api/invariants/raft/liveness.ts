@@ -7,7 +7,7 @@ import type { Index } from "../../../../models/raft/types.ts";
 import { leaderIsElected } from "../../../../properties/raft/leader-is-elected.ts";
 import { membersConverge } from "../../../../properties/raft/members-converge.ts";
 import { currentLeader, describeMembers, takesPart } from "../../../../properties/raft/quorum.ts";
-import type { MonitorContext } from "../../../checkers/property.ts";
+import type { MonitorContext } from "../../../engine/checkers/property.ts";
 import { hasExited } from "../exited.ts";
 import { propertyMistake } from "../functions.ts";
 import type { MemberMonitor, MemberProperty } from "./cluster.ts";

@@ -3,8 +3,8 @@ import { appendAll, emptyVector, type MachineTypes, take } from "../../../../mod
 import type { Entry, Index, Log, Term } from "../../../../models/raft/types.ts";
 import { entryAt, lastIndex, UNREPORTED_TERM } from "../../../../properties/raft/log.ts";
 import type { Member, MemberState } from "../../../../properties/raft/raft-property.ts";
-import { samePlainData } from "../../../checkers/plain-data.ts";
-import type { ProcessView } from "../../../simulator/system.ts";
+import { samePlainData } from "../../../engine/checkers/plain-data.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { identityOf } from "../functions.ts";
 import type { CheckedStatus, RaftLogEntry } from "./status.ts";
 

@@ -1,7 +1,7 @@
 /** Who belongs to a user's Raft whose membership changes. */
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { currentLeader } from "../../../../properties/raft/quorum.ts";
-import { joinNames, quoteValue } from "../../../narration/text.ts";
+import { joinNames, quoteValue } from "../../../engine/narration/text.ts";
 import { propertyMistake } from "../functions.ts";
 import type { MemberProperty } from "./cluster.ts";
 import type { ObservedMember } from "./member.ts";

@@ -2,7 +2,7 @@
 import type { Index, Term } from "../../../../models/raft/types.ts";
 import { entryAt } from "../../../../properties/raft/log.ts";
 import { stateMachineSafety } from "../../../../properties/raft/state-machine-safety.ts";
-import { truncate } from "../../../narration/text.ts";
+import { truncate } from "../../../engine/narration/text.ts";
 import { identityOf } from "../functions.ts";
 import type { MemberProperty } from "./cluster.ts";
 

@@ -1,7 +1,7 @@
 /** The one function that users of their own Raft supply, and the check of what it returns. */
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
-import { isObject } from "../../../checkers/plain-data.ts";
-import { quoteValue } from "../../../narration/text.ts";
+import { isObject } from "../../../engine/checkers/plain-data.ts";
+import { quoteValue } from "../../../engine/narration/text.ts";
 import type { RunningProcess } from "../../properties.ts";
 import { hasExited } from "../exited.ts";
 import { guardFunction, propertyMistake } from "../functions.ts";

@@ -1,5 +1,5 @@
-import { runBatch, runNumbersOf } from "../../../harness/campaign.ts";
-import type { AnySuite } from "../../../harness/suite.ts";
+import { runBatch, runNumbersOf } from "../../../engine/harness/campaign.ts";
+import type { AnySuite } from "../../../engine/harness/suite.ts";
 
 /** Runs a suite up to its first violation. Ids of properties come without the suite's name. */
 export function campaign(suite: AnySuite, runs: number) {

@@ -1,0 +1,43 @@
+import { type Arbitrary, fc } from "../harness/fast-check.ts";
+import type { Operation } from "../harness/scenario.ts";
+import type { Fault, FaultPointSpec } from "../simulator/faults.ts";
+
+/** Faults and operations that belong together in time, for situations that random actions rarely create. */
+export interface Episode<Op extends Operation> {
+  readonly faults: readonly Fault[];
+  readonly workload: readonly Op[];
+}
+
+/** The start of a fault: a time, and optionally an effect that it waits for after that time. */
+export type Trigger = Pick<Fault, "atMs" | "on">;
+
+/** The `nth` time that a process sends a message of this kind. */
+export function onSend(
+  process: string,
+  detail: string,
+  nth = 1,
+  edge: FaultPointSpec["edge"] = "after",
+): FaultPointSpec {
+  return { process, effect: "send", detail, nth, edge };
+}
+
+/** A fault that makes a process or a host unavailable for a while. */
+export function outage(
+  kind: "kill" | "crash" | "pause" | "partition",
+  trigger: Trigger,
+  target: string,
+  durationMs: number,
+): Fault {
+  if (kind === "kill") return { kind, ...trigger, target, downMs: durationMs };
+  if (kind === "crash") return { kind, ...trigger, target, downMs: durationMs, torn: false };
+  if (kind === "pause") return { kind, ...trigger, target, durationMs };
+  return { kind, ...trigger, side: [target], direction: "both", durationMs };
+}
+
+/** Makes the generator of a suite's episodes from a table of their kinds. It draws one of the given kinds. */
+export function episodeGenerator<Kind extends string, Context, E>(
+  table: Readonly<Record<Kind, (context: Context) => Arbitrary<E>>>,
+) {
+  return (kinds: readonly Kind[], context: Context): Arbitrary<E> =>
+    fc.oneof(...kinds.map((kind) => table[kind](context)));
+}

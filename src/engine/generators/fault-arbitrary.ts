@@ -1,0 +1,172 @@
+import { type Arbitrary, fc } from "../harness/fast-check.ts";
+import type { Fault, FaultPointSpec } from "../simulator/faults.ts";
+import { merged, weighted } from "./arbitrary.ts";
+
+/** An effect of a process at which a fault may be injected. */
+export type EffectPoint = Pick<FaultPointSpec, "effect"> & { readonly detail: string };
+
+/** Kinds of fault that every system supports. The others need connections, separate files, or voters. */
+export const COMMON_FAULTS: readonly Fault["kind"][] = [
+  ...(["crash", "kill", "pause", "slow", "partition", "link", "clog", "storm"] as const),
+  ...(["slowDisk", "fullDisk", "corrupt", "clockRate", "clockJump"] as const),
+];
+
+/** Effects of a Raft member during which messages or writes are in flight. */
+export const RAFT_POINTS: readonly EffectPoint[] = [
+  { effect: "send", detail: "requestVote" },
+  { effect: "send", detail: "requestVoteReply" },
+  { effect: "send", detail: "appendEntries" },
+  { effect: "send", detail: "appendEntriesReply" },
+  { effect: "send", detail: "installSnapshot" },
+  { effect: "send", detail: "timeoutNow" },
+  { effect: "persist", detail: "hardState" },
+  { effect: "persist", detail: "entries" },
+  { effect: "persist", detail: "snapshot" },
+];
+
+/** The parameters of faults. */
+export interface FaultContext {
+  readonly chaosMs: number;
+  readonly electionTimeoutMs: number;
+  /** All processes. */
+  readonly processes: readonly string[];
+  /** The processes that `partial` faults separate into groups. Default: all. */
+  readonly members?: readonly string[];
+  /** Processes with connections that `refuse` faults can refuse. Default: any two. */
+  readonly connecting?: Arbitrary<{ readonly from: string; readonly to: string }>;
+  /** The target of a fault that is injected at a time, and not at an effect of some process. */
+  readonly target: Arbitrary<string>;
+  /** The same for faults of disks. */
+  readonly diskTarget: Arbitrary<string>;
+  readonly points: readonly EffectPoint[];
+  /** Possible rates of a clock; 1 is normal speed. */
+  readonly clockRates: readonly number[];
+  /** The time from SIGTERM to SIGKILL. Default: {@link DEFAULT_GRACE_MS}. */
+  readonly graceMs?: number;
+}
+
+/** That of `docker stop`. */
+const DEFAULT_GRACE_MS = 10_000;
+
+/** Up to `maxLength` faults of these kinds. */
+export function faultListArbitrary(
+  kinds: readonly Fault["kind"][],
+  context: FaultContext,
+  maxLength: number,
+): Arbitrary<Fault[]> {
+  if (kinds.length === 0) return fc.constant([]);
+  return fc.array(fc.oneof(...kinds.map((kind) => faultArbitrary(kind, context))), { maxLength, size: "max" });
+}
+
+/** A fault of one kind. */
+export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbitrary<Fault> {
+  const { electionTimeoutMs, processes, target, graceMs = DEFAULT_GRACE_MS } = context;
+  const atMs = fc.integer({ min: 0, max: context.chaosMs });
+  const process = fc.constantFrom(...processes);
+  // Either shorter than an election timeout, or up to six times as long.
+  const durationMs = fc.oneof(
+    fc.integer({ min: 1, max: electionTimeoutMs }),
+    fc.integer({ min: electionTimeoutMs, max: electionTimeoutMs * 6 }),
+  );
+  const onProcess = triggerAndTarget(atMs, target, context.points);
+  const onDisk = triggerAndTarget(atMs, context.diskTarget, context.points);
+  const rate = fc.constantFrom(0.01, 0.1, 0.3);
+  const link = { atMs, durationMs, from: target, to: process };
+  switch (kind) {
+    case "crash":
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), downMs: durationMs, torn: fc.boolean() }));
+    case "kill":
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), downMs: durationMs }));
+    case "pause":
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs }));
+    case "slow":
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs, stepUs: fc.constantFrom(500, 5000) }));
+    case "partition":
+      return fc.oneof(
+        merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs, direction: directions })).map(
+          ({ target, ...rest }) => ({ ...rest, side: [target] }),
+        ),
+        fc.record({
+          kind: fc.constant(kind),
+          atMs,
+          durationMs,
+          direction: directions,
+          side: fc.subarray([...processes], { minLength: 1, maxLength: Math.max(1, processes.length - 1) }),
+        }),
+      );
+    case "link":
+      return fc.record({ kind: fc.constant(kind), ...link, loss: rate, delayMs: fc.constantFrom(0, 10, 100) });
+    case "clog":
+      return fc.record({ kind: fc.constant(kind), ...link });
+    case "storm":
+      return fc.record({ kind: fc.constant(kind), atMs, durationMs, loss: rate, duplicate: rate, reorder: rate });
+    case "slowDisk":
+      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs, syncMs: fc.constantFrom(5, 50) }));
+    case "fullDisk":
+    case "hungDisk":
+      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs }));
+    case "corrupt":
+      return merged(onDisk, fc.record({ kind: fc.constant(kind) }));
+    case "partial":
+      return partlyConnected(context.members ?? processes)
+        .map((groups) => ({ kind, groups }))
+        .chain((fault) => fc.record({ atMs, durationMs }).map((when) => ({ ...fault, ...when })));
+    case "refuse":
+      return fc
+        .tuple(context.connecting ?? fc.record({ from: target, to: process }), fc.record({ atMs, durationMs }))
+        .map(([between, when]) => ({ kind, ...when, ...between }));
+    case "crashByFile":
+      return merged(onDisk, fc.record({ kind: fc.constant(kind), downMs: durationMs }));
+    case "clockRate":
+      return merged(
+        onProcess,
+        fc.record({ kind: fc.constant(kind), durationMs, rate: fc.constantFrom(...context.clockRates) }),
+      );
+    case "clockJump":
+      return merged(
+        onProcess,
+        fc.record({ kind: fc.constant(kind), byMs: fc.constantFrom(-3_600_000, -1000, 1000, 3_600_000) }),
+      );
+    case "terminate":
+      return merged(
+        onProcess,
+        fc.record({ kind: fc.constant(kind), graceMs: fc.constant(graceMs), downMs: durationMs }),
+      );
+    case "rollingRestart": {
+      const order = fc.shuffledSubarray([...processes], { minLength: processes.length });
+      const downMs = fc.integer({ min: 0, max: Math.min(electionTimeoutMs, 500) });
+      return fc.record({ kind: fc.constant(kind), atMs, order, graceMs: fc.constant(graceMs), downMs });
+    }
+  }
+}
+
+/**
+ * Groups for a `partial` fault: either two halves with one common member, or a ring in which each member only hears the
+ * adjacent ones. In a ring of five or more, each member hears a majority, but no two hear the same one.
+ */
+function partlyConnected(members: readonly string[]): Arbitrary<string[][]> {
+  const order = fc.shuffledSubarray([...members], { minLength: members.length });
+  return fc.tuple(order, fc.constantFrom("bridge", "ring")).map(([order, shape]) => {
+    const middle = Math.floor(order.length / 2);
+    if (shape === "bridge") return [order.slice(0, middle + 1), order.slice(middle)];
+    const reach = Math.max(1, Math.floor(order.length / 4));
+    return order.map((_, i) => Array.from({ length: reach + 1 }, (_, j) => order[(i + j) % order.length]!));
+  });
+}
+
+/** A time and a target, or an effect of a process, which is then the target. */
+function triggerAndTarget(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly EffectPoint[]) {
+  const edge = fc.constantFrom("before", "after");
+  const on = merged(fc.constantFrom(...points), fc.record({ nth: fc.integer({ min: 1, max: 5 }), edge }));
+  return fc.oneof(
+    { weight: 2, arbitrary: fc.record({ atMs, target }) },
+    { weight: 1, arbitrary: fc.record({ atMs, target: fc.constant("self"), on }) },
+  );
+}
+
+const directions = weighted<"both" | "in" | "out">([2, "both"], [1, "in"], [1, "out"]);
+
+/** Clock rates that leases tolerate: two clocks differ by at most 8.4 %, and leases allow 10 %. */
+export const CLOCK_RATES_OF_LEASES = [0.96, 1.04] as const;
+/** Clock rates for runs without leases. */
+export const CLOCK_RATES = [0.5, 0.9, 1.1, 2] as const;

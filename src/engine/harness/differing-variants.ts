@@ -1,0 +1,87 @@
+/** Finds the variants of a suite that would change a run, at a fraction of the cost of a run with each. */
+import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
+import { deepEqual } from "../../../models/machinery/equality.ts";
+import type { ProcessSpec } from "../simulator/system.ts";
+import { runInSlices } from "./run.ts";
+import type { Scenario } from "./scenario.ts";
+import type { AnySuite } from "./suite.ts";
+
+/** The calls of so many events are compared together, which keeps the code of one variant in the CPU's caches. */
+const SLICE_EVENTS = 2_000;
+
+type AnyMachine = Machine<MachineTypes>;
+
+/** A call of a machine in the run, and its result. */
+interface Call {
+  readonly make: (machine: AnyMachine) => unknown;
+  readonly result: unknown;
+}
+
+/**
+ * Runs a scenario once, and repeats each call of a machine with the variants that have another machine in its place.
+ * Yields the key of a variant soon after its first different result. Machines are pure, so they would have run just the
+ * same in all other variants. Properties are not compared. The run goes on only while the caller asks for more.
+ */
+export function* differingVariants<Key>(
+  suite: AnySuite,
+  scenario: Scenario,
+  variants: ReadonlyMap<Key, AnySuite>,
+): Generator<Key, void> {
+  const system = suite.system(scenario);
+  const { processes } = system;
+  const left = new Map<Key, readonly ProcessSpec<MachineTypes>[]>();
+  for (const [key, variant] of variants) {
+    const others = variant.system(scenario).processes;
+    // Unchanged programs are not pure, so their steps cannot be repeated.
+    if (system.supervision === undefined && startAlike(processes, others)) left.set(key, others);
+    else yield key;
+  }
+  const calls = processes.map((): Call[] => []);
+  const isReplaced = (i: number) => [...left.values()].some((others) => others[i]!.machine !== processes[i]!.machine);
+  const recorded = processes.map((one, i) =>
+    isReplaced(i) ? { ...one, machine: recording(one.machine, calls[i]!) } : one,
+  );
+  const run = runInSlices({ ...suite, system: () => ({ ...system, processes: recorded }) }, scenario, {}, SLICE_EVENTS);
+  for (let isOver = false; !isOver && left.size > 0; ) {
+    isOver = run.next().done === true;
+    for (const [key, others] of left) {
+      if (others.every(({ machine }, i) => machine === processes[i]!.machine || agrees(machine, calls[i]!))) continue;
+      left.delete(key);
+      yield key;
+    }
+    for (const some of calls) some.length = 0;
+  }
+}
+
+function startAlike(one: readonly ProcessSpec<MachineTypes>[], other: readonly ProcessSpec<MachineTypes>[]): boolean {
+  const startOf = ({ id, host, config, machine }: ProcessSpec<MachineTypes>) => [id, host, config, machine.disk.empty];
+  return deepEqual(one.map(startOf), other.map(startOf));
+}
+
+/** The same machine, which adds each of its calls to a list. */
+function recording(machine: AnyMachine, calls: Call[]): AnyMachine {
+  const call = <Result>(make: (machine: AnyMachine) => Result): Result => {
+    const result = make(machine);
+    calls.push({ make, result });
+    return result;
+  };
+  return {
+    boot: (durable, config, reading) => call((one) => one.boot(durable, config, reading)),
+    step: (state, input) => call((one) => one.step(state, input)),
+    disk: {
+      empty: machine.disk.empty,
+      write: (durable, record) => call(({ disk }) => disk.write(durable, record)),
+      pieces: (record) => call(({ disk }) => disk.pieces(record)),
+      ...(machine.disk.file !== undefined && { file: (record: unknown) => call(({ disk }) => disk.file!(record)) }),
+    },
+  };
+}
+
+function agrees(machine: AnyMachine, calls: readonly Call[]): boolean {
+  try {
+    return calls.every(({ make, result }) => deepEqual(make(machine), result));
+  } catch {
+    // A run of the variant reports the error.
+    return false;
+  }
+}

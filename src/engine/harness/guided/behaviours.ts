@@ -1,0 +1,62 @@
+/** The feedback of guided search: what a run did, in a form that is coarse enough for runs to have much in common. */
+import type { MachineTypes } from "../../../../models/kernel/index.ts";
+import type { Monitor, MonitorContext } from "../../checkers/property.ts";
+import { hashText } from "../../simulator/hash.ts";
+import { messageDetail, type ProcessView } from "../../simulator/system.ts";
+import { type RunResult, runScenario } from "../run.ts";
+import type { Scenario } from "../scenario.ts";
+import type { AnySuite } from "../suite.ts";
+
+/** For the hash of each behaviour of a run, the time in milliseconds at which it first showed. */
+export type Behaviours = ReadonlyMap<number, number>;
+
+/** For this long after a fault has begun, a rule counts as taken under that fault. */
+const FAULT_US = 2_000_000;
+
+/**
+ * Runs a scenario, and collects its behaviours: each rule together with the previous rule of its process, with a recent
+ * fault, and with a crash right after it; each situation that it reached; and each of the suite's abstract states. If
+ * the machines note no rules, the kinds of the messages that they send stand in for these.
+ */
+export function runObserved(suite: AnySuite, scenario: Scenario): { result: RunResult; behaviours: Behaviours } {
+  const behaviours = new Map<number, number>();
+  const monitor = (context: MonitorContext<MachineTypes>) => observe(suite, scenario, context, behaviours);
+  const observer = { id: "behaviours", kind: "sometimes", source: "", monitor } as const;
+  const result = runScenario({ ...suite, properties: [...suite.properties, observer] }, scenario);
+  for (const id of result.reached) behaviours.set(hashText(id), scenario.phases.chaosMs / 2);
+  return { result, behaviours };
+}
+
+function observe(
+  suite: AnySuite,
+  scenario: Scenario,
+  { now, processes }: MonitorContext<MachineTypes>,
+  behaviours: Map<number, number>,
+): Monitor<MachineTypes> {
+  const lastRules = new Int32Array(processes.length);
+  let fault = 0;
+  let faultUs = Number.NEGATIVE_INFINITY;
+  const add = (one: number, other: number) => {
+    const key = Math.imul(one, 0x9e3779b1) ^ other;
+    if (!behaviours.has(key)) behaviours.set(key, now() / 1000);
+  };
+  const onRule = ({ index }: ProcessView<MachineTypes>, name: string) => {
+    const rule = hashText(name);
+    if (now() - faultUs < FAULT_US) add(rule, fault);
+    if (rule === lastRules[index]) return;
+    add(rule, lastRules[index]!);
+    lastRules[index] = rule;
+    if (suite.abstractState !== undefined) add(1, hashText(suite.abstractState(processes)));
+  };
+  const monitor: Monitor<MachineTypes> = {
+    onNote: onRule,
+    onCrash: ({ index }) => add(2, lastRules[index]!),
+    onFault(kind) {
+      fault = hashText(kind);
+      faultUs = now();
+    },
+  };
+  if (suite.rules.length > 0) return monitor;
+  const system = suite.system(scenario);
+  return { ...monitor, onSend: (process, _to, message) => onRule(process, messageDetail(system, message)) };
+}

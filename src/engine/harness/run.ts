@@ -1,0 +1,422 @@
+import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type { Evidence, Exemption, Monitor, Property } from "../checkers/property.ts";
+import { unreadableReason } from "../checkers/state-format.ts";
+import { type Agenda, TimedAgenda } from "../simulator/agenda.ts";
+import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "../simulator/chooser.ts";
+import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.ts";
+import type { WorldEvent } from "../simulator/process.ts";
+import type { Setup } from "../simulator/system.ts";
+import type { TraceSink } from "../simulator/trace.ts";
+import { World } from "../simulator/world.ts";
+import type { ClientTally } from "./client-tally.ts";
+import { ConditionError } from "./condition-error.ts";
+import type { Scenario } from "./scenario.ts";
+import { type AnySuite, DEFAULT_SETTLE, type RunClients } from "./suite.ts";
+
+/** A property that did not hold in a run. */
+export interface Violation {
+  readonly property: string;
+  readonly explanation: string;
+  readonly evidence: Evidence;
+  /** The number of the event at which it showed, and its virtual time. */
+  readonly event: number;
+  readonly atUs: Micros;
+}
+
+/** An object of which one property demanded less. */
+export interface ExemptObject extends Exemption {
+  readonly property: string;
+}
+
+/** The verdict of a run. `unknown`: it reached a limit, or a property could not decide. */
+export type Verdict =
+  | { readonly kind: "holds" }
+  | { readonly kind: "violated"; readonly violation: Violation }
+  | { readonly kind: "unknown"; readonly reason: string };
+
+export interface RunResult {
+  readonly verdict: Verdict;
+  /** The trace hash, 16 hexadecimal digits. */
+  readonly hash: string;
+  readonly events: number;
+  readonly virtualUs: Micros;
+  /** `sometimes` properties that were reached. */
+  readonly reached: readonly string[];
+  /** How many faults of each kind were injected. */
+  readonly struck: Readonly<Record<string, number>>;
+  /** Counts of each rule, by fault; see RuleCoverage. */
+  readonly coverage: Readonly<Record<string, readonly number[]>>;
+  /** The liveness exemption: why the system did not have to converge, or null. */
+  readonly excuse: string | null;
+  /** The objects that were exempt from a liveness property at the last poll. Left out: there were none. */
+  readonly exemptObjects?: readonly ExemptObject[];
+  /** What the clients of a program were told. */
+  readonly clients?: ClientTally;
+  /** Sentences to be shown beside the verdict, each once. Left out: there are none. */
+  readonly remarks?: readonly string[];
+  /** The lanes chosen, unless events happened in the order of time. */
+  readonly choices: readonly number[];
+}
+
+export interface RunOptions {
+  /** A run that reaches this number of events is `unknown`. */
+  readonly eventsMax?: number;
+  readonly trace?: TraceSink;
+  /** Check these properties only. */
+  readonly properties?: readonly string[];
+  readonly variation?: Variation;
+}
+
+/** A run that follows its scenario up to an event, and then uses another seed and the order of time. */
+export interface Variation {
+  readonly afterEvent: number;
+  readonly seed: number;
+}
+
+const EVENTS_MAX = 2_000_000;
+
+/** From this poll on, a run of a program that has not converged skips most polls. */
+const SPARSE = { from: 300, every: 10, skipped: 50 };
+const WAIT_POLL_US = 20_000;
+/** How long a setup waits for services. One that listens on no port is never ready. */
+const SERVICES_START_US = 5_000_000;
+
+/** An `eventually` property that does not hold yet, and why. */
+interface Pending {
+  readonly property: string;
+  readonly reason: string;
+}
+
+/** Runs a scenario: chaos, heal, settle, final checks. */
+export function runScenario(suite: AnySuite, scenario: Scenario, options: RunOptions = {}): RunResult {
+  const run = runInSlices(suite, scenario, options, Number.POSITIVE_INFINITY);
+  let slice = run.next();
+  while (slice.done !== true) slice = run.next();
+  return slice.value;
+}
+
+/** The same in slices of some events, so that the caller can do other things between them. Yields the virtual time. */
+export function runInSlices(
+  suite: AnySuite,
+  scenario: Scenario,
+  options: RunOptions,
+  sliceEvents: number,
+): Generator<Micros, RunResult> {
+  return new Run(suite, scenario, options, sliceEvents).execute();
+}
+
+/** A property and its monitor for this run. */
+interface Watched<T extends MachineTypes> {
+  readonly property: Property<T>;
+  readonly monitor: Monitor<T>;
+}
+
+class Run<T extends MachineTypes> {
+  readonly #suite: AnySuite;
+  readonly #scenario: Scenario;
+  readonly #world: World<T>;
+  readonly #faults: FaultInjector<T>;
+  readonly #clients: RunClients<T> | undefined;
+  readonly #monitors: readonly Watched<T>[];
+  /** The monitors that may have something pending. */
+  readonly #awaited: readonly Watched<T>[];
+  readonly #reached = new Set<string>();
+  readonly #eventsMax: number;
+  readonly #sliceEvents: number;
+  readonly #agenda: Agenda<WorldEvent<T>>;
+  /** The variation that is to come. */
+  #variation: Variation | null;
+  #violation: Violation | null = null;
+  #exemptObjects: readonly ExemptObject[] = [];
+  #polls = 0;
+  #unknown: string | null = null;
+  /** The reason of the first undecided property. */
+  #undecided: string | null = null;
+
+  constructor(suite: AnySuite, scenario: Scenario, options: RunOptions, sliceEvents: number) {
+    this.#suite = suite;
+    this.#scenario = scenario;
+    this.#eventsMax = options.eventsMax ?? EVENTS_MAX;
+    this.#sliceEvents = sliceEvents;
+    this.#variation = options.variation ?? null;
+    const system = suite.system(scenario);
+    const watched = suite.properties.filter(({ id }) => options.properties?.includes(id) ?? true) as Property<T>[];
+    this.#agenda = agendaOf(scenario);
+    this.#world = new World<T>(system, {
+      seed: scenario.seed,
+      network: scenario.network,
+      disk: scenario.disk,
+      clock: scenario.clock,
+      faultKinds: FAULT_KINDS,
+      agenda: this.#agenda,
+      ...(options.trace === undefined ? {} : { trace: options.trace }),
+    });
+    this.#clients = suite.clients?.(this.#world, scenario);
+    this.#monitors = watched.map((property) => ({ property, monitor: this.#watch(property) }));
+    this.#awaited = this.#monitors.filter(({ monitor }) => monitor.pending !== undefined);
+    this.#faults = new FaultInjector(this.#world);
+  }
+
+  *execute(): Generator<Micros, RunResult> {
+    const { phases } = this.#scenario;
+    const world = this.#world;
+    const setup = world.system.supervision?.setup;
+    if (setup !== undefined) yield* this.#setUp(setup);
+    if (!this.#isRunning()) return this.#result(null);
+    this.#observe(setup?.services ?? []);
+    this.#schedule();
+    this.#start();
+    yield* this.#runUntil(world.originUs + Math.round(phases.chaosMs * 1000));
+    let exemption: string | null = null;
+    if (this.#isRunning()) exemption = yield* this.#settle();
+    if (this.#isRunning()) for (const { monitor } of this.#monitors) monitor.atEnd?.();
+    return this.#result(exemption);
+  }
+
+  /** Starts the services, and runs each job to its end. If one fails, the run is undecided. */
+  *#setUp(setup: Setup<T>): Generator<Micros, void> {
+    const world = this.#world;
+    world.observe([this.#faults.supervisor, setup]);
+    for (const id of setup.services) world.boot(id);
+    const isStarting = (id: string) => !world.system.supervision!.isReady(world.process(id));
+    yield* this.#runWhile(() => setup.services.some(isStarting), world.now + SERVICES_START_US);
+    for (const id of setup.jobs) {
+      if (!this.#isRunning()) return;
+      world.boot(id);
+      world.signal(id, setup.runToEnd);
+      yield* this.#runWhile(() => !this.#faults.supervisor.hasExited(id), world.now + setup.limitMs * 1000);
+      if (!this.#isRunning()) return;
+      this.#unknown = setup.failureOf(world.process(id));
+      world.retire(id);
+    }
+    world.originUs = world.now;
+  }
+
+  /** @param started processes of the setup that stay. To clients and properties, they start now */
+  #observe(started: readonly ProcessId[]): void {
+    const world = this.#world;
+    const observers = [...(this.#clients ? [this.#clients] : []), ...this.#monitors.map(({ monitor }) => monitor)];
+    world.observe(world.system.supervision === undefined ? observers : [this.#faults.supervisor, ...observers]);
+    const running = started.map((id) => world.process(id)).filter(({ status }) => status === "up");
+    for (const process of running) for (const observer of observers) observer.onBoot?.(process);
+  }
+
+  /** Boots all processes. Throws ConditionError if a built-in property cannot read them. */
+  #start(): void {
+    const refuseUnreadable = () => {
+      const reason = unreadableReason(this.#suite.properties, () => this.#world.processes);
+      if (reason !== null) throw new ConditionError(reason);
+    };
+    try {
+      this.#world.start();
+    } catch (error) {
+      // A property may fail on the first state that it sees.
+      if (this.#world.processes.some(({ state }) => state !== null)) refuseUnreadable();
+      throw error;
+    }
+    refuseUnreadable();
+  }
+
+  #schedule(): void {
+    const world = this.#world;
+    this.#faults.schedule(this.#scenario.faults);
+    this.#scenario.workload.forEach((operation, index) => {
+      world.schedule(world.originUs + Math.round(operation.atMs * 1000), () => {
+        if (operation.on === undefined) this.#suite.perform(world, operation, index, null);
+        else
+          armFaultPoint(world, operation.on, (self) => {
+            // The process is in the middle of a step, so the request comes right after that.
+            world.schedule(world.now, () => this.#suite.perform(world, operation, index, self));
+          });
+      });
+    });
+  }
+
+  /** Heals the faults and waits until the system has converged. Returns the liveness exemption if it does not. */
+  *#settle(): Generator<Micros, string | null> {
+    const world = this.#world;
+    world.tell(() => "heal");
+    const { stayDown, stayApart } = this.#scenario.phases;
+    this.#faults.heal(stayDown, stayApart);
+    if (this.#agenda instanceof ChosenAgenda) this.#agenda.chooseByTime();
+    yield* this.#runWhile(() => this.#faults.supervisor.isDeploying, Number.POSITIVE_INFINITY);
+    const healedUs = world.now;
+    const { settleMs, observeMs = 0 } = this.#scenario.phases;
+    const [earliestUs, latestUs] = [healedUs + observeMs * 1000, healedUs + Math.max(settleMs, observeMs) * 1000];
+    const isEarly = () => world.now < earliestUs || this.#monitors.some(({ monitor }) => monitor.isWaiting?.());
+    for (let isFirst = true; ; isFirst = false) {
+      const exemption = yield* this.#converge(isFirst ? 0 : Math.round((world.now - healedUs) / 1000));
+      if (exemption !== null || !this.#isRunning() || world.now >= latestUs || !isEarly()) return exemption;
+      // Probes would be most of the cost of this time. After it, the system has to converge once more.
+      yield* this.#runWhile(isEarly, latestUs);
+    }
+  }
+
+  /** @param sinceHealMs the time that has passed since the heal */
+  *#converge(sinceHealMs: number): Generator<Micros, string | null> {
+    const world = this.#world;
+    const { pollMs, stayPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
+    const polls = Math.max(stayPolls, Math.ceil(this.#scenario.phases.settleMs / pollMs));
+    /** The polls in a row in which nothing was pending, and those of them in which no client was busy either. */
+    let [held, quiet] = [0, 0];
+    let last: Pending | null = null;
+    for (let poll = 0; poll < polls && quiet < stayPolls; poll++) {
+      yield* this.#runUntil(world.now + pollMs * 1000);
+      if (!this.#isRunning()) return null;
+      this.#suite.probe(world, this.#polls++);
+      const pending = this.#firstPending();
+      held = pending === null ? held + 1 : 0;
+      quiet = pending === null && this.#clients?.isBusy() !== true ? quiet + 1 : 0;
+      last = pending ?? last;
+      // A long limit is there for a long timer. Probes all the way would make each violation slow.
+      if (pending === null || this.#scenario.phases.observeMs === undefined || poll < SPARSE.from) continue;
+      const skipped = poll % SPARSE.every === 0 ? Math.min(SPARSE.skipped, polls - poll - 3 * stayPolls) : 0;
+      if (skipped <= 0) continue;
+      yield* this.#runUntil(world.now + skipped * pollMs * 1000);
+      poll += skipped;
+    }
+    const hasConverged = held >= stayPolls;
+    const exemption = hasConverged ? null : this.#suite.excuse(world);
+    if (exemption !== null) return exemption;
+    this.#exemptObjects = this.#monitors.flatMap(({ property, monitor }) =>
+      (monitor.exemptions?.() ?? []).map((exempt) => ({ ...exempt, property: property.id })),
+    );
+    if (hasConverged || last === null) return null;
+    const seconds = (sinceHealMs + this.#scenario.phases.settleMs) / 1000;
+    const still = held === 0 ? "still pending" : "does not keep holding";
+    this.#violate(last.property, `${still} ${seconds} s after the heal: ${last.reason}`, this.#evidenceOf(last));
+    return null;
+  }
+
+  /** Names the objects that were exempt from the violated property, so that a fix can be told from a new exemption. */
+  #evidenceOf({ property }: Pending): Evidence {
+    const exempt = this.#exemptObjects.filter((one) => one.property === property).map(({ object }) => object);
+    const mustRecover = this.#monitors.find((one) => one.property.id === property)?.monitor.mustRecover?.();
+    return { ...(exempt.length > 0 && { exempt: [...new Set(exempt)] }), ...(mustRecover && { mustRecover }) };
+  }
+
+  #firstPending(): Pending | null {
+    for (const { property, monitor } of this.#awaited) {
+      const reason = monitor.pending!();
+      if (reason !== null) return { property: property.id, reason };
+    }
+    return null;
+  }
+
+  *#runUntil(untilUs: Micros): Generator<Micros, void> {
+    const world = this.#world;
+    if (this.#variation !== null) this.#runToVariation(this.#variation, untilUs);
+    for (;;) {
+      world.eventsMax = Math.min(this.#eventsMax, world.events + this.#sliceEvents);
+      world.run(untilUs);
+      if (world.stopped || world.events < world.eventsMax || world.events >= this.#eventsMax) break;
+      yield world.now;
+    }
+    if (world.events >= this.#eventsMax && this.#violation === null) {
+      this.#unknown = `not decided within ${this.#eventsMax} events`;
+      world.stopped = true;
+    }
+  }
+
+  *#runWhile(goesOn: () => boolean, untilUs: Micros): Generator<Micros, void> {
+    const world = this.#world;
+    while (this.#isRunning() && world.now < untilUs && goesOn()) yield* this.#runUntil(world.now + WAIT_POLL_US);
+  }
+
+  #runToVariation({ afterEvent, seed }: Variation, untilUs: Micros): void {
+    const world = this.#world;
+    world.eventsMax = afterEvent;
+    world.run(untilUs);
+    if (world.events < afterEvent) return;
+    this.#variation = null;
+    world.reseed(seed);
+    if (this.#agenda instanceof ChosenAgenda) this.#agenda.chooseByTime();
+  }
+
+  #isRunning(): boolean {
+    return !this.#world.stopped && this.#unknown === null;
+  }
+
+  #watch(property: Property<T>): Monitor<T> {
+    return property.monitor({
+      processes: this.#world.processes,
+      now: () => this.#world.now,
+      violate: (explanation, evidence) => this.#violate(property.id, explanation, evidence ?? {}),
+      reach: () => this.#reached.add(property.id),
+      undecided: (reason) => {
+        this.#undecided ??= `${property.id} is not decided: ${reason}`;
+      },
+    });
+  }
+
+  #violate(property: string, explanation: string, evidence: Evidence): void {
+    if (this.#violation !== null) return;
+    const world = this.#world;
+    this.#violation = { property, explanation, evidence, event: world.events, atUs: world.now };
+    world.tell(() => `violated ${property}: ${explanation}`);
+    world.stopped = true;
+  }
+
+  #result(exemption: string | null): RunResult {
+    const world = this.#world;
+    const clients = this.#clients?.tally();
+    const ofMonitors = this.#monitors.flatMap(({ monitor }) => monitor.remarks?.() ?? []);
+    const remarks = [...new Set([...(this.#suite.remarks?.(this.#scenario) ?? []), ...ofMonitors])];
+    return {
+      verdict: this.#verdict(),
+      hash: world.hash.digest(),
+      events: world.events,
+      virtualUs: world.now,
+      reached: [...this.#reached].sort(),
+      struck: Object.fromEntries(world.struck),
+      coverage: world.coverage.table(),
+      excuse: exemption,
+      ...(this.#exemptObjects.length > 0 && { exemptObjects: this.#exemptObjects }),
+      ...(clients !== undefined && { clients }),
+      ...(remarks.length > 0 && { remarks }),
+      choices: this.#agenda instanceof ChosenAgenda ? this.#agenda.choices : [],
+    };
+  }
+
+  #verdict(): Verdict {
+    if (this.#violation !== null) return { kind: "violated", violation: this.#violation };
+    const unknown = this.#unknown ?? this.#undecided;
+    if (unknown !== null) return { kind: "unknown", reason: unknown };
+    return { kind: "holds" };
+  }
+}
+
+/** The exempt objects of a run, each once, with the reason of the first property that names it. */
+export function distinctExemptions({ exemptObjects = [] }: Pick<RunResult, "exemptObjects">): readonly Exemption[] {
+  return exemptObjects.filter(({ object }, i) => exemptObjects.findIndex((one) => one.object === object) === i);
+}
+
+/** What kept a run from converging: its own exemption, or that of an object which the system blocks; or null. */
+export function obstacleOf({ excuse, exemptObjects }: Pick<RunResult, "excuse" | "exemptObjects">): string | null {
+  const blocked = exemptObjects?.find(({ isInherent }) => isInherent !== true);
+  return excuse ?? (blocked === undefined ? null : `${blocked.reason}: ${blocked.object}`);
+}
+
+function agendaOf<T extends MachineTypes>(scenario: Scenario): Agenda<WorldEvent<T>> {
+  const { schedule, seed } = scenario;
+  switch (schedule.kind) {
+    case "timed":
+      return new TimedAgenda();
+    case "pct":
+      return new ChosenAgenda(pctChooser(seed, schedule.depth, schedule.steps), schedule.windowMs * 1000);
+    case "random":
+      return new ChosenAgenda(randomChooser(seed), schedule.windowMs * 1000);
+    case "replay":
+      return new ChosenAgenda(replayChooser(schedule.choices), schedule.windowMs * 1000);
+  }
+}
+
+/**
+ * The id of a request of the workload.
+ *
+ * @param index the place of the operation
+ * @param number which of the operation's requests it is, from 0
+ */
+export function requestId(index: number, number: number): RequestId {
+  return number === 0 ? `op${index}` : `op${index}.${number}`;
+}

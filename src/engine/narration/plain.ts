@@ -1,0 +1,54 @@
+import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { TraceEntry } from "../simulator/trace.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
+import { quoteValue } from "./text.ts";
+
+/** A text may be an error message, whose cause comes last. */
+const TEXT_MAX = 400;
+const VALUE_MAX = 120;
+
+/** The narrator for suites that have none: shows messages and requests by their kinds and fields. */
+export class PlainNarrator implements Narrator<MachineTypes> {
+  #sent: unknown = null;
+
+  tell({ what, process }: TraceEntry): readonly NarratedLine[] {
+    if (process === null) return [];
+    const { id } = process;
+    if (what.kind === "lost")
+      return [{ who: id, whom: what.to, what: `(lost) ${valueText(this.#sent)}`, weight: WEIGHT.detail, about: [] }];
+    if (what.kind === "step") {
+      const { input } = what;
+      if (input.kind === "timer")
+        return [{ who: id, what: `timer ${input.name} fires`, weight: WEIGHT.detail, about: [] }];
+      if (input.kind === "receive")
+        return [{ who: input.from, whom: id, what: valueText(input.message), weight: WEIGHT.detail, about: [] }];
+      const asked = `is asked ${input.id}: ${valueText(input.body)}`;
+      return [{ who: id, what: asked, weight: WEIGHT.change, about: [input.id] }];
+    }
+    if (what.kind !== "effect") return [];
+    const { effect } = what;
+    switch (effect.kind) {
+      case "send":
+        this.#sent = effect.message;
+        return [];
+      case "reply": {
+        const answered = `answers ${effect.id}: ${valueText(effect.response)}`;
+        return [{ who: id, what: answered, weight: WEIGHT.change, about: [effect.id] }];
+      }
+      case "persist":
+        return [{ who: id, what: `writes ${valueText(effect.record)}`, weight: WEIGHT.detail, about: [] }];
+      default:
+        return [];
+    }
+  }
+}
+
+/** `append term=3 entries=[…]`: the kind of a value, and its fields. */
+function valueText(value: unknown): string {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return quoteValue(value, TEXT_MAX);
+  const { kind, ...fields } = value as Readonly<Record<string, unknown>>;
+  const parts = Object.entries(fields).map(
+    ([name, field]) => `${name}=${quoteValue(field, typeof field === "string" ? TEXT_MAX : VALUE_MAX)}`,
+  );
+  return [...(typeof kind === "string" ? [kind] : []), ...parts].join(" ");
+}

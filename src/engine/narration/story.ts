@@ -1,0 +1,172 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Fault } from "../simulator/faults.ts";
+import type { TraceEntry } from "../simulator/trace.ts";
+import { CausalityTracker } from "./causes.ts";
+import { CitationFinder } from "./citations.ts";
+import { FaultLines } from "./fault-lines.ts";
+import { SCENARIO_ACTOR, VIOLATED_LABEL } from "./faults.ts";
+import { type NarratedLine, WEIGHT } from "./narrator.ts";
+import { isNetworkFault, RelevanceScorer } from "./relevance.ts";
+import { RepeatCounter, repeatKeyOf } from "./repeats.ts";
+
+/** A line with its position in the run. */
+export interface StoryLine extends NarratedLine {
+  readonly event: number;
+  readonly atUs: Micros;
+  /** The number of lines before it. */
+  readonly number: number;
+  /** A remark in the story: how often the line is repeated, or why it is cited. */
+  readonly note?: string;
+}
+
+/** The event that a story explains, usually a violation. */
+export interface StorySubject {
+  /** A sentence with the names of all objects and processes involved. */
+  readonly explanation: string;
+  readonly evidence: Readonly<Record<string, unknown>>;
+  readonly event: number;
+  readonly atUs: Micros;
+}
+
+/** Bounds the memory of a long run: it keeps this many lines that change something, and as many others. */
+const KEPT_LINES_MAX = 20_000;
+
+/** The length of a story, unless its faults and the events that the explanation cites need more room. */
+const LINES_MAX = 14;
+
+/** The room that is left for other lines in any case. */
+const OTHERS_MIN = 9;
+
+/** The maximum number of network faults in the story of a run that has too many faults to show all. */
+const NETWORK_FAULTS_MAX = 2;
+
+/** The minimum score of a line in a story (see {@link RelevanceScorer}). */
+const SCORE_MIN = 2.6;
+
+/**
+ * Remembers the lines of a run, and picks those that led to an incident: every fault, every event that its explanation
+ * cites, the messages and timers that caused its event, and changes of the objects that it names.
+ */
+export class Story {
+  readonly #causes = new CausalityTracker();
+  readonly #citations = new CitationFinder();
+  readonly #faults: FaultLines;
+  #lineCount = 0;
+  /** The time of the last event of a process. */
+  #last: Micros = -1;
+  #changes: StoryLine[] = [];
+  #others: StoryLine[] = [];
+
+  /** @param faults those of the scenario, so that the story can name the ones that are not injected */
+  constructor(faults: readonly Fault[] = []) {
+    this.#faults = new FaultLines(faults);
+  }
+
+  /** Adds the lines about an entry. */
+  take(entry: TraceEntry, narrated: readonly NarratedLine[]): void {
+    this.#causes.take(entry);
+    if (entry.process !== null) this.#last = entry.atUs;
+    const lines: StoryLine[] = [];
+    for (const one of narrated) {
+      // The line about the violation does not explain it.
+      if (one.who === SCENARIO_ACTOR && one.what.startsWith(VIOLATED_LABEL)) continue;
+      const line = { ...one, event: entry.event, atUs: entry.atUs, number: this.#lineCount++ };
+      lines.push(line);
+      if (one.weight >= WEIGHT.change) this.#changes.push(line);
+      else this.#others.push(line);
+    }
+    this.#faults.take(entry, lines);
+    this.#citations.take(entry, lines);
+    if (this.#changes.length > 2 * KEPT_LINES_MAX) this.#changes = dropOldLines(this.#changes);
+    if (this.#others.length > 2 * KEPT_LINES_MAX) this.#others = this.#others.slice(-KEPT_LINES_MAX);
+  }
+
+  /** The few lines that led to an incident, in the order of the run. */
+  of(incident: StorySubject): readonly StoryLine[] {
+    const lines = [...this.#changes, ...this.#others].filter(({ event }) => event <= incident.event);
+    const inOrder = lines.toSorted(byPosition);
+    const required = distinct([...this.#faults.of(incident), ...this.#citations.of(incident, inOrder)]);
+    const shown = new Set(required.map(({ number }) => number));
+    const others = this.#ranked(lines, incident).filter(({ number }) => !shown.has(number));
+    const chosen = [...required, ...others.slice(0, Math.max(OTHERS_MIN, LINES_MAX - required.length))];
+    const repeats = new RepeatCounter(inOrder);
+    const keys = new Set(chosen.map(repeatKeyOf));
+    const different = chosen
+      .flatMap((line) => repeats.firstDifferent(line) ?? [])
+      .filter((line) => !keys.has(repeatKeyOf(line)));
+    const missing = this.#citations.missingFrom(chosen, incident, inOrder);
+    return repeats.counted(distinct([...chosen, ...different, ...missing]).sort(byPosition));
+  }
+
+  /** The lines that have to do with an incident, without repeats, the most relevant first. */
+  #ranked(lines: readonly StoryLine[], incident: StorySubject): readonly StoryLine[] {
+    const relevance = new RelevanceScorer(lines, incident, this.#causesOf(incident));
+    const scored = lines.map((line) => ({ line, score: relevance.of(line) }));
+    const completed = new Set(scored.flatMap(({ line }) => openingsOf(line)));
+    // If a line has a request with its answer, the line with the request alone is not needed.
+    const whole = scored.filter(({ line }) => !completed.has(textOf(line).replace(" asks to ", " ")));
+    const needed = whole.filter(({ score }) => score >= SCORE_MIN);
+    // Without names in the explanation or faults in the run, every line that changed something counts.
+    const narrated = needed.length > 0 ? needed : whole.filter(({ line }) => line.weight >= WEIGHT.change);
+    const best = lastOfEach(narrated, repeatKeyOf);
+    const few = best.length > LINES_MAX ? lastOfEach(best, (line) => line.alike ?? repeatKeyOf(line)) : best;
+    let faults = 0;
+    return few
+      .sort((a, b) => b.score - a.score)
+      .filter(({ line }) => !isNetworkFault(line) || ++faults <= NETWORK_FAULTS_MAX)
+      .map(({ line }) => line);
+  }
+
+  /** An incident between two events, such as a property that is still pending at a time limit, has no cause. */
+  #causesOf({ event, atUs }: StorySubject): ReadonlyMap<number, number> {
+    return this.#last === atUs ? this.#causes.of(event) : new Map();
+  }
+}
+
+/** A line of a story with its note as a part of its text. */
+export function withNote({ note, ...line }: StoryLine): StoryLine {
+  return note === undefined ? line : { ...line, what: `${line.what} (${note})` };
+}
+
+function byPosition(a: StoryLine, b: StoryLine): number {
+  return a.atUs - b.atUs || a.number - b.number;
+}
+
+/** Each line once, in its first version. */
+function distinct(lines: readonly StoryLine[]): StoryLine[] {
+  const seen = new Set<number>();
+  return lines.filter(({ number }) => !seen.has(number) && seen.add(number));
+}
+
+interface Scored {
+  readonly line: StoryLine;
+  readonly score: number;
+}
+
+/** If a line is repeated, the last one counts. */
+function lastOfEach(lines: readonly Scored[], textOf: (line: StoryLine) => string): Scored[] {
+  const last = new Map<string, Scored>();
+  for (const one of lines) {
+    const text = textOf(one.line);
+    const known = last.get(text);
+    if (known === undefined || known.score <= one.score) last.set(text, one);
+  }
+  return [...last.values()];
+}
+
+function textOf({ who, whom = "", what }: StoryLine): string {
+  return `${who} ${whom} ${what}`;
+}
+
+/** The part of a line before each of its colons. */
+function openingsOf(line: StoryLine): string[] {
+  const text = textOf(line);
+  return [...text.matchAll(/: /g)].map(({ index }) => text.slice(0, index));
+}
+
+/** Drops old lines, except turns such as faults and new leaders. */
+function dropOldLines(lines: readonly StoryLine[]): StoryLine[] {
+  const from = lines.length - KEPT_LINES_MAX;
+  const old = lines.slice(0, from).filter(({ weight }) => weight === WEIGHT.turn);
+  return [...old.slice(-KEPT_LINES_MAX / 2), ...lines.slice(from)];
+}

@@ -1,0 +1,98 @@
+import { CLIENT_NOTES as STORE_CLIENT_NOTES } from "../../../../models/client/notes.ts";
+import { CLIENT_NOTES as API_CLIENT_NOTES } from "../../../../models/machinery/client/notes.ts";
+import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../../models/network/notes.ts";
+import { RAFT_NOTES } from "../../../../models/raft/notes.ts";
+import type { SuiteResult } from "../../harness/result.ts";
+import { compareText } from "../../simulator/collections.ts";
+
+/** A row of a suite's table of rules by fault. */
+export interface RuleRow {
+  readonly name: string;
+  /**
+   * Only a `rule` counts towards rule coverage. An `unlisted` rule was taken, but the suite does not list it, so that
+   * the result does not tell which others of its component were missed.
+   */
+  readonly kind: "rule" | "unlisted" | "message";
+  readonly component: string;
+  /** Hits by column. A hit during several kinds of fault counts in each of their columns. */
+  readonly counts: readonly number[];
+}
+
+/** The component of all rows that count delivered messages. */
+export const MESSAGES_COMPONENT = "messages";
+
+/** Models whose rules do not begin with the name of their folder. */
+const FOLDER_OF_RULE: ReadonlyMap<string, string> = new Map([
+  ...RAFT_NOTES.map((name) => [name, "raft"] as const),
+  ...[...DNS_NOTES, ...TRAFFIC_CLIENT_NOTES].map((name) => [name, "network"] as const),
+]);
+
+const API_CLIENT_RULES: ReadonlySet<string> = new Set(API_CLIENT_NOTES);
+
+/** Most parts of a report need the same rows. */
+const rowsOfSuite = new WeakMap<SuiteResult, readonly RuleRow[]>();
+
+/** All rows of a suite, sorted by name. Rules that were never taken have only zeros. */
+export function ruleRowsOf(suite: SuiteResult): readonly RuleRow[] {
+  const rows = rowsOfSuite.get(suite) ?? classifyRows(suite);
+  rowsOfSuite.set(suite, rows);
+  return rows;
+}
+
+function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
+  const { columns, rows, neverTaken, rules } = coverage;
+  const countsOf = new Map([
+    ...neverTaken.map((name) => [name, columns.map(() => 0)] as const),
+    ...Object.entries(rows),
+  ]);
+  const listed = new Set([...(rules ?? []), ...neverTaken]);
+  // Older results lack the list. If no rule was missed either, the suite may list none, and 100 % would mean nothing.
+  const isListImplied = rules === undefined && neverTaken.length > 0;
+  // The clients of the store and of the API share some names. No suite has both.
+  const hasApiClient = API_CLIENT_NOTES.some((name) => countsOf.has(name) && !STORE_CLIENT_NOTES.includes(name));
+  const componentOf = (name: string): string => {
+    if (hasApiClient && API_CLIENT_RULES.has(name)) return "machinery";
+    const parts = name.split("/");
+    if (parts.length === 1) return suite;
+    return FOLDER_OF_RULE.get(name) ?? parts.slice(0, parts[0] === "controllers" ? 2 : 1).join("/");
+  };
+  return [...countsOf]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(([name, counts]): RuleRow => {
+      // A message has no slash, except after a space: `apiCall update pods/status`.
+      if (!listed.has(name) && !/^[^\s/]+\/\S+$/.test(name))
+        return { name, kind: "message", component: MESSAGES_COMPONENT, counts };
+      const kind = listed.has(name) || isListImplied ? "rule" : "unlisted";
+      return { name, kind, component: componentOf(name), counts };
+    });
+}
+
+/** The rules that any of the suites lists, with the hits of all suites added up. */
+export function mergeRuleRows(suites: readonly SuiteResult[]): {
+  readonly columns: readonly string[];
+  readonly rows: readonly RuleRow[];
+} {
+  const columns = [...new Set(suites.flatMap(({ coverage }) => coverage.columns))];
+  const merged = new Map<string, RuleRow>();
+  for (const suite of suites) {
+    const places = columns.map((column) => suite.coverage.columns.indexOf(column));
+    for (const row of ruleRowsOf(suite)) {
+      if (row.kind === "message") continue;
+      const key = `${row.component} ${row.name}`;
+      const before = merged.get(key);
+      const counts = places.map((place, column) => (row.counts[place] ?? 0) + (before?.counts[column] ?? 0));
+      merged.set(key, { ...row, kind: before?.kind === "rule" ? "rule" : row.kind, counts });
+    }
+  }
+  const rows = [...merged.values()].filter(({ kind }) => kind === "rule");
+  return { columns, rows: rows.sort((a, b) => compareText(a.name, b.name)) };
+}
+
+export function isRuleHit({ counts }: RuleRow): boolean {
+  return counts.some((hits) => hits > 0);
+}
+
+/** The indices of the columns in which any row has a hit. */
+export function usedColumns(columns: readonly string[], rows: readonly RuleRow[]): readonly number[] {
+  return [...columns.keys()].filter((column) => rows.some(({ counts }) => (counts[column] ?? 0) > 0));
+}

@@ -1,0 +1,114 @@
+import type { DiskFormat, MachineTypes, Micros } from "../../../models/kernel/index.ts";
+import { randomHeavyTail, randomInt, type StreamKey } from "./random.ts";
+import type { DiskProfile } from "./system.ts";
+
+const SALT = { sync: 0, survivors: 1, torn: 2, files: 3 } as const;
+
+/** The disk of one process: its durable state, and the records written since the last fsync. */
+export class Disk<T extends MachineTypes> {
+  /** The state that certainly survives a power failure. */
+  durable: T["durable"];
+  /** How many faults keep it full. */
+  full = 0;
+  /** Its process stopped because the disk was full, and has not started again. */
+  stoppedProcess = false;
+  /** How much longer faults make each fsync. */
+  slowUs: Micros = 0;
+  /** How many faults make its fsyncs hang. */
+  hung = 0;
+  /** The incarnation of its process that waits for a hanging fsync, or null. */
+  hangsIn: number | null = null;
+  readonly #format: DiskFormat<T>;
+  readonly #profile: DiskProfile;
+  #key: StreamKey;
+  #unsynced: T["record"][] = [];
+  #syncs = 0;
+  #crashes = 0;
+
+  constructor(format: DiskFormat<T>, profile: DiskProfile, key: StreamKey) {
+    this.#format = format;
+    const { syncMinUs, syncJitterUs, tailDoublingsMax } = profile;
+    this.#profile = { syncMinUs, syncJitterUs, tailDoublingsMax };
+    this.#key = key;
+    this.durable = format.empty;
+  }
+
+  /** Lets all later random draws follow another key. */
+  reseed(key: StreamKey): void {
+    this.#key = key;
+  }
+
+  /** Puts a record into the page cache. */
+  write(record: T["record"]): void {
+    this.#unsynced.push(record);
+  }
+
+  /** How long the next fsync takes. */
+  syncLatencyUs(): Micros {
+    const { syncMinUs, syncJitterUs, tailDoublingsMax } = this.#profile;
+    return (
+      syncMinUs + this.slowUs + randomHeavyTail(this.#key, this.#syncs++, SALT.sync, syncJitterUs, tailDoublingsMax)
+    );
+  }
+
+  /** Makes all written records durable. */
+  sync(): void {
+    const unsynced = this.#unsynced;
+    for (let i = 0; i < unsynced.length; i++) this.durable = this.#format.write(this.durable, unsynced[i]!);
+    // Setting the length would be a slow call, and would free the room that the next write needs.
+    while (unsynced.length > 0) unsynced.pop();
+  }
+
+  /**
+   * Simulates a power failure: a random prefix of the unsynced records survives. With `torn`, some pieces of the next
+   * record survive too. With `byFile`, each file has its own prefix.
+   */
+  losePower(torn: boolean, byFile = false): void {
+    if (byFile && this.#losePowerByFile()) return;
+    const unsynced = this.#unsynced;
+    const crash = this.#crashes++;
+    if (unsynced.length === 0) return;
+    const survivors = randomInt(this.#key, crash, SALT.survivors, 0, unsynced.length - (torn ? 1 : 0));
+    const kept = unsynced.slice(0, survivors);
+    if (torn && survivors < unsynced.length) {
+      const pieces = this.#format.pieces(unsynced[survivors]!);
+      kept.push(...pieces.slice(0, randomInt(this.#key, crash, SALT.torn, 0, pieces.length - 1)));
+    }
+    for (const record of kept) this.durable = this.#format.write(this.durable, record);
+    unsynced.length = 0;
+  }
+
+  /** Copies the state of another disk. */
+  takeOver(other: Disk<T>): void {
+    const { durable, full, stoppedProcess, slowUs, hung, hangsIn } = other;
+    Object.assign(this, { durable, full, stoppedProcess, slowUs, hung, hangsIn });
+    this.#unsynced = [...other.#unsynced];
+    this.#key = other.#key;
+    this.#syncs = other.#syncs;
+    this.#crashes = other.#crashes;
+  }
+
+  /** Ends a fault that makes fsyncs hang. True if an fsync of this incarnation can now continue. */
+  letGo(incarnation: number): boolean {
+    if (--this.hung > 0 || this.hangsIn !== incarnation) return false;
+    this.hangsIn = null;
+    return true;
+  }
+
+  /** Each file keeps a random number of its first unsynced records. False if only one file has any. */
+  #losePowerByFile(): boolean {
+    const { file } = this.#format;
+    const unsynced = this.#unsynced;
+    const files = [...new Set(unsynced.map((record) => file?.(record) ?? ""))];
+    if (files.length < 2) return false;
+    const crash = this.#crashes++;
+    const left = files.map((name, i) => {
+      const count = unsynced.filter((record) => file!(record) === name).length;
+      return randomInt(this.#key, crash, SALT.files + i, 0, count);
+    });
+    for (const record of unsynced)
+      if (left[files.indexOf(file!(record))]!-- > 0) this.durable = this.#format.write(this.durable, record);
+    unsynced.length = 0;
+    return true;
+  }
+}

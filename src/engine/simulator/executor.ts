@@ -1,0 +1,373 @@
+import {
+  type Effect,
+  type Input,
+  type MachineTypes,
+  type Micros,
+  NO_EFFECTS,
+  type Persist,
+  type ProcessId,
+  type Send,
+} from "../../../models/kernel/index.ts";
+import type { Agenda } from "./agenda.ts";
+import { RuleCoverage } from "./coverage.ts";
+import { ObserverDispatch } from "./dispatch.ts";
+import { FaultPoints } from "./fault-points.ts";
+import { RollingHash } from "./hash.ts";
+import { Lanes } from "./lanes.ts";
+import { describeSendOutcome, Network, type SendOutcome } from "./network.ts";
+import { ANY_INCARNATION, EVENT, MARK, type Process, STALL, type Timer, WorldEvent } from "./process.ts";
+import { messageDetail, type System } from "./system.ts";
+import { Timers } from "./timers.ts";
+import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
+import type { WorldOptions } from "./world-options.ts";
+
+/**
+ * Hands events to processes, steps their machines, and carries out the effects one by one.
+ *
+ * Methods that run at every event have no closures: V8 would allocate those at each call, even without a trace.
+ */
+export class Executor<T extends MachineTypes> {
+  /** Events so far: deliveries, timers, ends of an fsync or a pause, requests, and what the scenario does. */
+  events = 0;
+  /** Set to end the run. */
+  stopped = false;
+  dispatch: ObserverDispatch<T>;
+  readonly lanes: Lanes;
+  readonly network: Network<T>;
+  readonly points: FaultPoints;
+  readonly coverage: RuleCoverage;
+  readonly hash = new RollingHash();
+  readonly #system: System<T>;
+  readonly #processes: ReadonlyMap<ProcessId, Process<T>>;
+  readonly #agenda: Agenda<WorldEvent<T>>;
+  readonly #timers: Timers<T>;
+  readonly #trace: TraceSink | null;
+
+  constructor(
+    system: System<T>,
+    processes: ReadonlyMap<ProcessId, Process<T>>,
+    agenda: Agenda<WorldEvent<T>>,
+    options: WorldOptions<T>,
+  ) {
+    this.#system = system;
+    this.#processes = processes;
+    this.#agenda = agenda;
+    this.#trace = options.trace ?? null;
+    this.dispatch = new ObserverDispatch(system, []);
+    this.lanes = new Lanes(processes.size);
+    this.network = new Network(system, agenda, this.lanes, options);
+    this.points = new FaultPoints((message) => messageDetail(system, message), system.messageGroup?.bind(system));
+    this.coverage = new RuleCoverage(options.faultKinds);
+    this.#timers = new Timers(agenda, this.lanes);
+  }
+
+  /** Handles an event that was taken from the agenda. */
+  perform(event: WorldEvent<T>): void {
+    const process = event.process;
+    if (process === null) {
+      this.events++;
+      this.mark(EVENT.action, 0, 0);
+      (event.payload as () => void)();
+      return;
+    }
+    if (event.incarnation !== process.incarnation && event.incarnation !== ANY_INCARNATION) return;
+    if (event.kind === EVENT.timer) {
+      if (!this.#timers.fires(event.payload as Timer<T>)) return;
+    } else if (event.kind === EVENT.resume) {
+      this.events++;
+      this.mark(EVENT.resume, process.index, 0);
+      const stall = event.payload as number;
+      if (stall === STALL.disk) process.disk.sync();
+      this.unstall(process, stall);
+      return;
+    }
+    this.arrive(process, event);
+  }
+
+  /** A process takes an event, or keeps it in its inbox while something stalls it. */
+  arrive(process: Process<T>, event: WorldEvent<T>): void {
+    if (process.stalls !== 0) {
+      if (this.#passesDisk(process, event)) this.#step(process, event);
+      else process.inbox.push(event);
+      return;
+    }
+    if (process.status !== "up") {
+      if (this.#trace !== null) this.#traceMissed(process, event);
+      return;
+    }
+    this.#step(process, event);
+  }
+
+  #step(process: Process<T>, event: WorldEvent<T>): void {
+    const before = process.state;
+    const received = event.kind === EVENT.deliver ? this.#countDelivery(event.payload) : null;
+    const input = this.#input(process, event);
+    const step = process.machine.step(before, input);
+    process.state = step.state;
+    this.events++;
+    this.mark(event.kind, process.index, this.#system.digestState(step.state));
+    if (this.#trace !== null) this.#traceStep(process, event, input, before);
+    this.dispatch.step(process, before, input, received);
+    if (process.stalls !== 0) {
+      this.#carryOutPastDisk(process, step.effects, 0);
+      return;
+    }
+    if (process.stepCostUs > 0) {
+      process.pending = step.effects;
+      process.pendingAt = 0;
+      this.stall(process, STALL.cpu, process.stepCostUs);
+      return;
+    }
+    if (step.effects.length > 0) this.carryOut(process, step.effects);
+  }
+
+  /** Adds a message to the coverage and the trace hash, and returns its kind. */
+  #countDelivery(message: T["message"]): string {
+    const system = this.#system;
+    const kind = system.messageKind(message);
+    this.coverage.hit(system.messageDetail?.(message) ?? kind);
+    this.hash.add(system.digestMessage(message));
+    return kind;
+  }
+
+  #input(process: Process<T>, event: WorldEvent<T>): Input<T> {
+    const now = process.clock.monotonic(this.#agenda.now);
+    const wall = process.clock.wallAt(now);
+    if (event.kind === EVENT.deliver) return { kind: "receive", now, wall, from: event.from, message: event.payload };
+    if (event.kind === EVENT.timer) return { kind: "timer", now, wall, name: (event.payload as Timer<T>).name };
+    return { kind: "request", now, wall, id: event.from, body: event.payload as T["request"] };
+  }
+
+  // ---- Effects
+
+  /** Carries out the effects of a step until something stalls the process. */
+  carryOut(process: Process<T>, effects: readonly Effect<T>[]): void {
+    if (this.points.any) this.#carryOutWatched(process, effects, 0);
+    else this.#carryOutFrom(process, effects, 0);
+  }
+
+  #carryOutFrom(process: Process<T>, effects: readonly Effect<T>[], from: number): void {
+    for (let i = from; i < effects.length; i++) {
+      if (this.#effect(process, effects[i]!)) continue;
+      if (process.stalls !== 0) this.#wait(process, effects, i + 1);
+      return;
+    }
+  }
+
+  /** Like {@link #carryOutFrom}, but also triggers the faults that wait for a point. */
+  #carryOutWatched(process: Process<T>, effects: readonly Effect<T>[], from: number): void {
+    const { incarnation } = process;
+    for (let i = from; i < effects.length; i++) {
+      const effect = effects[i]!;
+      if (!process.heldBefore) this.points.reach(process.id, effect, "before");
+      if (process.incarnation !== incarnation) return;
+      process.heldBefore = process.stalls !== 0;
+      if (process.heldBefore) {
+        process.pending = effects;
+        process.pendingAt = i;
+        return;
+      }
+      const mayContinue = this.#effect(process, effect);
+      if (process.incarnation !== incarnation) return;
+      this.points.reach(process.id, effect, "after");
+      if (process.incarnation !== incarnation) return;
+      if (mayContinue && process.stalls === 0) continue;
+      this.#wait(process, effects, i + 1);
+      return;
+    }
+  }
+
+  /** A process waits before the effect at `from`. While an fsync hangs, it still handles what needs no disk. */
+  #wait(process: Process<T>, effects: readonly Effect<T>[], from: number): void {
+    const { disk, incarnation, inbox, stalls } = process;
+    if (stalls !== STALL.disk || disk.hangsIn !== incarnation || this.#system.passesDisk === undefined) {
+      process.pending = effects;
+      process.pendingAt = from;
+      return;
+    }
+    process.pending = NO_EFFECTS;
+    process.pendingAt = 0;
+    this.#carryOutPastDisk(process, effects, from);
+    for (let i = 0; i < inbox.length; )
+      if (this.#passesDisk(process, inbox[i]!)) this.#step(process, inbox.splice(i, 1)[0]!);
+      else i++;
+  }
+
+  /** While an fsync hangs: sends the messages that need no disk, and adds all other effects to those that wait. */
+  #carryOutPastDisk(process: Process<T>, effects: readonly Effect<T>[], from: number): void {
+    const { incarnation } = process;
+    const waiting = process.pending.slice(process.pendingAt);
+    for (let i = from; i < effects.length; i++) {
+      const effect = effects[i]!;
+      const passes = effect.kind === "send" && this.#system.passesDisk!(effect.message);
+      if (passes && this.points.any) this.points.reach(process.id, effect, "before");
+      if (process.incarnation !== incarnation) return;
+      // The process may be paused as well.
+      if (!passes || process.stalls !== STALL.disk) {
+        waiting.push(effect);
+        continue;
+      }
+      this.#effect(process, effect);
+      if (this.points.any) this.points.reach(process.id, effect, "after");
+      if (process.incarnation !== incarnation) return;
+    }
+    process.pending = waiting;
+    process.pendingAt = 0;
+  }
+
+  /** Whether a process takes this event although an fsync of it hangs. */
+  #passesDisk({ stalls, disk, incarnation }: Process<T>, { kind, payload }: WorldEvent<T>): boolean {
+    if (stalls !== STALL.disk || disk.hangsIn !== incarnation || kind !== EVENT.deliver) return false;
+    return this.#system.passesDisk?.(payload) ?? false;
+  }
+
+  /** Carries out one effect. False if the process cannot continue with the next one yet. */
+  #effect(process: Process<T>, effect: Effect<T>): boolean {
+    if (this.#trace !== null) this.#traceEffect(process, effect);
+    switch (effect.kind) {
+      case "send":
+        this.#send(process, effect);
+        return true;
+      case "persist":
+        return this.#persist(process, effect);
+      case "setTimer":
+        this.#timers.set(process, effect);
+        return true;
+      case "cancelTimer":
+        this.#timers.cancel(process, effect.name);
+        return true;
+      case "reply":
+        for (const observer of this.dispatch.replies) observer.onReply!(process, effect.id, effect.response);
+        return !this.stopped;
+      case "note":
+        this.coverage.hit(effect.name);
+        this.dispatch.note(process, effect.name);
+        return true;
+    }
+  }
+
+  #send(process: Process<T>, effect: Send<T["message"]>): void {
+    const to = this.#processes.get(effect.to);
+    if (to === undefined) return;
+    this.dispatch.send(process, effect.to, effect.message, this.#system.messageKind(effect.message));
+    const outcome = this.network.send(process, to, effect.message);
+    if (outcome !== "onItsWay" && this.#trace !== null) this.#traceOutcome(process, to.id, outcome);
+  }
+
+  #persist(process: Process<T>, effect: Persist<T["record"]>): boolean {
+    const { disk } = process;
+    if (disk.full > 0) {
+      this.tell(process, () => "  the disk is full");
+      disk.sync();
+      disk.stoppedProcess = true;
+      this.lose(process, "stops: its disk is full");
+      return false;
+    }
+    disk.write(effect.record);
+    if (!effect.sync) return true;
+    if (disk.hung > 0) {
+      disk.hangsIn = process.incarnation;
+      process.stalls |= STALL.disk;
+      return false;
+    }
+    const latency = disk.syncLatencyUs();
+    if (latency === 0) {
+      disk.sync();
+      return true;
+    }
+    this.stall(process, STALL.disk, latency);
+    return false;
+  }
+
+  // ---- Stalls
+
+  stall(process: Process<T>, stall: number, durationUs: Micros): void {
+    process.stalls |= stall;
+    const lane = this.lanes.stalls(process.index);
+    const resume = new WorldEvent<T>(EVENT.resume, lane, process, process.incarnation, "", stall);
+    this.#agenda.push(this.#agenda.now + durationUs, resume);
+  }
+
+  /** Ends a stall. After the last one, the process continues where it stopped. */
+  unstall(process: Process<T>, stall: number): void {
+    process.stalls &= ~stall;
+    if (process.status !== "up") return;
+    const { pending, pendingAt } = process;
+    if (process.stalls !== 0) {
+      this.#wait(process, pending, pendingAt);
+      return;
+    }
+    process.pending = NO_EFFECTS;
+    if (pendingAt < pending.length) {
+      if (this.points.any) this.#carryOutWatched(process, pending, pendingAt);
+      else {
+        process.heldBefore = false;
+        this.#carryOutFrom(process, pending, pendingAt);
+      }
+    }
+    const { inbox } = process;
+    while (inbox.length > 0 && process.stalls === 0 && process.status === "up" && !this.stopped)
+      this.#step(process, inbox.shift()!);
+  }
+
+  // ---- Helpers
+
+  /** A process ends and loses its memory. */
+  lose(process: Process<T>, how: string): void {
+    this.#timers.drop(process);
+    for (const event of process.inbox)
+      if (event.kind === EVENT.request)
+        for (const observer of this.dispatch.requestsLost) observer.onRequestLost!(process, event.from);
+    process.lose();
+    this.mark(MARK.end, process.index, process.incarnation);
+    this.tell(process, () => how);
+    for (const observer of this.dispatch.crashes) observer.onCrash!(process);
+    this.network.hangUp(process, this.#processes.values());
+  }
+
+  /** Adds an event to the trace hash. */
+  mark(kind: number, process: number, digest: number): void {
+    const { hash } = this;
+    hash.addTime(this.#agenda.now);
+    hash.add((kind << 8) ^ process);
+    hash.add(digest);
+  }
+
+  /** Adds an entry to the trace, if there is one. */
+  tell(process: Process<T> | null, text: () => string, what: TraceEvent<T> = EVENT_WORDS): void {
+    this.#trace?.tell({ event: this.events, atUs: this.#agenda.now, process, hash: this.hash.low, what, text });
+  }
+
+  #traceStep(process: Process<T>, event: WorldEvent<T>, input: Input<T>, before: T["state"]): void {
+    this.tell(process, () => describeEvent(this.#system, event), { kind: "step", input, before });
+  }
+
+  #traceMissed(process: Process<T>, event: WorldEvent<T>): void {
+    this.tell(process, () => `${describeEvent(this.#system, event)} finds it ${process.status}`);
+  }
+
+  #traceEffect(process: Process<T>, effect: Effect<T>): void {
+    this.tell(process, () => `  ${toTraceJson(this.#system, effect)}`, { kind: "effect", effect });
+  }
+
+  #traceOutcome(process: Process<T>, to: ProcessId, outcome: Exclude<SendOutcome, "onItsWay">): void {
+    this.tell(process, () => describeSendOutcome(outcome, to), { kind: "lost", to });
+  }
+}
+
+/** A message, a record or an effect as JSON. {@link System.concealed} hides what traces must not show. */
+export function toTraceJson<T extends MachineTypes>(system: System<T>, value: unknown): string {
+  return JSON.stringify(value, system.concealed);
+}
+
+/** Describes an input of a process for the trace. */
+export function describeEvent<T extends MachineTypes>(system: System<T>, event: WorldEvent<T>): string {
+  switch (event.kind) {
+    case EVENT.deliver:
+      return `receive from ${event.from} ${toTraceJson(system, event.payload)}`;
+    case EVENT.timer:
+      return `timer ${(event.payload as Timer<T>).name}`;
+    default:
+      return `request ${event.from} ${toTraceJson(system, event.payload)}`;
+  }
+}

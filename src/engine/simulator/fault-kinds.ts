@@ -1,0 +1,322 @@
+/**
+ * Each kind of fault, as data and as behaviour. To add one, append it to {@link FaultSchema}. The compiler then asks
+ * for its injection here, its text in `narration/faults.ts` and its generator in `suites/shared/fault-arbitrary.ts`. A
+ * fault of a whole host also belongs in {@link HOST_FAULTS}.
+ */
+import * as Schema from "effect/Schema";
+import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import {
+  downtimeFields,
+  durationFields,
+  lastingTargetFields,
+  linkFields,
+  noiseFields,
+  shutdownFields,
+  startFields,
+  TargetNames,
+  targetField,
+} from "./fault-fields.ts";
+import type { Clog, Link, LinkDegradation } from "./link.ts";
+import { described, integer, Milliseconds, numberIn, optional, withDefault } from "./schema.ts";
+import type { World } from "./world.ts";
+
+function kind<const K extends string, F extends Schema.Struct.Fields>(name: K, description: string, fields: F) {
+  return described(Schema.Struct({ kind: Schema.Literal(name), ...fields }), description);
+}
+
+/** A fault, as data. Reports and generated runs depend on the order of the kinds, so new kinds come last. */
+export const FaultSchema = Schema.Union([
+  kind("crash", "The power of the target's host fails. Writes that were not synced may be lost.", {
+    ...targetField,
+    ...downtimeFields,
+    torn: withDefault(Schema.Boolean, false, "Whether the first lost write is torn: a part of it stays on the disk."),
+  }),
+  kind("kill", "The target dies and its host stays up. No write is lost.", { ...targetField, ...downtimeFields }),
+  kind("pause", "The target takes no step. Its clock runs on.", lastingTargetFields),
+  kind("slow", "Each step of the target takes longer.", {
+    ...lastingTargetFields,
+    stepUs: described(integer(1, 10_000_000), "How much longer, in microseconds."),
+  }),
+  kind("partition", "The processes of `side` and all others do not hear each other.", {
+    ...startFields,
+    ...durationFields,
+    side: described(TargetNames, "Processes, roles or hosts."),
+    direction: withDefault(
+      Schema.Literals(["both", "in", "out"]),
+      "both",
+      "`both`: neither side hears the other; `in`: `side` does not hear the others; `out`: the others do not hear `side`.",
+    ),
+  }),
+  kind("link", "One directed link loses, duplicates, reorders or delays messages.", { ...linkFields, ...noiseFields }),
+  kind("clog", "One directed link holds messages back and releases them when the fault ends.", {
+    ...linkFields,
+    messages: optional(
+      TargetNames,
+      "Only messages of these names are held back, for instance those of one stream; also between processes of one host, because something other than the network may hold them. Left out: all messages that use the network.",
+    ),
+  }),
+  kind("storm", "All links lose, duplicate, reorder or delay messages.", {
+    ...startFields,
+    ...durationFields,
+    ...noiseFields,
+  }),
+  kind("slowDisk", "Each fsync of the target takes longer.", {
+    ...lastingTargetFields,
+    syncMs: described(Milliseconds, "How much longer, in milliseconds."),
+  }),
+  kind(
+    "fullDisk",
+    "The target's disk is full. The target stops at its next write, and starts again when there is room.",
+    lastingTargetFields,
+  ),
+  kind(
+    "corrupt",
+    "A record on the target's disk is corrupted. The target crashes, a checksum reveals the damage, and the target never starts again. Injected only if the system must tolerate that loss.",
+    targetField,
+  ),
+  kind("clockRate", "The clocks of the target's host run at another rate.", {
+    ...lastingTargetFields,
+    rate: described(numberIn(0.5, 2), "1.01 is 1 % fast."),
+  }),
+  kind("clockJump", "The calendar clock of the target's host jumps.", {
+    ...targetField,
+    byMs: described(numberIn(-3_600_000, 3_600_000), "How far it jumps, in milliseconds. Below 0: back."),
+  }),
+  kind("partial", "Processes hear each other only within a group. Those in no group hear everyone.", {
+    ...startFields,
+    ...durationFields,
+    groups: described(
+      Schema.Array(TargetNames).check(Schema.isMinLength(1)),
+      "Processes, roles or hosts. A process may be in several groups.",
+    ),
+  }),
+  kind(
+    "refuse",
+    "New messages from one process to another are refused, and the sender is told at once. Affects connections only.",
+    linkFields,
+  ),
+  kind(
+    "hungDisk",
+    "No fsync of the target returns before the fault ends. The target is up and accepts connections.",
+    lastingTargetFields,
+  ),
+  kind(
+    "crashByFile",
+    "Like `crash`, but each file on the disk loses its last unsynced writes independently of the others.",
+    { ...targetField, ...downtimeFields },
+  ),
+  kind("terminate", "The target gets SIGTERM. Only a Node program can handle it; any other process ends at once.", {
+    ...targetField,
+    ...shutdownFields,
+  }),
+  kind(
+    "rollingRestart",
+    "Like `terminate`, for one process after the other: each when the one before is ready again.",
+    {
+      ...startFields,
+      order: described(TargetNames, "Processes, roles or hosts."),
+      ...shutdownFields,
+    },
+  ),
+]);
+
+export type Fault = typeof FaultSchema.Type;
+
+/** The kinds of fault, in the order in which reports list them. */
+export const FAULT_KINDS: readonly Fault["kind"][] = FaultSchema.members.map(({ fields }) => fields.kind.literal);
+
+/** A fault that the supervisor carries out. It ends when its processes have started again. */
+export type DeploymentFault = Extract<Fault, { readonly graceMs: number }>;
+/** Any other fault of processes or their hosts, not of links. */
+export type ProcessFault = Exclude<Extract<Fault, { readonly target: string }>, DeploymentFault>;
+export type LinkFault = Exclude<Fault, ProcessFault | DeploymentFault>;
+
+/** The targets of a fault, and the `others` from which it separates them. */
+export interface FaultTargets {
+  readonly targets: readonly ProcessId[];
+  readonly others: readonly ProcessId[];
+}
+
+export type HealFault = () => void;
+
+/** Faults that affect a whole host: its power or its clocks. */
+const HOST_FAULTS: ReadonlySet<Fault["kind"]> = new Set(["crash", "crashByFile", "corrupt", "clockRate", "clockJump"]);
+
+export function affectsHost({ kind }: ProcessFault): boolean {
+  return HOST_FAULTS.has(kind);
+}
+
+/** Injects a fault into one process. Null if the fault does not apply to it. */
+export function injectProcessFault<T extends MachineTypes>(
+  world: World<T>,
+  id: ProcessId,
+  fault: ProcessFault,
+): HealFault | null {
+  const process = world.process(id);
+  const { disk, clock, incarnation } = process;
+  const isUp = process.status === "up";
+  // When the power returns, only the processes that were up restart.
+  const onHost = world.processes.filter(({ host, status }) => host === process.host && status === "up");
+  const reboot = () => {
+    for (const { id: other } of onHost) world.boot(other);
+  };
+  switch (fault.kind) {
+    case "crash":
+    case "crashByFile":
+      if (!isUp) return null;
+      world.losePower(id, fault.kind === "crash" && fault.torn, fault.kind === "crashByFile");
+      return reboot;
+    case "kill":
+      if (!isUp) return null;
+      world.kill(id);
+      return () => world.boot(id);
+    case "pause":
+      if (!isUp) return null;
+      world.pause(id);
+      return () => {
+        if (process.incarnation === incarnation) world.unpause(id);
+      };
+    case "corrupt":
+      return process.status !== "dead" && world.corrupt(id) ? reboot : null;
+    case "slow":
+      process.stepCostUs += fault.stepUs;
+      return () => (process.stepCostUs -= fault.stepUs);
+    case "slowDisk": {
+      const slowUs = Math.round(fault.syncMs * 1000);
+      disk.slowUs += slowUs;
+      return () => (disk.slowUs -= slowUs);
+    }
+    case "fullDisk":
+      disk.full++;
+      return () => {
+        if (--disk.full === 0 && disk.stoppedProcess) world.boot(id);
+      };
+    case "hungDisk":
+      disk.hung++;
+      return () => world.releaseDisk(id);
+    case "clockRate":
+      clock.overrideRate(fault.rate, world.now);
+      return () => clock.restoreRate(fault.rate, world.now);
+    case "clockJump":
+      clock.offsetUs += Math.round(fault.byMs * 1000);
+      return () => {};
+  }
+}
+
+/**
+ * Injects a fault into links between processes. Null if it applies to no link.
+ *
+ * @param resolve the processes that a name in the fault stands for
+ */
+export function injectLinkFault<T extends MachineTypes>(
+  world: World<T>,
+  fault: LinkFault,
+  affected: FaultTargets,
+  resolve: (name: string) => readonly ProcessId[],
+): HealFault | null {
+  const { links, targetText, inject } = planLinkFault(world, fault, affected, resolve);
+  if (links.length === 0) return null;
+  world.tell(() => `fault ${fault.kind}${targetText}`, { kind: "fault", fault, ...affected });
+  return healAll(links.map(inject));
+}
+
+export function healAll(heals: readonly HealFault[]): HealFault {
+  return () => {
+    for (const heal of heals) heal();
+  };
+}
+
+interface LinkFaultPlan {
+  readonly links: readonly Link[];
+  /** The end of the fault's line in the trace. */
+  readonly targetText: string;
+  inject(this: void, link: Link): HealFault;
+}
+
+function planLinkFault<T extends MachineTypes>(
+  world: World<T>,
+  fault: LinkFault,
+  { targets: from, others: to }: FaultTargets,
+  resolve: (name: string) => readonly ProcessId[],
+): LinkFaultPlan {
+  const targetText = ` from ${from.join(" ")} to ${to.join(" ")}`;
+  switch (fault.kind) {
+    case "link":
+      return { links: networkLinks(world, from, to), targetText, inject: degrade(fault) };
+    case "storm": {
+      const ids = world.processes.map(({ id }) => id);
+      return { links: ids.flatMap((a) => ids.map((b) => world.link(a, b))), targetText: "", inject: degrade(fault) };
+    }
+    case "clog": {
+      const { messages = null } = fault;
+      const inject = clog(world, { messages });
+      if (messages === null) return { links: networkLinks(world, from, to), targetText, inject };
+      const links = from.flatMap((a) => to.filter((b) => a !== b).map((b) => world.link(a, b)));
+      return { links, targetText: ` of ${messages.join(", ")}${targetText}`, inject };
+    }
+    case "refuse": {
+      const links = networkLinks(world, from, to).filter(({ connection }) => connection);
+      return { links, targetText, inject: refuse };
+    }
+    case "partition": {
+      const heard = fault.direction === "out" ? [] : networkLinks(world, to, from);
+      const told = fault.direction === "in" ? [] : networkLinks(world, from, to);
+      return {
+        links: [...heard, ...told],
+        targetText: `: ${from.join(" ")} | ${to.join(" ")}`,
+        inject: cutLink(world),
+      };
+    }
+    case "partial": {
+      const groups = fault.groups.map((group) => group.flatMap(resolve));
+      const hear = (a: ProcessId, b: ProcessId) => groups.some((group) => group.includes(a) && group.includes(b));
+      const links = networkLinks(world, from, from).filter((link) => !hear(link.from, link.to));
+      return { links, targetText: `: ${groups.map((group) => group.join(" ")).join(" | ")}`, inject: cutLink(world) };
+    }
+  }
+}
+
+/** The network links from some processes to others. Processes of one host do not use the network. */
+export function networkLinks<T extends MachineTypes>(
+  world: World<T>,
+  from: readonly ProcessId[],
+  to: readonly ProcessId[],
+): Link[] {
+  const apart = (a: ProcessId, b: ProcessId) => world.process(a).host !== world.process(b).host;
+  return from.flatMap((a) => to.filter((b) => apart(a, b)).map((b) => world.link(a, b)));
+}
+
+/** Cuts a link. Retransmitted messages wait until it is healed. */
+export function cutLink<T extends MachineTypes>(world: World<T>): (link: Link) => HealFault {
+  return (link) => {
+    link.cuts++;
+    return () => {
+      link.cuts--;
+      if (link.retransmits) world.network.release(link);
+    };
+  };
+}
+
+function refuse(link: Link): HealFault {
+  link.refusals++;
+  return () => link.refusals--;
+}
+
+function clog<T extends MachineTypes>(world: World<T>, held: Clog): (link: Link) => HealFault {
+  return (link) => {
+    link.clogs.push(held);
+    return () => {
+      link.clogs.splice(link.clogs.indexOf(held), 1);
+      world.network.release(link);
+    };
+  };
+}
+
+function degrade(fault: Extract<Fault, { readonly kind: "link" | "storm" }>): (link: Link) => HealFault {
+  const { loss = 0, duplicate = 0, reorder = 0, delayMs = 0 } = fault;
+  const degradation: LinkDegradation = { loss, duplicate, reorder, delayUs: Math.round(delayMs * 1000) };
+  return ({ troubles }) => {
+    troubles.push(degradation);
+    return () => troubles.splice(troubles.indexOf(degradation), 1);
+  };
+}

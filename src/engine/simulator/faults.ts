@@ -1,0 +1,174 @@
+import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import type { FaultPointSpec } from "./fault-fields.ts";
+import {
+  affectsHost,
+  cutLink,
+  type DeploymentFault,
+  type Fault,
+  type FaultTargets,
+  type HealFault,
+  healAll,
+  injectLinkFault,
+  injectProcessFault,
+  networkLinks,
+  type ProcessFault,
+} from "./fault-kinds.ts";
+import { Supervisor } from "./supervisor.ts";
+import type { World } from "./world.ts";
+
+export type { FaultPointSpec } from "./fault-fields.ts";
+export { FAULT_KINDS, type Fault, type FaultTargets } from "./fault-kinds.ts";
+
+/** How long a fault without a duration counts as active in {@link RuleCoverage}. */
+const MOMENT_MS = 1000;
+
+/** A fault that lasts until its `end` is called. */
+export interface ActiveFault extends FaultTargets {
+  end(): void;
+}
+
+/** Injects the faults of a scenario into a world, and heals them. */
+export class FaultInjector<T extends MachineTypes> {
+  readonly #world: World<T>;
+  readonly #active = new Set<HealFault>();
+  #healed = false;
+  /** How many faults were injected, by kind. A fault that finds no target does not count. */
+  readonly struck = new Map<Fault["kind"], number>();
+  readonly supervisor: Supervisor<T>;
+
+  constructor(world: World<T>) {
+    this.#world = world;
+    this.supervisor = new Supervisor(world);
+  }
+
+  /** Puts the faults on the agenda. */
+  schedule(faults: readonly Fault[]): void {
+    for (const fault of faults)
+      this.#world.schedule(this.#world.originUs + Math.round(fault.atMs * 1000), () => {
+        if (fault.on === undefined) this.#injectAndScheduleEnd(fault, null);
+        else armFaultPoint(this.#world, fault.on, (self) => this.#injectAndScheduleEnd(fault, self));
+      });
+  }
+
+  /**
+   * Ends all faults and starts all processes.
+   *
+   * @param stayDown processes that stay down permanently, as far as the system must tolerate their loss
+   * @param stayApart processes that run and stay cut off from all others permanently, under the same condition
+   */
+  heal(stayDown: readonly string[], stayApart: readonly string[] = []): void {
+    const world = this.#world;
+    this.#healed = true;
+    world.network.calm = true;
+    world.points.disarmAll();
+    this.supervisor.resetBackoffs();
+    for (const { id, status } of stayDown.flatMap((name) => world.resolveAll(name)))
+      if (status !== "dead" && world.mayLose(id)) world.abandon(id);
+    for (const { id, status } of stayApart.flatMap((name) => world.resolveAll(name)))
+      if (status !== "dead" && world.mayLose(id)) this.#keepApart(id);
+    for (const heal of [...this.#active]) heal();
+    for (const { id } of world.processes) world.boot(id);
+  }
+
+  #keepApart(id: ProcessId): void {
+    const world = this.#world;
+    const others = world.processes.map((other) => other.id);
+    for (const link of [...networkLinks(world, [id], others), ...networkLinks(world, others, [id])])
+      cutLink(world)(link);
+    world.keepApart(id);
+  }
+
+  #injectAndScheduleEnd(fault: Fault, self: string | null): void {
+    const active = this.strike(fault, self);
+    if (active !== null && !("graceMs" in fault))
+      this.#world.schedule(this.#world.now + Math.round((durationMsOf(fault) ?? MOMENT_MS) * 1000), active.end);
+  }
+
+  /**
+   * Injects a fault now. Null if it finds no target.
+   *
+   * @param self the process that the fault may name as `self`
+   */
+  strike(fault: Fault, self: string | null): ActiveFault | null {
+    if (this.#healed) return null;
+    const world = this.#world;
+    const affected = this.#targetsOf(fault, self);
+    const heal =
+      "graceMs" in fault
+        ? this.#deploy(fault, affected, () => end())
+        : "target" in fault
+          ? this.#injectIntoTargets(fault, affected.targets)
+          : injectLinkFault(world, fault, affected, (name) => this.#resolve(name, self));
+    if (heal === null) {
+      world.tell(() => `fault ${fault.kind} finds no target`);
+      return null;
+    }
+    this.struck.set(fault.kind, (this.struck.get(fault.kind) ?? 0) + 1);
+    world.faultBegins(fault.kind);
+    const end = () => {
+      if (!this.#active.delete(end)) return;
+      world.faultEnds(fault.kind);
+      world.tell(() => `fault ${fault.kind} ends`, { kind: "faultEnds", fault, ...affected });
+      heal();
+    };
+    this.#active.add(end);
+    return { targets: affected.targets, others: affected.others, end };
+  }
+
+  #targetsOf(fault: Fault, self: string | null): FaultTargets {
+    const all = (names: readonly string[]) => [...new Set(names.flatMap((name) => this.#resolve(name, self)))];
+    if ("target" in fault) return { targets: all([fault.target]), others: [] };
+    if ("from" in fault) return { targets: all([fault.from]), others: all([fault.to]) };
+    if ("order" in fault) return { targets: all(fault.order), others: [] };
+    if ("groups" in fault) return { targets: all(fault.groups.flat()), others: [] };
+    if (!("side" in fault)) return { targets: [], others: [] };
+    const targets = all(fault.side);
+    const apart = [...targets, ...(this.#world.system.supervision?.setup?.jobs ?? [])];
+    return { targets, others: this.#world.processes.map(({ id }) => id).filter((id) => !apart.includes(id)) };
+  }
+
+  #deploy(fault: DeploymentFault, affected: FaultTargets, onDone: () => void): HealFault | null {
+    const { targets } = affected;
+    if (targets.length === 0) return null;
+    const what = { kind: "fault", fault, ...affected } as const;
+    this.#world.tell(() => `fault ${fault.kind} is injected into ${targets.join(" ")}`, what);
+    return this.supervisor.deploy(fault, targets, onDone);
+  }
+
+  /** Injects a fault into each target; a fault of a whole host only into the first to which it applies. */
+  #injectIntoTargets(fault: ProcessFault, targets: readonly ProcessId[]): HealFault | null {
+    const heals: HealFault[] = [];
+    for (const target of targets) {
+      const what = { kind: "fault", fault, targets: [target], others: [] } as const;
+      this.#world.tell(() => `fault ${fault.kind} is injected into ${target}`, what);
+      const heal = injectProcessFault(this.#world, target, fault);
+      if (heal === null) continue;
+      heals.push(heal);
+      if (affectsHost(fault)) break;
+    }
+    return heals.length === 0 ? null : healAll(heals);
+  }
+
+  #resolve(name: string, self: string | null): readonly string[] {
+    if (name === "self") return self === null ? [] : [self];
+    return this.#world.resolveAll(name).map(({ id }) => id);
+  }
+}
+
+/** The time from the injection of a fault to its end; null for a kind without a duration. */
+export function durationMsOf(fault: Fault): number | null {
+  return "downMs" in fault ? fault.downMs : "durationMs" in fault ? fault.durationMs : null;
+}
+
+/** Waits for a point. Does nothing if the point names a process that does not exist. */
+export function armFaultPoint<T extends MachineTypes>(
+  world: World<T>,
+  on: FaultPointSpec,
+  fire: (process: string) => void,
+): void {
+  const process = on.process === undefined ? null : world.resolve(on.process);
+  if (on.process !== undefined && process === null) return;
+  const { effect, detail = null, nth, edge } = on;
+  const except = on.except === undefined ? undefined : world.resolve(on.except)?.id;
+  world.points.arm({ process: process?.id ?? null, except, effect, detail, nth, edge, fire });
+}

@@ -1,0 +1,170 @@
+import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import type { Agenda } from "./agenda.ts";
+import type { Lanes } from "./lanes.ts";
+import { ARRIVES_AFTER_HEAL, arrivalTime, copyArrival, copyLinkState, isHeldBack, Link } from "./link.ts";
+import { ANY_INCARNATION, EVENT, type EventCopies, type Process, WorldEvent } from "./process.ts";
+import type { NetworkProfile, System } from "./system.ts";
+
+export * from "./link.ts";
+
+export type SendOutcome = "onItsWay" | "lost" | "refused";
+
+/** The links between the processes of a world, and the messages that faults hold back. */
+export class Network<T extends MachineTypes> {
+  /** While this is true, the profile of the network loses, duplicates and reorders nothing; latencies stay. */
+  calm = false;
+  readonly #system: System<T>;
+  readonly #agenda: Agenda<WorldEvent<T>>;
+  #seed: string | number;
+  readonly #lanes: Lanes;
+  /** By the indexes of sender and receiver; made on their first use. */
+  readonly #links: (Link | undefined)[][];
+  readonly #profile: NetworkProfile;
+  readonly #reliableProfile: NetworkProfile;
+  #held: { link: Link; event: WorldEvent<T> }[] = [];
+
+  constructor(
+    system: System<T>,
+    agenda: Agenda<WorldEvent<T>>,
+    lanes: Lanes,
+    { seed, network }: { readonly seed: string | number; readonly network: NetworkProfile },
+  ) {
+    this.#system = system;
+    this.#agenda = agenda;
+    this.#seed = seed;
+    this.#lanes = lanes;
+    this.#links = system.processes.map(() => []);
+    // Written out, so that the profiles of all runs have one shape.
+    const { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder } = network;
+    this.#profile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder };
+    this.#reliableProfile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss: 0, duplicate: 0, reorder: 0 };
+  }
+
+  /** The directed link between two processes. */
+  link(from: Process<T>, to: Process<T>): Link {
+    return this.#links[from.index]![to.index] ?? this.#addLink(from, to);
+  }
+
+  #addLink(from: Process<T>, to: Process<T>): Link {
+    const connected = this.#system.connected?.(from.id, to.id) ?? false;
+    const retransmits = this.#system.retransmits?.(from.id, to.id) ?? false;
+    const link = new Link(this.#seed, from.id, to.id, connected, from !== to && from.host === to.host, retransmits);
+    this.#links[from.index]![to.index] = link;
+    return link;
+  }
+
+  /** Faults of a link affect its datagrams too. */
+  #datagrams(link: Link): Link {
+    const { from, to, local, troubles } = link;
+    link.datagrams ??= new Link(`${this.#seed}/datagrams`, from, to, false, local, false, troubles);
+    link.datagrams.cuts = link.cuts;
+    return link.datagrams;
+  }
+
+  /** Sends a message. A process may send to itself. */
+  send(from: Process<T>, to: Process<T>, message: T["message"]): SendOutcome {
+    const { now } = this.#agenda;
+    if (to === from) {
+      this.#agenda.push(now, this.#delivery(from, to, to.incarnation, message));
+      return "onItsWay";
+    }
+    const link = this.link(from, to);
+    const way = link.connection && this.#system.isDatagram?.(message) === true ? this.#datagrams(link) : link;
+    if (way.connection && (to.status !== "up" || link.refusals > 0)) {
+      this.#refuse(from, to, link, message);
+      return "refused";
+    }
+    const profile = this.calm ? this.#reliableProfile : this.#profile;
+    const due = arrivalTime(way, profile, now);
+    if (due === -1) return "lost";
+    const event = this.#delivery(from, to, way.connection ? to.incarnation : ANY_INCARNATION, message);
+    if (due === ARRIVES_AFTER_HEAL || (link.clogs.length > 0 && isHeldBack(link, message, this.#system))) {
+      this.#held.push({ link, event });
+      return "onItsWay";
+    }
+    this.#agenda.push(due, event);
+    const copy = copyArrival(way, profile, now);
+    if (copy >= 0) this.#agenda.push(copy, event);
+    return "onItsWay";
+  }
+
+  /** Lets all later random draws follow another seed. */
+  reseed(seed: string | number): void {
+    this.#seed = seed;
+    for (const link of this.#links.flat()) {
+      if (link === undefined) continue;
+      link.reseed(seed);
+      link.datagrams?.reseed(`${seed}/datagrams`);
+    }
+  }
+
+  /** Copies the state of another world's network. */
+  takeOver(other: Network<T>, processes: readonly Process<T>[], events: EventCopies<T>): void {
+    this.calm = other.calm;
+    this.#seed = other.#seed;
+    for (const from of processes)
+      for (const to of processes) {
+        const before = other.#links[from.index]![to.index];
+        if (before === undefined) continue;
+        const link = this.link(from, to);
+        copyLinkState(link, before);
+        if (before.datagrams !== null) this.#datagrams(link).sent = before.datagrams.sent;
+      }
+    this.#held = other.#held.map(({ link, event }) => {
+      const [from, to] = [processes.find(({ id }) => id === link.from)!, processes.find(({ id }) => id === link.to)!];
+      return { link: this.link(from, to), event: events.of(event) };
+    });
+  }
+
+  /** Sends the messages of a link that no fault holds back any more. */
+  release(link: Link): void {
+    if (this.#held.length === 0 || (link.retransmits && link.cuts > 0)) return;
+    const free = this.#held.filter((held) => held.link === link && !isHeldBack(link, held.event.payload, this.#system));
+    if (free.length === 0) return;
+    const gone = new Set(free);
+    this.#held = this.#held.filter((entry) => !gone.has(entry));
+    // They arrive after what was on its way when the link was clogged, and before whatever is sent next.
+    link.lastDueUs = Math.max(this.#agenda.now + this.#profile.latencyMinUs, link.lastDueUs);
+    for (const { event } of free) this.#agenda.push(link.lastDueUs, event);
+  }
+
+  /** A process has ended. If its host is up, the kernel resets its connections, after delivering what it had sent. */
+  hangUp(ended: Process<T>, processes: Iterable<Process<T>>): void {
+    if (this.#system.reset === undefined || !ended.hasPower) return;
+    for (const other of processes) {
+      if (other === ended || other.status !== "up") continue;
+      const link = this.#links[other.index]![ended.index];
+      if (link === undefined || !link.connection || link.sent === 0) continue;
+      const message = this.#system.reset(ended.id, other.id);
+      if (message !== null) this.send(ended, other, message);
+    }
+  }
+
+  /** If the receiver's host is up, its kernel refuses the connection. The sender learns of it after a round trip. */
+  #refuse(from: Process<T>, to: Process<T>, link: Link, message: T["message"]): void {
+    const refusal = this.#system.refusal?.(message) ?? null;
+    if (refusal === null || !to.hasPower) return;
+    const profile = this.calm ? this.#reliableProfile : this.#profile;
+    const back = this.link(to, from);
+    const stuck = [link, back].find(({ clogs, cuts }) => clogs.length > 0 || cuts > 0);
+    if (stuck !== undefined && link.retransmits) {
+      // The sender keeps retrying, and learns of the refusal when it gets through.
+      this.#held.push({ link: stuck, event: this.#delivery(to, from, from.incarnation, refusal) });
+      return;
+    }
+    if (link.clogs.length > 0 || back.clogs.length > 0) return;
+    const reached = arrivalTime(link, profile, this.#agenda.now);
+    const due = reached < 0 ? -1 : arrivalTime(back, profile, reached);
+    if (due >= 0) this.#agenda.push(due, this.#delivery(to, from, from.incarnation, refusal));
+  }
+
+  #delivery(from: Process<T>, to: Process<T>, incarnation: number, message: T["message"]): WorldEvent<T> {
+    const lane = this.#lanes.link(from.index, to.index);
+    return new WorldEvent<T>(EVENT.deliver, lane, to, incarnation, from.id, message);
+  }
+}
+
+/** The trace text for a message that does not arrive. */
+export function describeSendOutcome(outcome: Exclude<SendOutcome, "onItsWay">, to: ProcessId): string {
+  return outcome === "lost" ? `  lost on its way to ${to}` : `  ${to} takes no connection`;
+}

@@ -1,0 +1,220 @@
+import type { Effect, Machine, MachineTypes, Micros, ProcessId, TimerName } from "../../../models/kernel/index.ts";
+import type { ScheduledItem } from "./agenda.ts";
+import { drawClock, type HostClock } from "./clock.ts";
+import { Disk } from "./disk.ts";
+import { type StreamKey, streamKey } from "./random.ts";
+import type { DiskProfile, ProcessSpec, ProcessView, System } from "./system.ts";
+import type { WorldOptions } from "./world-options.ts";
+
+/** Why a process does nothing for a while: bits of {@link Process.stalls}. */
+export const STALL = { disk: 1, cpu: 2, paused: 4 } as const;
+
+/** The kinds of {@link WorldEvent}. */
+export const EVENT = { deliver: 0, timer: 1, resume: 2, request: 3, action: 4 } as const;
+
+/** The trace hash takes these numbers, in place of an event's kind, when a process starts or ends. */
+export const MARK = { start: 6, end: 7 } as const;
+
+/** An item on the agenda of a world. Its fields are only declared, which makes it faster to construct. */
+export class WorldEvent<T extends MachineTypes> implements ScheduledItem {
+  /** One of {@link EVENT}. */
+  declare readonly kind: number;
+  declare readonly lane: number;
+  /** The process that it happens to; null for an action of the scenario. */
+  declare readonly process: Process<T> | null;
+  /** The incarnation it is meant for, or {@link ANY_INCARNATION}. */
+  declare readonly incarnation: number;
+  declare readonly from: ProcessId;
+  /** In the order of {@link EVENT}: a message, a {@link Timer}, the stall that ends, a request, an action. */
+  declare readonly payload: unknown;
+
+  constructor(
+    kind: number,
+    lane: number,
+    process: Process<T> | null,
+    incarnation: number,
+    from: ProcessId,
+    payload: unknown,
+  ) {
+    this.kind = kind;
+    this.lane = lane;
+    this.process = process;
+    this.incarnation = incarnation;
+    this.from = from;
+    this.payload = payload;
+  }
+}
+
+/** For an event that reaches whichever incarnation is up when it comes, such as a datagram. */
+export const ANY_INCARNATION = -1;
+
+/** A timer of a process. While its event is on the agenda at `queuedUs`, setting it to a later time costs no push. */
+export class Timer<T extends MachineTypes> {
+  readonly name: TimerName;
+  /** The key of its random draws; null until the first one. Most timers have a fixed duration. */
+  key: StreamKey | null = null;
+  readonly event: WorldEvent<T>;
+  armings = 0;
+  set = false;
+  dueUs: Micros = 0;
+  queuedUs: Micros = Number.POSITIVE_INFINITY;
+
+  constructor(name: TimerName, lane: number, process: Process<T>) {
+    this.name = name;
+    this.event = new WorldEvent(EVENT.timer, lane, process, process.incarnation, "", this);
+  }
+}
+
+/** A process of the world: its machine's state, its timers, its disk, and what stalls it. */
+export class Process<T extends MachineTypes> implements ProcessView<T> {
+  readonly id: ProcessId;
+  readonly index: number;
+  readonly host: string;
+  readonly machine: Machine<T>;
+  readonly config: T["config"];
+  readonly clock: HostClock;
+  readonly disk: Disk<T>;
+  readonly timers: Timer<T>[] = [];
+  status: "up" | "down" | "dead" = "down";
+  apart = false;
+  incarnation = 0;
+  /** Whether its host is up, even if the process is not. */
+  hasPower = true;
+  state: T["state"] = null;
+  /** Bits of {@link STALL}. While any is set, effects wait in `pending` and inputs in `inbox`. */
+  stalls = 0;
+  pausedBy = 0;
+  /** When the present pause began. */
+  pausedAt: Micros = 0;
+  pausedUs: Micros = 0;
+  /** How long each step takes on a slow host. */
+  stepCostUs: Micros = 0;
+  pending: readonly Effect<T>[] = [];
+  pendingAt = 0;
+  /** A fault that fired before the effect at `pendingAt` stalls the process. Such faults must not fire again. */
+  heldBefore = false;
+  readonly inbox: WorldEvent<T>[] = [];
+  #seed: string | number;
+  /** How often each timer was set before the last crash, so that the addresses of its draws never repeat. */
+  readonly #timerArmings = new Map<TimerName, number>();
+
+  constructor(spec: ProcessSpec<T>, index: number, clock: HostClock, diskProfile: DiskProfile, seed: string | number) {
+    this.id = spec.id;
+    this.index = index;
+    this.host = spec.host;
+    this.machine = spec.machine;
+    this.config = spec.config;
+    this.clock = clock;
+    this.disk = new Disk(spec.machine.disk, diskProfile, streamKey(seed, `disk/${spec.id}`));
+    this.#seed = seed;
+  }
+
+  get durable(): T["durable"] {
+    return this.disk.durable;
+  }
+
+  /** The timer of that name; it is created on first use. */
+  timer(name: TimerName, lane: number): Timer<T> {
+    const timers = this.timers;
+    for (let i = 0; i < timers.length; i++) if (timers[i]!.name === name) return timers[i]!;
+    const timer = new Timer<T>(name, lane, this);
+    timer.armings = this.#timerArmings.get(name) ?? 0;
+    timers.push(timer);
+    return timer;
+  }
+
+  /** The key of the random draws of one of its timers. */
+  keyOf(timer: Timer<T>): StreamKey {
+    timer.key ??= streamKey(this.#seed, `timer/${this.id}/${timer.name}`);
+    return timer.key;
+  }
+
+  /** Lets all later random draws follow another seed. */
+  reseed(seed: string | number): void {
+    this.#seed = seed;
+    for (const timer of this.timers) timer.key = null;
+    this.disk.reseed(streamKey(seed, `disk/${this.id}`));
+  }
+
+  /** Removes a firing from the inbox, because the machine has set or cancelled the timer before it saw that firing. */
+  forgetFiring(timer: Timer<T>): void {
+    const at = this.inbox.indexOf(timer.event);
+    if (at >= 0) this.inbox.splice(at, 1);
+  }
+
+  /** Copies the state of a process of another world. */
+  takeOver(other: Process<T>, events: EventCopies<T>): void {
+    const { status, apart, incarnation, hasPower, state } = other;
+    const { stalls, pausedBy, pausedAt, pausedUs, stepCostUs, pending, pendingAt, heldBefore } = other;
+    Object.assign(this, { status, apart, incarnation, hasPower, state });
+    Object.assign(this, { stalls, pausedBy, pausedAt, pausedUs, stepCostUs, pending, pendingAt, heldBefore });
+    this.#seed = other.#seed;
+    this.clock.takeOver(other.clock);
+    this.disk.takeOver(other.disk);
+    for (const [name, armings] of other.#timerArmings) this.#timerArmings.set(name, armings);
+    for (const timer of other.timers) {
+      const copy = this.timer(timer.name, timer.event.lane);
+      const { armings, set, dueUs, queuedUs } = timer;
+      Object.assign(copy, { armings, set, dueUs, queuedUs });
+      events.know(timer.event, copy.event);
+    }
+    this.inbox.push(...other.inbox.map((event) => events.of(event)));
+  }
+
+  /** The process ends and loses its memory. */
+  lose(): void {
+    for (const timer of this.timers) {
+      this.#timerArmings.set(timer.name, timer.armings);
+      timer.set = false;
+    }
+    this.timers.length = 0;
+    this.status = "down";
+    this.incarnation++;
+    this.stalls = 0;
+    this.pausedBy = 0;
+    this.pending = [];
+    this.pendingAt = 0;
+    this.heldBefore = false;
+    this.inbox.length = 0;
+  }
+}
+
+/** Copies the events of one world for a copy of that world. */
+export class EventCopies<T extends MachineTypes> {
+  readonly #processes: readonly Process<T>[];
+  readonly #known = new Map<WorldEvent<T>, WorldEvent<T>>();
+
+  /** @param processes those of the other world, in the same order */
+  constructor(processes: readonly Process<T>[]) {
+    this.#processes = processes;
+  }
+
+  /** Registers a copy that already exists, such as the event of a timer. */
+  know(event: WorldEvent<T>, copy: WorldEvent<T>): void {
+    this.#known.set(event, copy);
+  }
+
+  of(event: WorldEvent<T>): WorldEvent<T> {
+    const known = this.#known.get(event);
+    if (known !== undefined) return known;
+    const { kind, lane, process, incarnation, from, payload } = event;
+    if (process === null) throw new Error("a world cannot be copied while actions of its scenario are to come");
+    const copy = new WorldEvent<T>(kind, lane, this.#processes[process.index]!, incarnation, from, payload);
+    this.#known.set(event, copy);
+    return copy;
+  }
+}
+
+/** The processes of a system, with one clock for each host. */
+export function processesOf<T extends MachineTypes>(
+  system: System<T>,
+  { seed, clock: profile, disk }: Pick<WorldOptions<T>, "seed" | "clock" | "disk">,
+): readonly Process<T>[] {
+  const clocks = new Map<string, HostClock>();
+  const key = streamKey(seed, "clock");
+  return system.processes.map((spec, index) => {
+    const clock = clocks.get(spec.host) ?? drawClock(profile, key, clocks.size, system.calendarStartUs);
+    clocks.set(spec.host, clock);
+    return new Process<T>(spec, index, clock, disk, seed);
+  });
+}

@@ -1,0 +1,76 @@
+import type { Effect, Input, MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
+import type { Fault, FaultTargets } from "./faults.ts";
+import type { ProcessView } from "./system.ts";
+
+/** An event of a trace, as data. A narrator puts it into words. */
+export type TraceEvent<T extends MachineTypes> =
+  /** A process took an input. `before` is its earlier state; the process itself has the new one. */
+  | { readonly kind: "step"; readonly input: Input<T>; readonly before: T["state"] }
+  /** A process carries out an effect. If the effect is a message that is lost, `lost` follows. */
+  | { readonly kind: "effect"; readonly effect: Effect<T> }
+  /** The last message of the process does not arrive. */
+  | { readonly kind: "lost"; readonly to: ProcessId }
+  | ({ readonly kind: "fault" | "faultEnds"; readonly fault: Fault } & FaultTargets)
+  /** Anything else. Only {@link TraceEntry.text} says what. */
+  | { readonly kind: "words" };
+
+export const EVENT_WORDS = { kind: "words" } as const;
+
+/** One thing that happened in a world. */
+export interface TraceEntry<T extends MachineTypes = MachineTypes> {
+  /** The number of the event that it belongs to. */
+  readonly event: number;
+  readonly atUs: Micros;
+  /** The process concerned; null for an action of the scenario. */
+  readonly process: ProcessView<T> | null;
+  /** 32 bits of the rolling hash after the event. */
+  readonly hash: number;
+  readonly what: TraceEvent<T>;
+  /** The entry as text, with messages and records as JSON. Slow. */
+  text(): string;
+}
+
+/** Receives what happens in a world, one entry at a time. */
+export interface TraceSink {
+  // biome-ignore lint/suspicious/noExplicitAny: a sink that looks into an entry knows the system that it watches
+  tell(entry: TraceEntry<any>): void;
+}
+
+export interface TraceLine {
+  readonly event: number;
+  readonly atUs: Micros;
+  readonly process: ProcessId;
+  readonly text: string;
+  readonly hash: number;
+}
+
+export function traceLineOf({ event, atUs, process, hash, text }: TraceEntry): TraceLine {
+  return { event, atUs, process: process?.id ?? "", text: text(), hash };
+}
+
+export class TraceRecorder implements TraceSink {
+  readonly lines: TraceLine[] = [];
+
+  tell(entry: TraceEntry): void {
+    this.lines.push(traceLineOf(entry));
+  }
+}
+
+/** A line as text: time in milliseconds, process, what happened. */
+export function renderLine({ atUs, process, text }: TraceLine): string {
+  return `${(atUs / 1000).toFixed(3).padStart(12)} ms  ${process.padEnd(4)} ${text}`;
+}
+
+/** The first line at which two traces differ, or null when they are equal. */
+export function firstDifference(
+  left: readonly TraceLine[],
+  right: readonly TraceLine[],
+): { readonly left: TraceLine | undefined; readonly right: TraceLine | undefined } | null {
+  const length = Math.max(left.length, right.length);
+  for (let i = 0; i < length; i++) {
+    const [a, b] = [left[i], right[i]];
+    if (a?.hash !== b?.hash || a?.text !== b?.text || a?.atUs !== b?.atUs || a?.process !== b?.process)
+      return { left: a, right: b };
+  }
+  return null;
+}

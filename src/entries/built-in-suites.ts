@@ -1,0 +1,14 @@
+import type { AnySuite } from "../engine/harness/suite.ts";
+import { controlPlaneSuite } from "../kubernetes/suites/control-plane/suite.ts";
+import { networkSuite } from "../kubernetes/suites/network/suite.ts";
+import { raftSuite } from "../raft/suites/raft/suite.ts";
+import { schedulerSuite } from "../kubernetes/suites/scheduler/suite.ts";
+import { storeSuite } from "../raft/suites/store/suite.ts";
+
+/** All suites, in the order in which they run. */
+export const SUITES: readonly AnySuite[] = [raftSuite, storeSuite, controlPlaneSuite, schedulerSuite, networkSuite];
+
+/** The suite of that name, if there is one. */
+export function findSuite(name: string): AnySuite | undefined {
+  return SUITES.find((suite) => suite.name === name);
+}

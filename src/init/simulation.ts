@@ -1,0 +1,90 @@
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import process from "node:process";
+import { displayPath } from "../kubernetes/cluster/manifests/files.ts";
+import { UsageError } from "../runner/loader/usage-error.ts";
+import { detectOperator, renderOperatorSimulation } from "./operator.ts";
+import { renderSimulation } from "./render.ts";
+import { type DetectedService, detectServices, inspectProgram, type PackageJson } from "./service.ts";
+
+/**
+ * Writes a first simulation for the project in the current directory.
+ *
+ * @param given the main file of the program; by default, the project's first service
+ */
+export async function writeFirstSimulation(given: string | undefined) {
+  const manifest = readPackageJson();
+  const [service, ...others] = given === undefined ? await servicesOf(manifest) : [await serviceAt(given)];
+  if (service === undefined)
+    throw new UsageError(
+      "No file of this project seems to start a server.",
+      "  If one does, or if a program runs without: npx seatrial init FILE",
+      "  For a protocol that you write as a pure machine: node_modules/seatrial/docs/simulate.md",
+    );
+  const name = nameOf(given === undefined ? manifest : {}, service);
+  const packages = { ...manifest.dependencies, ...manifest.devDependencies };
+  const isTest = packages["vitest"] !== undefined;
+  const isTyped = /\.[cm]?ts$/.test(service.file) || packages["typescript"] !== undefined;
+  const folder = isTest ? (["test", "tests"].find((path) => existsSync(path)) ?? "") : "";
+  // It is an ES module, also in a project of CommonJS.
+  const extension = `${manifest.type === "module" ? "" : "m"}${isTyped ? "ts" : "js"}`;
+  const file = join(folder, `${name}.simulation${isTest ? ".test" : ""}.${extension}`);
+  writeNew(file, renderSimulation(service, name, file, isTest));
+  return { file, isTest, service, others: others.map((other) => other.file) };
+}
+
+/**
+ * Writes a first simulation for the operator in the current directory. Null: there is none.
+ *
+ * @param given the main package; by default, the first that starts a manager
+ */
+export function writeOperatorSimulation(given: string | undefined) {
+  const operator = detectOperator(".", given);
+  if (operator === null) return null;
+  const file = `${operator.name}.simulation.mjs`;
+  writeNew(file, renderOperatorSimulation(operator, file));
+  return { file, operator };
+}
+
+function writeNew(file: string, text: string): void {
+  try {
+    writeFileSync(file, text, { flag: "wx" });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new UsageError(
+      code === "EEXIST" ? `${file} exists, and is left as it is: npx seatrial run ${file}` : message,
+    );
+  }
+}
+
+function servicesOf(manifest: PackageJson): Promise<readonly DetectedService[]> {
+  return detectServices(".", manifest).catch(({ message }: Error) => {
+    throw new UsageError(`What package.json starts cannot be read as a program: ${message}`);
+  });
+}
+
+/** The name of the package without its scope, or that of the file. */
+function nameOf({ name = "" }: PackageJson, { file }: DetectedService): string {
+  const plain = /^(?:@[^/]*\/)?([\w.-]*[a-z0-9][\w.-]*)$/i.exec(name)?.[1];
+  return plain ?? basename(file).replace(/(?<=.)\..*$/, "");
+}
+
+function readPackageJson(): PackageJson {
+  if (!existsSync("package.json"))
+    throw new UsageError(
+      `${process.cwd()} has no package.json: go to the folder of your project, or make one with npm init`,
+    );
+  try {
+    return Object(JSON.parse(readFileSync("package.json", "utf8")));
+  } catch (error) {
+    throw new UsageError(`package.json: ${(error as Error).message}`);
+  }
+}
+
+async function serviceAt(given: string): Promise<DetectedService> {
+  if (statSync(given, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new UsageError(`${given}: there is no such file`);
+  return inspectProgram(".", displayPath(given)).catch(({ message }: Error) => {
+    throw new UsageError(`${given}: cannot be read as a program: ${message}`);
+  });
+}

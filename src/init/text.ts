@@ -1,0 +1,13 @@
+// Pieces of the JavaScript that `init` writes.
+import { dirname, relative } from "node:path";
+import { printable } from "../engine/narration/text.ts";
+
+export const quote = (text: string) => JSON.stringify(text);
+export const comment = (text: string) => `// ${printable(text)}`;
+export const indent = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
+
+/** The expression by which a file of the project names another path of it. */
+export function urlFrom(file: string, path: string): string {
+  const near = relative(dirname(file), path).replace(/[%#?]/g, encodeURIComponent);
+  return `new URL(${quote(near.startsWith("../") ? near : `./${near}`)}, import.meta.url)`;
+}

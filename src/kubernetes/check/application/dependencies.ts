@@ -1,0 +1,150 @@
+/** Which Services a program needs, by the host names in its settings. */
+import type { Container, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import { imageNameOf, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
+import { containersOf, isForMetrics, selects, serviceKey } from "./selection.ts";
+import { type Configured, lineOf, type Setting } from "./settings.ts";
+import type { Dependency, Fact, Provider } from "./types.ts";
+
+/** The Services that have workloads, by their keys. */
+export function providersIn(
+  objects: readonly KubeObject[],
+  workloads: readonly KubeObject[],
+): ReadonlyMap<string, Provider> {
+  const providers = objects
+    .filter((object): object is Service => object.kind === "Service")
+    .map((service) => ({ service, workloads: workloads.filter((workload) => selects(service, workload)) }));
+  return new Map(providers.filter((one) => one.workloads.length > 0).map((one) => [serviceKey(one.service), one]));
+}
+
+/** Programs go on answering without these. */
+const OPTIONAL =
+  /metric|exporter|statsd|otel|otlp|opentelemetry|jaeger|zipkin|tracing|telemetry|sentry|alertmanager|pushgateway|fluent|syslog|smtp|mail|memcache|webhook|callback|notif|no_proxy|allowed|origins|trivy|scanner|jobservice|backup|gossip|memberlist|(^|[-_.])(dex|cors|public|external)($|[-_.])/i;
+/** The address of a user interface, for links and redirects. */
+const LINK = /(portal|frontend|dashboard|(^|[-_.])ui)[-_.]?url/i;
+/** The name of a setting whose whole value may be a host. */
+const ADDRESS =
+  /host|addr|url|uri|server|endpoint|service|svc|broker|node|seed|upstream|backend|master|primary|dsn|connect/i;
+/** These programs do nothing but pass requests on. */
+const PROXIES = /^(nginx|haproxy|envoy|caddy|httpd|openresty|varnish|pgbouncer|pgpool|proxysql)/;
+/** A host name, with what comes before it in a URL, and its port. */
+const HOST =
+  /(?<![\w.-])(?<=(\/\/|@|@tcp\(|\b[Hh]ost=|\b[Ss]erver=)?)([a-z][a-z0-9-]*(?:\.[a-z0-9-]+)*)\.?(?::(\d+))?(?![\w-])/g;
+/** The port and protocol in the name of an SRV record. A host follows, as it does after the `//` of a URL. */
+const SRV_PREFIX = /(?<![\w.-])_[a-z0-9-]+\._(?:tcp|udp)\./g;
+
+export function inferNeeds(
+  workload: KubeObject,
+  containers: readonly Configured[],
+  providers: ReadonlyMap<string, Provider>,
+): readonly Fact<Dependency>[] {
+  const { namespace = "default" } = workload.metadata;
+  const found = containers.flatMap(({ container, settings }) => {
+    if (container !== containers[0]!.container && OPTIONAL.test(`${container.name} ${imageNameOf(container)}`))
+      return [];
+    return settings.flatMap((setting) =>
+      providersNamedIn(setting, namespace, providers)
+        .filter(({ service, workloads }) => !workloads.includes(workload) && !isOptional(service, setting))
+        // Files name all sorts of peers.
+        .filter((provider) => setting.kind !== "file" || isProxy(container) || isStore(provider))
+        .map((provider) => ({ provider, setting })),
+    );
+  });
+  const byPods = groupBy(found, ({ provider }) => provider.workloads.map(displayNameOf).join());
+  const needs = [...byPods.values()].map((group) => ({
+    value: [...new Set(group.map(({ provider }) => serviceKey(provider.service)))],
+    evidence: group[0]!.setting.evidence,
+    field: group[0]!.setting.field,
+  }));
+  return [...needs, ...(needs.length > 0 ? needOfDns(workload, providers) : [])];
+}
+
+export function isProxy(container: Container): boolean {
+  return PROXIES.test(imageNameOf(container));
+}
+
+function isOptional(service: Service, { kind, name }: Setting): boolean {
+  // The name of a release comes first in those of its Services, and may be any word.
+  const lastWords = service.metadata.name.split("-").slice(-2).join("-");
+  return (
+    isForMetrics(service) || OPTIONAL.test(lastWords) || (kind !== "file" && (OPTIONAL.test(name) || LINK.test(name)))
+  );
+}
+
+function isStore({ service, workloads }: Provider): boolean {
+  return (
+    (service.spec.ports ?? []).some(({ port }) => STORE_PORTS.includes(port)) ||
+    workloads.flatMap(containersOf).some((one) => knownProgramOf(one).keepsData && imageNameOf(one) !== "prometheus")
+  );
+}
+
+/** A word counts as a host if it is in a URL, has a port or a namespace, or is the value of a setting for addresses. */
+function providersNamedIn(
+  setting: Setting,
+  namespace: string,
+  providers: ReadonlyMap<string, Provider>,
+): readonly Provider[] {
+  const text = (setting.kind === "file" ? lineOf(setting) : setting.text).replace(SRV_PREFIX, "//");
+  return [...text.matchAll(HOST)].flatMap(({ 1: lead, 2: host = "", 3: port, index }) => {
+    const provider = resolve(host, namespace, providers);
+    if (provider === undefined) return [];
+    const { clusterIP, ports = [] } = provider.service.spec;
+    if (port !== undefined)
+      return clusterIP === "None" || ports.some((one) => one.port === Number(port)) ? [provider] : [];
+    const key =
+      setting.kind === "file"
+        ? (/([\w.-]+)["']?\s*[=: ]\s*["']?$/.exec(text.slice(Math.max(0, index - 60), index))?.[1] ?? "")
+        : setting.name;
+    const isValue = setting.kind === "file" || text.split(/[\s,;]+/).includes(host);
+    const isAddress =
+      isValue && ADDRESS.test(key) && !/(service|svc|node|server|master)[-_.]?(name|account)/i.test(key);
+    return lead !== undefined || host.includes(".") || isAddress ? [provider] : [];
+  });
+}
+
+/** The Services that a variable or an argument names with a port that they lack. */
+export function wrongPortsIn(
+  setting: Setting,
+  namespace: string,
+  providers: ReadonlyMap<string, Provider>,
+): readonly Service[] {
+  if (setting.kind === "file") return [];
+  return [...setting.text.matchAll(HOST)].flatMap(({ 1: lead, 2: host = "", 3: digits, 0: all, index }) => {
+    const { service } = resolve(host, namespace, providers) ?? {};
+    // The tag of an image and the password of a user follow a colon, too.
+    const isAddress =
+      (lead !== undefined || host.includes(".") || ADDRESS.test(setting.name)) &&
+      !/image/i.test(setting.name) &&
+      !/[@.]/.test(setting.text.charAt(index + all.length));
+    if (service === undefined || digits === undefined || !isAddress || isOptional(service, setting)) return [];
+    const port = Number(digits);
+    return service.spec.clusterIP === "None" || service.spec.ports?.some((one) => one.port === port) ? [] : service;
+  });
+}
+
+/** The Service that the DNS of a cluster finds for `db`, `db.shop.svc.cluster.local` or `db-0.db`. */
+function resolve(host: string, namespace: string, providers: ReadonlyMap<string, Provider>): Provider | undefined {
+  const labels = host.replace(/\.svc(\..*)?$/, "").split(".");
+  const named = ([name, home = namespace, ...rest]: readonly string[]) =>
+    rest.length === 0 ? providers.get(`${home}/${name}`) : undefined;
+  const ofPod = /-\d+$/.test(labels[0]!) ? named(labels.slice(1)) : undefined;
+  return named(labels) ?? ofPod;
+}
+
+/** If the manifests hold the DNS of the cluster, whoever looks up names needs it. */
+function needOfDns(workload: KubeObject, providers: ReadonlyMap<string, Provider>): readonly Fact<Dependency>[] {
+  const { dnsPolicy = "ClusterFirst", hostNetwork = false } = podSpecOf(workload) as {
+    readonly dnsPolicy?: string;
+    readonly hostNetwork?: boolean;
+  };
+  if (dnsPolicy !== "ClusterFirstWithHostNet" && (dnsPolicy !== "ClusterFirst" || hostNetwork)) return [];
+  const dns = [...providers.values()].find(
+    ({ service: { metadata, spec } }) =>
+      spec.ports?.some(({ port }) => port === 53) &&
+      [metadata.name, metadata.labels?.["k8s-app"] ?? ""].some((name) => /^(kube-dns|coredns)$/.test(name)),
+  );
+  if (dns === undefined || dns.workloads.includes(workload)) return [];
+  return [{ value: [serviceKey(dns.service)], evidence: "it looks up host names" }];
+}

@@ -1,0 +1,112 @@
+import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
+import type { Container, Deployment, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
+import { displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
+import { desiredPodCount } from "../../cluster/manifests/index.ts";
+import type { Finding } from "../result.ts";
+import { knownProgramOf } from "./known-programs.ts";
+import { containersOf, fieldOfContainer, podLabelsOf } from "./selection.ts";
+import { allowedStartSeconds } from "./timing.ts";
+import type { Program } from "./types.ts";
+
+/** The findings that follow from the model of a program that runs. */
+export function findingsAbout(program: Program, budgets: readonly PodDisruptionBudget[]): readonly Finding[] {
+  return [...slowStart(program), ...impatientProbe(program), ...twoInstances(program), ...weakBudget(program, budgets)];
+}
+
+const LONG_START_SECONDS = 60;
+
+/** The authors allow for a start that takes far longer than the figures assume. */
+function slowStart({ object, start, services }: Program): readonly Finding[] {
+  if (start?.isStated || services.length === 0) return [];
+  const allowed = (one: Container) =>
+    one.startupProbe === undefined ? (one.livenessProbe?.initialDelaySeconds ?? 0) : allowedStartSeconds(one);
+  const [container] = containersOf(object).toSorted((a, b) => allowed(b) - allowed(a)) as [Container];
+  const { startupProbe, readinessProbe } = container;
+  const assumed = Math.max(
+    1,
+    start?.value.seconds ?? 0,
+    startupProbe?.initialDelaySeconds ?? 0,
+    readinessProbe?.initialDelaySeconds ?? 0,
+  );
+  if (allowed(container) < Math.max(LONG_START_SECONDS, 2 * assumed)) return [];
+  return [
+    {
+      ...objectNameOf(object),
+      id: "slow-start",
+      severity: "note",
+      field: `${fieldOfContainer(object, container)}.${startupProbe === undefined ? "livenessProbe" : "startupProbe"}`,
+      text: `may take ${allowed(container)} s to start, as its probes allow, but the figures assume ${assumed} s`,
+      fix: `state the real time in seatrial.expect: ${displayNameOf(object)}: { start: ${allowed(container)}s }`,
+    },
+  ];
+}
+
+/** Two pods of a program that must run once use the same data at the same time. */
+function twoInstances({ object, single }: Program): readonly Finding[] {
+  const hasSharedData =
+    single?.field?.endsWith("volumes") && containersOf(object).some((one) => knownProgramOf(one).keepsData);
+  if (single === null || !(single.isStated || hasSharedData)) return [];
+  const about = { ...objectNameOf(object), id: "two-instances", severity: "warning" } as const;
+  const replicas = desiredPodCount(object);
+  if (replicas > 1)
+    return [
+      {
+        ...about,
+        field: "spec.replicas",
+        text: `has ${replicas} replicas of a program that must run once (${single.evidence})`,
+        fix: "set replicas: 1",
+      },
+    ];
+  const { type, rollingUpdate } = (object as Deployment).spec.strategy ?? {};
+  if (
+    object.kind !== "Deployment" ||
+    type === "Recreate" ||
+    scaledValue(rollingUpdate?.maxSurge ?? "25%", replicas, true) === 0
+  )
+    return [];
+  const text = `starts a second pod in each rollout, although its program must run once (${single.evidence})`;
+  return [{ ...about, field: "spec.strategy", text, fix: "set strategy.type: Recreate" }];
+}
+
+/** A probe gives up before such a program usually answers. */
+function impatientProbe({ object, start }: Program): readonly Finding[] {
+  const container = containersOf(object).find(({ name }) => name === start?.value.container);
+  const { usualSeconds = 0 } = start?.value ?? {};
+  if (container === undefined || usualSeconds < allowedStartSeconds(container)) return [];
+  const probe = container.startupProbe === undefined ? "liveness" : "startup";
+  return [
+    {
+      ...objectNameOf(object),
+      id: "probe-kills-start",
+      severity: "warning",
+      field: `${fieldOfContainer(object, container)}.${probe}Probe`,
+      text: `may never start: its ${probe} probe can kill it after ${allowedStartSeconds(container)} s, and it probably needs ${usualSeconds} s (${start!.evidence})`,
+      fix: "allow several minutes with a startupProbe",
+    },
+  ];
+}
+
+/** Drains of several nodes at once, or one after a failure, may take the majority. */
+function weakBudget({ object, quorum }: Program, budgets: readonly PodDisruptionBudget[]): readonly Finding[] {
+  if (quorum === null) return [];
+  const { members, majority } = quorum.value;
+  return budgets.flatMap((budget) => {
+    const { expectedPods = 0, desiredHealthy = 0 } = budget.status ?? {};
+    const isIts =
+      budget.metadata.namespace === object.metadata.namespace &&
+      matchesLabels(selectorOf(budget.spec.selector), podLabelsOf(object));
+    const allowed = expectedPods - desiredHealthy;
+    if (!isIts || allowed <= Math.max(1, members - majority)) return [];
+    const finding: Finding = {
+      ...objectNameOf(budget),
+      id: "budget-below-quorum",
+      key: object.metadata.name,
+      severity: "warning",
+      field: `spec.${budget.spec.minAvailable === undefined ? "maxUnavailable" : "minAvailable"}`,
+      text: `lets drains evict ${allowed} pods at once, but ${displayNameOf(object)} needs ${majority} of its ${members} members`,
+      fix: "set maxUnavailable: 1",
+    };
+    return [finding];
+  });
+}

@@ -1,0 +1,94 @@
+/** Tells what the model of the application has guessed, where that has a part in the figures. */
+import { entryPointName } from "../../cluster/driver/ingress.ts";
+import { displayName, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
+import type { Guess, IncidentResult } from "../result.ts";
+import type { Application, Fact, Program } from "./types.ts";
+
+export function guessesIn(
+  { programs, endpointDelays }: Application,
+  results: readonly IncidentResult[],
+): readonly Guess[] {
+  const services = results.flatMap((result) => result.services);
+  const failed = new Set(services.filter(({ failedShare }) => failedShare > 0).map(entryPointName));
+  const entryPoints = new Map(services.map((one) => [entryPointName(one), { ...one, kind: one.kind ?? "Service" }]));
+  return [
+    ...[...programs.values()].flatMap((program) => guessesAbout(program, results, failed)),
+    ...[...endpointDelays].flatMap(([name, fact]) => {
+      const entryPoint = entryPoints.get(name);
+      const assumed = `learns of new and removed endpoints after ${fact.value} s`;
+      return entryPoint === undefined ? [] : guess(entryPoint, fact, assumed, "endpointDelay: 5s");
+    }),
+  ];
+}
+
+function guess(
+  { kind, namespace, name }: ObjectName,
+  fact: Fact<unknown>,
+  assumed: string,
+  statement: string,
+): readonly Guess[] {
+  const { evidence, field, isStated } = fact;
+  const override = `${displayName({ kind, namespace, name })}: { ${statement} }`;
+  return isStated
+    ? []
+    : [{ kind, namespace, name, assumed, evidence, ...(field === undefined ? {} : { field }), override }];
+}
+
+/** @param failed the names of the services that lost requests in some incident */
+function guessesAbout(
+  program: Program,
+  results: readonly IncidentResult[],
+  failed: ReadonlySet<string>,
+): readonly Guess[] {
+  const { object, start, shutdown, preStop, quorum, single, needs } = program;
+  const name = objectNameOf(object);
+  const figures = results.flatMap(({ workloads }) => workloads.filter((one) => displayName(one) === displayName(name)));
+  const fewest = Math.min(...figures.map(({ readyMin }) => readyMin));
+  const isReplaced =
+    figures.some(({ belowWantedSeconds }) => belowWantedSeconds > 0) ||
+    results.some(({ target }) => target.includes(displayName(name)));
+  const isServed = results.some(({ services }) =>
+    services.some(({ namespace, name }) => program.services.includes(`${namespace}/${name}`)),
+  );
+  const dropsRequests = figures.some(({ decidedBy }) => decidedBy.includes("lifecycle.preStop"));
+  const about = (fact: Fact<unknown>, assumed: string, statement: string) => guess(name, fact, assumed, statement);
+  const timing = [
+    ...(start === null
+      ? []
+      : about(start, `takes ${start.value.seconds} s to start`, `start: ${start.value.seconds}s`)),
+    ...shutdown.flatMap((fact) =>
+      about(fact, `answers for ${fact.value.seconds} s after SIGTERM`, `shutdown: ${fact.value.seconds}s`),
+    ),
+    ...preStop
+      .filter(({ value }) => value.seconds > 0 || dropsRequests)
+      .flatMap((fact) =>
+        about(
+          fact,
+          `spends ${fact.value.seconds} s in the preStop hook of ${fact.value.container}`,
+          `preStop: ${fact.value.seconds}s`,
+        ),
+      ),
+  ];
+  if (!isServed) return isReplaced ? timing : [];
+  return [
+    ...(isReplaced ? timing : []),
+    ...(quorum === null || figures.length === 0
+      ? []
+      : about(
+          quorum,
+          `answers only while ${quorum.value.majority} of ${quorum.value.members} members run`,
+          "quorum: false",
+        )),
+    ...(single === null || fewest > 0 ? [] : about(single, "cannot have more replicas", "single: false")),
+    ...needs.flatMap((fact) => {
+      if (!fact.value.every((key) => failed.has(`Service ${key}`))) return [];
+      const others = needs.filter((one) => one !== fact).map(({ value }) => value[0]);
+      return about(
+        fact,
+        `needs ${fact.value.length > 1 ? "one of the Services" : "Service"} ${joinNames(fact.value, 2)}`,
+        `needs: [${others.join(", ")}]`,
+      );
+    }),
+  ];
+}

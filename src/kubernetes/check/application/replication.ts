@@ -1,0 +1,142 @@
+/** How the pods of a workload work together: as a quorum, or not at all. */
+import type { Deployment, KubeObject, PersistentVolumeClaim } from "../../../../models/machinery/kinds/index.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
+import { imageNameOf, knownProgramOf } from "./known-programs.ts";
+import { containersOf } from "./selection.ts";
+import { type Configured, findSetting } from "./settings.ts";
+import type { Fact, Quorum } from "./types.ts";
+
+/** Settings of programs that are built on Raft. */
+const VOTES = /^-*(\w+_)?(initial[-_]cluster|bootstrap[-_]expect|raft[-_.](peers|join|port|addr\w*|bind\w*))=/i;
+const SENTINEL_PORT = 26_379;
+
+export function inferQuorum(
+  workload: KubeObject,
+  containers: readonly Configured[],
+  objects: readonly KubeObject[],
+): Fact<Quorum> | null {
+  if (workload.kind !== "StatefulSet" && workload.kind !== "Deployment") return null;
+  const evidence = containers.map(whyItVotes).find((one) => one !== null);
+  const value = quorumOf([workload, ...objects.filter((other) => isArbiterOf(workload, other))]);
+  return evidence === undefined || desiredPodCount(workload) < 2 ? null : { value, ...evidence };
+}
+
+/** @param majority left out: most of the members */
+export function quorumOf(workloads: readonly KubeObject[], majority?: number): Quorum {
+  const members = workloads.reduce((sum, workload) => sum + desiredPodCount(workload), 0);
+  return { workloads: workloads.map(displayNameOf), members, majority: majority ?? Math.floor(members / 2) + 1 };
+}
+
+function whyItVotes({ container, field, settings }: Configured): Omit<Fact<never>, "value"> | null {
+  const { votes } = knownProgramOf(container);
+  const image = `image ${imageNameOf(container)}`;
+  if (votes === true) return { evidence: image, field: `${field}.image` };
+  if (/redis|valkey/.test(image) && container.ports?.some(({ containerPort }) => containerPort === SENTINEL_PORT))
+    return { evidence: `port ${SENTINEL_PORT} of Sentinel`, field: `${field}.ports` };
+  const setting = findSetting(
+    votes === undefined ? settings.filter(({ kind }) => kind !== "file") : settings,
+    votes ?? VOTES,
+  );
+  if (setting === undefined) return null;
+  return { evidence: votes === undefined ? setting.evidence : `${image}, ${setting.evidence}`, field: setting.field };
+}
+
+/** An arbiter, as MongoDB has it, votes and keeps no data. */
+function isArbiterOf(workload: KubeObject, other: KubeObject): boolean {
+  const { name, namespace } = workload.metadata;
+  return (
+    other.kind === workload.kind && other.metadata.namespace === namespace && other.metadata.name === `${name}-arbiter`
+  );
+}
+
+interface Volume {
+  readonly name: string;
+  readonly hostPath?: { readonly path?: string; readonly type?: string };
+  readonly persistentVolumeClaim?: { readonly claimName?: string };
+}
+
+/** The folders of a node that agents use. They hold no data of the program. */
+const OF_THE_SYSTEM =
+  /^\/($|(proc|sys|dev|etc|run|lib|usr|tmp|boot|opt\/cni|var\/(run|log|lib\/(kubelet|docker|containerd)))\b)/;
+/** Programs whose image is unknown, by the name of their workload. */
+const STORE_NAME = /(^|-)(db|database|redis|valkey|postgres|postgresql|mysql|mariadb|mongo|mongodb)$/;
+const EMBEDDED_DATABASE = /sqlite|jdbc:h2:|DB_(TYPE|VENDOR)=h2$/i;
+/** The coordinator of Trino or Presto, and a controller whose election is turned off. */
+const SOLE_LEADER = /^\s*coordinator=true|leader[-_]?elect(ion)?(?<!disable.*)=false/im;
+/** The weakest evidence for a single instance: the strategy may be a mistake. */
+export const SAYS_RECREATE = "spec.strategy.type: Recreate says that two pods of it must not run at a time";
+
+/** Why more pods would not make a workload more available, but break it. Programs with a quorum replicate. */
+export function inferSingle(
+  workload: KubeObject,
+  containers: readonly Configured[],
+  objects: readonly KubeObject[],
+): Fact<string> | null {
+  if (workload.kind === "DaemonSet" || workload.kind === "Pod") return null;
+  const volumes = "spec.template.spec.volumes";
+  const claim = singleNodeClaimOf(workload, objects);
+  if (claim !== null)
+    return {
+      value: `pods on two nodes cannot share its volume ${claim} (ReadWriteOnce)`,
+      evidence: `claim ${claim}`,
+      field: volumes,
+    };
+  // Whoever runs several pods has seen to it that they work together.
+  if (desiredPodCount(workload) > 1) return null;
+  const own = "each pod would have data of its own";
+  const folder = writtenFolderOf(workload);
+  if (folder !== null)
+    return { value: `it writes to ${folder} on its node, so ${own}`, evidence: "hostPath", field: volumes };
+  for (const { container, field, settings } of containers) {
+    const name = imageNameOf(container);
+    if (knownProgramOf(container).keepsData)
+      return {
+        value: `it looks like a store (${name}), and ${own}`,
+        evidence: `image ${name}`,
+        field: `${field}.image`,
+      };
+    const setting = findSetting(settings, EMBEDDED_DATABASE);
+    if (setting !== undefined)
+      return { value: `it has an embedded database, so ${own}`, evidence: setting.evidence, field: setting.field };
+    const role = findSetting(settings, SOLE_LEADER);
+    if (role !== undefined)
+      return { value: "each pod would act as the only leader", evidence: role.evidence, field: role.field };
+  }
+  const { name } = workload.metadata;
+  if (STORE_NAME.test(name))
+    return { value: `it looks like a store (${name}), and ${own}`, evidence: "its name", field: "metadata.name" };
+  if ((workload as Deployment).spec.strategy?.type !== "Recreate") return null;
+  return { value: SAYS_RECREATE, evidence: "strategy Recreate", field: "spec.strategy.type" };
+}
+
+export function volumesOf(workload: KubeObject): readonly Volume[] {
+  return (podSpecOf(workload)?.volumes ?? []) as readonly Volume[];
+}
+
+function writtenFolderOf(workload: KubeObject): string | null {
+  const mounts = containersOf(workload).flatMap(({ volumeMounts = [] }) => volumeMounts) as readonly {
+    readonly name?: string;
+    readonly readOnly?: boolean;
+  }[];
+  const found = volumesOf(workload).find(
+    ({ name, hostPath }) =>
+      hostPath?.path !== undefined &&
+      !OF_THE_SYSTEM.test(hostPath.path) &&
+      mounts.some((mount) => mount.name === name && mount.readOnly !== true),
+  );
+  return found?.hostPath?.path ?? null;
+}
+
+/** A claim of the pods that only one node can use at a time. */
+export function singleNodeClaimOf(workload: KubeObject, objects: readonly KubeObject[]): string | null {
+  const names = volumesOf(workload).map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName);
+  const claim = objects.find(
+    (one) =>
+      one.kind === "PersistentVolumeClaim" &&
+      one.metadata.namespace === workload.metadata.namespace &&
+      names.includes(one.metadata.name) &&
+      !((one as PersistentVolumeClaim).spec.accessModes ?? []).some((mode) => mode.endsWith("Many")),
+  );
+  return claim?.metadata.name ?? null;
+}

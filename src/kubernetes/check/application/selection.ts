@@ -1,0 +1,56 @@
+import type { Container, Deployment, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
+import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
+import { POD_SPEC_PATHS, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
+
+/** Labels that the controller of a StatefulSet gives to each pod. */
+const OF_ONE_POD: readonly string[] = [POD_NAME_LABEL, POD_INDEX_LABEL];
+
+/** Whether a Service sends requests to the pods of a workload, or to one of them. */
+export function selects({ metadata, spec }: Service, workload: KubeObject): boolean {
+  const entries = Object.entries(spec.selector ?? {});
+  if (entries.length === 0 || metadata.namespace !== workload.metadata.namespace) return false;
+  const podName = spec.selector?.[POD_NAME_LABEL];
+  if (podName !== undefined && podName.replace(/-\d+$/, "") !== workload.metadata.name) return false;
+  const common = entries.filter(([key]) => workload.kind !== "StatefulSet" || !OF_ONE_POD.includes(key));
+  return matchesLabels(selectorOfLabels(Object.fromEntries(common)), podLabelsOf(workload));
+}
+
+export function podLabelsOf(workload: KubeObject): Readonly<Record<string, string>> {
+  return (workload.kind === "Pod" ? workload : (workload as Deployment).spec.template).metadata?.labels ?? {};
+}
+
+/** Whether a Service stands for one pod of a StatefulSet. */
+export function isForOnePod({ spec: { selector = {} } }: Service): boolean {
+  return OF_ONE_POD.some((label) => label in selector);
+}
+
+/** `shop/web` */
+export function serviceKey({ metadata }: KubeObject): string {
+  return `${metadata.namespace ?? "default"}/${metadata.name}`;
+}
+
+const MONITORING =
+  /metrics(?!-?(service|server|api))|exporter|prometheus-?(port|scrape)|servicemonitor|monitoring|telemetry/;
+const DIAGNOSTICS = /health|probe|pprof|profiling/;
+/** The last form is that of Kubebuilder. */
+const SCRAPED_NAME = /-(metrics|exporter)$|(manager|controller|operator)-metrics-(service|svc)$/;
+
+/** Whether a Service is only there to be scraped. */
+export function isForMetrics({ metadata, spec: { ports = [] } }: Service): boolean {
+  // Grafana's charts call the port for all requests `http-metrics`.
+  if (metadata.name.endsWith("-gateway") && ports.some(({ port }) => port === 80)) return false;
+  const names = ports
+    .map(({ name, targetPort }) => name || String(targetPort))
+    .filter((name) => MONITORING.test(name) || !DIAGNOSTICS.test(name));
+  return SCRAPED_NAME.test(metadata.name) || (names.length > 0 && names.every((name) => MONITORING.test(name)));
+}
+
+export function containersOf(workload: KubeObject): readonly Container[] {
+  return podSpecOf(workload)?.containers ?? [];
+}
+
+/** `spec.template.spec.containers[0]` */
+export function fieldOfContainer(workload: KubeObject, container: Container): string {
+  return `${POD_SPEC_PATHS[workload.kind]!.join(".")}.containers[${containersOf(workload).indexOf(container)}]`;
+}

@@ -1,0 +1,150 @@
+import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { fieldOfContainer } from "./selection.ts";
+
+/** A text with which a container is configured. */
+export interface Setting {
+  readonly kind: "env" | "argument" | "file";
+  /** The name of the variable, flag or file; empty for an argument without a flag. */
+  readonly name: string;
+  readonly text: string;
+  /** For people: `env DB_HOST`, `flag --db`, `nginx.conf of ConfigMap web`. */
+  readonly evidence: string;
+  readonly field: string;
+}
+
+interface Named {
+  readonly name?: string;
+  readonly key?: string;
+}
+
+interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: {
+    readonly configMapKeyRef?: Named;
+    readonly secretKeyRef?: Named;
+    readonly fieldRef?: { readonly fieldPath?: string };
+  };
+}
+
+interface Source {
+  readonly prefix?: string;
+  readonly configMapRef?: Named;
+  readonly secretRef?: Named;
+}
+
+interface Volume {
+  readonly name?: string;
+  readonly configMap?: Named;
+  readonly secret?: Named & { readonly secretName?: string };
+  readonly projected?: { readonly sources?: readonly Volume[] };
+}
+
+/** Larger files are dashboards, rules and the like. */
+const FILE_LENGTH_MAX = 100_000;
+
+/** The variables, arguments and mounted files of a container, with `$(NAME)` replaced as the kubelet does it. */
+export function settingsOf(
+  workload: KubeObject,
+  container: Container,
+  objects: readonly KubeObject[],
+): readonly Setting[] {
+  const at = fieldOfContainer(workload, container);
+  const { namespace = "default" } = workload.metadata;
+  const contents = (kind: string, name: string | undefined) =>
+    contentsOf(
+      objects.find((one) => one.kind === kind && one.metadata.name === name && one.metadata.namespace === namespace),
+    );
+  const variables = new Map<string, Setting>();
+  const expanded = (text: string) => text.replace(/\$\((\w+)\)/g, (all, name) => variables.get(name)?.text ?? all);
+  const set = (name: string, text: string | undefined, field: string) => {
+    if (text !== undefined) variables.set(name, { kind: "env", name, text, evidence: `env ${name}`, field });
+  };
+  for (const [i, { prefix = "", configMapRef, secretRef }] of (
+    (container.envFrom ?? []) as readonly Source[]
+  ).entries())
+    for (const [key, text] of [...contents("ConfigMap", configMapRef?.name), ...contents("Secret", secretRef?.name)])
+      set(prefix + key, text, `${at}.envFrom[${i}]`);
+  for (const [i, { name, value, valueFrom = {} }] of ((container.env ?? []) as unknown as Variable[]).entries()) {
+    const { configMapKeyRef: map, secretKeyRef: secret, fieldRef } = valueFrom;
+    const referenced =
+      contents("ConfigMap", map?.name).get(map?.key ?? "") ??
+      contents("Secret", secret?.name).get(secret?.key ?? "") ??
+      (fieldRef?.fieldPath === "metadata.namespace" ? namespace : undefined);
+    set(name, value === undefined ? referenced : expanded(value), `${at}.env[${i}]`);
+  }
+  const files = mountedSources(workload, container).flatMap(([kind, name, i]) =>
+    [...contents(kind, name)]
+      // Many programs mount one ConfigMap of single values, of which each reads a few.
+      .filter(([, text]) => text.length <= FILE_LENGTH_MAX && (kind === "Secret" || /\s/.test(text.trim())))
+      .map(([key, text]): Setting => {
+        const evidence = `${key} of ${kind} ${name}`;
+        return { kind: "file", name: key, text, evidence, field: `${at}.volumeMounts[${i}]` };
+      }),
+  );
+  const words = (["command", "args"] as const).flatMap((part) =>
+    argumentsIn((container[part] ?? []).map(expanded), `${at}.${part}`),
+  );
+  return [...variables.values(), ...words, ...files];
+}
+
+/** Joins each flag with its value, whether that follows after `=` or as the next word. */
+function argumentsIn(words: readonly string[], field: string): readonly Setting[] {
+  return words.map((word, i) => {
+    const [, flag, value] = /^(--?[\w.-]+)(?:=(.*))?$/s.exec(word) ?? [];
+    const name = flag ?? /^--?[\w.-]+$/.exec(words[i - 1] ?? "")?.[0] ?? "";
+    const text = flag === undefined ? word : (value ?? "");
+    return {
+      kind: "argument",
+      name,
+      text,
+      evidence: name === "" || (/^-[elux]*c$/.test(name) && /\s/.test(text)) ? "its command" : `flag ${name}`,
+      field: `${field}[${i}]`,
+    };
+  });
+}
+
+/** The kind and name of each ConfigMap and Secret in the container's volumes, with the index of the mount. */
+function mountedSources(workload: KubeObject, container: Container): readonly (readonly [string, string, number])[] {
+  const { volumes = [], initContainers = [] } = podSpecOf(workload) ?? {};
+  const namesIn = ({ volumeMounts = [] }: Container) => (volumeMounts as readonly Named[]).map(({ name }) => name);
+  return namesIn(container).flatMap((mounted, i) => {
+    // An init container that shares a volume often fills it from templates.
+    const names = [mounted, ...initContainers.map(namesIn).flatMap((all) => (all.includes(mounted) ? all : []))];
+    return (volumes as readonly Volume[])
+      .filter(({ name }) => names.includes(name))
+      .flatMap((volume) => [volume, ...(volume.projected?.sources ?? [])])
+      .flatMap(({ configMap, secret }) => {
+        const name = configMap?.name ?? secret?.secretName ?? secret?.name;
+        return name === undefined ? [] : [[configMap === undefined ? "Secret" : "ConfigMap", name, i] as const];
+      });
+  });
+}
+
+export function contentsOf(object: KubeObject | undefined): ReadonlyMap<string, string> {
+  const { data = {}, stringData = {} } = (object ?? {}) as Readonly<Record<string, Readonly<Record<string, string>>>>;
+  const decoded = (text: string) => (object?.kind !== "Secret" ? text : base64Flaw(text) < 0 ? atob(text) : "");
+  return new Map([
+    ...Object.entries(data).map(([key, text]) => [key, decoded(String(text))] as const),
+    ...Object.entries(stringData).map(([key, text]) => [key, String(text)] as const),
+  ]);
+}
+
+/** A setting as `name=text`, without the lines of comments. */
+export function lineOf({ kind, name, text }: Setting): string {
+  return kind === "file" ? text.replace(/^[ \t]*(#|\/\/).*$/gm, "") : `${name}=${text}`;
+}
+
+/** The first setting in which a pattern occurs. */
+export function findSetting(settings: readonly Setting[], pattern: RegExp): Setting | undefined {
+  return settings.find((setting) => pattern.test(lineOf(setting)));
+}
+
+/** A container with all that it is configured with. */
+export interface Configured {
+  readonly container: Container;
+  readonly field: string;
+  readonly settings: readonly Setting[];
+}

@@ -1,0 +1,84 @@
+/**
+ * Makes containers behave as the model of the application says. A runtime knows behaviours by image, so the image of
+ * such a container gets a registry that names its behaviour.
+ */
+import type { Container, KubeObject, PodSpec } from "../../../../models/machinery/kinds/index.ts";
+import { BROKEN_REGISTRY, NEW_VERSION, NEW_VERSION_START_MS, ORDINARY } from "../../cluster/driver/images.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import type { ProgramSetup } from "../../cluster/driver/sizing.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { containersOf } from "./selection.ts";
+import { allowedStartSeconds } from "./timing.ts";
+import type { Application, Duration, Fact, Program } from "./types.ts";
+
+/** In milliseconds; 0: as usual. */
+interface Timing {
+  readonly start: number;
+  readonly shutdown: number;
+  readonly preStop: number;
+}
+
+const REGISTRY = /^timing-[\d-]+\.invalid\//;
+
+export function setupOf({ programs }: Application, hasWebhooks: boolean): ProgramSetup {
+  const timings = [...programs.values()].flatMap((program) =>
+    containersOf(program.object).map((one) => timingOf(program, one)),
+  );
+  const special = new Map(timings.map((timing) => [registryOf(timing), timing]));
+  special.delete("");
+  return {
+    images: [...special].flatMap(([registry, { start, shutdown, preStop }]) => {
+      const behaviour = {
+        ...ORDINARY,
+        preStopMs: preStop,
+        ...(shutdown === 0 ? {} : { closesOnSigterm: false, stopsAfterMs: shutdown }),
+      };
+      return [
+        { ...behaviour, image: registry + NEW_VERSION, startsAfterMs: Math.max(start, NEW_VERSION_START_MS) },
+        { ...behaviour, image: `${registry}*`, startsAfterMs: start },
+      ];
+    }),
+    prepare(object) {
+      const program = programs.get(displayNameOf(object));
+      return program === undefined ? object : withContainers(object, (one) => prepared(one, timingOf(program, one)));
+    },
+    startSeconds: Math.max(0, ...timings.map(({ start }) => start / 1000)),
+    hasWebhooks,
+  };
+}
+
+/** Another image for a container that has been prepared, with the same behaviour. */
+export function withBehaviourOf({ image = "" }: Container, next: string): string {
+  return next.startsWith(BROKEN_REGISTRY) ? next : (REGISTRY.exec(image)?.[0] ?? "") + next;
+}
+
+function timingOf({ object, start, shutdown, preStop }: Program, { name }: Container): Timing {
+  // Only an ordinary program ends by itself in a pod that runs once.
+  const isServer = (podSpecOf(object)?.restartPolicy ?? "Always") === "Always";
+  const ms = (facts: readonly (Fact<Duration> | null)[]) =>
+    isServer ? Math.round(1000 * (facts.find((fact) => fact?.value.container === name)?.value.seconds ?? 0)) : 0;
+  return { start: ms([start]), shutdown: ms(shutdown), preStop: ms(preStop) };
+}
+
+function registryOf({ start, shutdown, preStop }: Timing): string {
+  return start + shutdown + preStop === 0 ? "" : `timing-${start}-${shutdown}-${preStop}.invalid/`;
+}
+
+/** A liveness probe that cannot fail is left out, because probes are much of the work in a quiet cluster. */
+function prepared(container: Container, timing: Timing): Container {
+  const { livenessProbe: _, ...others } = container;
+  const mayFail = Math.max(timing.start, NEW_VERSION_START_MS) >= 1000 * allowedStartSeconds(container);
+  return { ...(mayFail ? container : others), image: registryOf(timing) + container.image };
+}
+
+function withContainers(object: KubeObject, change: (container: Container) => Container): KubeObject {
+  const changed = (spec: PodSpec) => ({ ...spec, containers: spec.containers.map(change) });
+  const { spec } = object as KubeObject & {
+    readonly spec: PodSpec & { readonly template: { readonly spec: PodSpec } };
+  };
+  const next =
+    object.kind === "Pod"
+      ? changed(spec)
+      : { ...spec, template: { ...spec.template, spec: changed(spec.template.spec) } };
+  return { ...object, spec: next } as KubeObject;
+}

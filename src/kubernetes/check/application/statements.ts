@@ -1,0 +1,100 @@
+/** The part of `seatrial.expect` that describes programs. */
+import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { parseSeconds } from "../../../../models/machinery/duration.ts";
+import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
+import type { ValidationError } from "../../../engine/harness/schema.ts";
+import type { SourceDocument } from "../../../runner/loader/document.ts";
+import { didYouMean } from "../../../engine/narration/nearest.ts";
+import type { StatedValues, Statement } from "./types.ts";
+
+const SECONDS_MAX = 1800;
+
+interface Shape<T> {
+  readonly expected: string;
+  /** Null: the value does not have this shape. */
+  readonly parse: (value: unknown, namespace: string) => T | null;
+}
+
+const DURATION: Shape<number> = {
+  expected: "a duration of at most 30m, such as 30s",
+  parse(value) {
+    const seconds = typeof value === "object" ? null : parseSeconds(String(value));
+    return seconds !== null && seconds <= SECONDS_MAX ? seconds : null;
+  },
+};
+
+const SHAPES: { readonly [Key in keyof StatedValues]: Shape<StatedValues[Key]> } = {
+  start: DURATION,
+  shutdown: DURATION,
+  preStop: DURATION,
+  quorum: {
+    expected: "true, false or the number of pods that have to run",
+    parse: (value) =>
+      typeof value === "boolean" || (Number.isInteger(value) && Number(value) > 0) ? (value as number) : null,
+  },
+  single: { expected: "true or false", parse: (value) => (typeof value === "boolean" ? value : null) },
+  needs: {
+    expected: "a list of Services, such as [db, shop/cache]",
+    parse: (value, namespace) =>
+      Array.isArray(value) && value.every((name) => typeof name === "string")
+        ? value.map((name) => (name.includes("/") ? name : `${namespace}/${name}`))
+        : null,
+  },
+  endpointDelay: DURATION,
+};
+
+const OF_WORKLOADS = Object.keys(SHAPES).filter((key) => key !== "endpointDelay");
+
+export function isStatedKey(key: string): key is keyof StatedValues {
+  return Object.hasOwn(SHAPES, key);
+}
+
+/** Whether a name is like `Deployment shop/web`. */
+export function isWorkloadName(name: string): boolean {
+  return [...SERVING_KINDS, "Rollout"].some((kind) => name.startsWith(`${kind} `));
+}
+
+/**
+ * @param isComplete whether the document may name only these objects
+ * @throws UsageError with file, line and field of each mistake
+ */
+export function statementsIn(
+  document: SourceDocument,
+  objects: readonly ObjectName[],
+  isComplete: boolean,
+): readonly Statement[] {
+  const errors: ValidationError[] = [];
+  const reject = (path: readonly string[], message: string): [] => {
+    errors.push({ path, message });
+    return [];
+  };
+  const names = objects.map(displayName);
+  const services = objects.filter(({ kind }) => kind === "Service").map((one) => `${one.namespace}/${one.name}`);
+  const statements = Object.entries(isObject(document.value) ? document.value : {}).flatMap(([name, facts]) => {
+    const isWorkload = isWorkloadName(name);
+    const subject = isWorkload && !name.includes("/") ? name.replace(" ", " default/") : name;
+    if (isWorkload && isComplete && !names.includes(subject))
+      return reject([name], `there is no ${subject}${didYouMean(subject, names)}`);
+    if (!isObject(facts)) return isWorkload ? reject([name], "expected facts, such as { start: 30s }") : [];
+    return Object.entries(facts).flatMap(([key, given]): readonly Statement[] => {
+      const path = [name, key];
+      if (isWorkload && !OF_WORKLOADS.includes(key))
+        return reject(path, `unknown name${didYouMean(key, OF_WORKLOADS)}: expected one of ${OF_WORKLOADS.join(", ")}`);
+      if (!isStatedKey(key)) return [];
+      if (name !== "*" && !isWorkload && (key !== "endpointDelay" || !name.includes(" ")))
+        return reject(
+          path,
+          `expected under the name of ${key === "endpointDelay" ? "an Ingress or a route, such as Ingress" : "a workload, such as Deployment"} shop/web`,
+        );
+      const value = SHAPES[key].parse(given, / (.*)\//.exec(subject)?.[1] ?? "default");
+      if (value === null) return reject(path, `expected ${SHAPES[key].expected}, not ${JSON.stringify(given)}`);
+      const isMeant = name === "*" ? isComplete : names.includes(subject);
+      const missing = Array.isArray(value) && isMeant ? value.find((one) => !services.includes(one)) : undefined;
+      if (missing !== undefined) return reject(path, `there is no Service ${missing}${didYouMean(missing, services)}`);
+      return [{ subject, key, value, from: `${document.file}:${document.lineOf(path)}` }];
+    });
+  });
+  if (errors.length > 0) document.reject(errors);
+  return statements;
+}

@@ -1,0 +1,105 @@
+import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
+import { hasBackends } from "../cluster/driver/ingress.ts";
+import { displayName, displayNameOf, objectNameOf } from "../cluster/driver/names.ts";
+import { ORDINARY_PROGRAMS } from "../cluster/driver/sizing.ts";
+import { isInstalled } from "../cluster/manifests/hooks.ts";
+import { ignoredFieldsIn, type ManifestDiagnostic, podSpecOf } from "../cluster/manifests/index.ts";
+import { POD_SPEC_PATHS } from "../cluster/manifests/pod-specs.ts";
+import { withoutSecrets } from "../cluster/scenario/secrets.ts";
+import type { Application } from "./application/index.ts";
+import { finding } from "./findings/context.ts";
+import { hasPods } from "./findings/operators.ts";
+import { assumedNodes } from "./input/assumed-nodes.ts";
+import { adaptedObjects, assumedObjects } from "./input/assumed-objects.ts";
+import { hashOfTemplate } from "./input/dumps.ts";
+import type { CheckManifests, LeftOut } from "./input/types.ts";
+import type { Finding, LoadedObject } from "./result.ts";
+import { reachSteadyState, type SteadyState } from "./steady-state.ts";
+
+/**
+ * Applies manifests to a cluster that has what they take for granted, and says what became of each object.
+ *
+ * @param nodes none: the cluster gets those that the manifests need
+ */
+export function installManifests(
+  manifests: CheckManifests,
+  nodes: readonly Node[],
+  programs = ORDINARY_PROGRAMS,
+  application?: Application,
+): SteadyState {
+  const { flaws, leftOut = [], isDump = false, isFromHelm = false, notes = [] } = manifests;
+  const given = manifests.objects.map(({ object }) => object);
+  const ignored = given.flatMap(whyIgnored);
+  const idle = new Set(ignored.map(({ object }) => object));
+  const simulated = given.filter((object) => !idle.has(object));
+  const refused = refusedIn(flaws);
+  const adapted = adaptedObjects(simulated.map(withoutSecrets), !isDump && !isFromHelm);
+  const byName = new Map(simulated.map((object) => [displayNameOf(object), object]));
+  const placements = (manifests.placements ?? []).filter(({ workload, templateHash }) => {
+    const object = byName.get(displayName(workload));
+    return object !== undefined && hashOfTemplate(object) === templateHash;
+  });
+  const cluster = nodes.length > 0 ? { nodes, notes: [] } : assumedNodes(adapted.objects, placements);
+  const unseen = [
+    ...[...ignored, ...leftOut].flatMap(({ object, hasPods }) => (hasPods ? object : [])),
+    ...refused
+      .filter(({ kind }) => kind in POD_SPEC_PATHS)
+      .map(({ kind, namespace, name }) => ({ apiVersion: "", kind, metadata: { namespace, name } })),
+  ];
+  const steady = reachSteadyState(adapted.objects, cluster.nodes, refused, programs, {
+    assumed: assumedObjects(adapted.objects, refused),
+    placements,
+    context: {
+      objects: given,
+      workloads: simulated.filter((object) => podSpecOf(object) !== null),
+      unseen,
+      laterHooks: leftOut.map(({ object }) => object).filter((object) => !isInstalled(object)),
+      application,
+      hasGivenNodes: nodes.length > 0,
+      isDump,
+    },
+  });
+  const others = [...ignored, ...leftOut].map(
+    ({ object, reason, hasPods }): LoadedObject => ({
+      ...objectNameOf(object),
+      state: "not simulated",
+      reason,
+      ...(hasPods ? { hasPods } : {}),
+    }),
+  );
+  return {
+    ...steady,
+    loaded: [...steady.loaded, ...others, ...refused],
+    findings: [...simulated.flatMap(ignoredFields), ...notes, ...adapted.notes, ...cluster.notes, ...steady.findings],
+  };
+}
+
+/** Only `check` has an ingress controller and a gateway. */
+function ignoredHere(object: KubeObject) {
+  return hasBackends(object) ? [] : ignoredFieldsIn(object);
+}
+
+/** The object, if no model acts on it. */
+function whyIgnored(object: KubeObject): readonly LeftOut[] {
+  const reason = ignoredHere(object).find(({ field }) => field === "")?.why;
+  return reason === undefined ? [] : [{ object, reason, hasPods: hasPods(object) }];
+}
+
+function ignoredFields(object: KubeObject): readonly Finding[] {
+  return ignoredHere(object).map(({ field, why }) =>
+    finding(object, "field-not-simulated", "note", { field, text: `${field} is not simulated: ${why}` }),
+  );
+}
+
+/** One entry for each object, with all of its errors. Only the first names the object. */
+function refusedIn(flaws: readonly ManifestDiagnostic[]): readonly LoadedObject[] {
+  const refused = new Map<string, LoadedObject>();
+  for (const { object, field, message } of flaws) {
+    if (object === undefined) continue;
+    const known = refused.get(displayName(object));
+    const reason =
+      known === undefined ? message : `${known.reason}; ${message.replace(/^\S+ "[^"]*" is invalid: /, "")}`;
+    refused.set(displayName(object), { ...object, state: "refused", field, ...known, reason });
+  }
+  return [...refused.values()];
+}

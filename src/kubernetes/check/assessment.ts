@@ -1,0 +1,48 @@
+import type { PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
+import { displayName } from "../cluster/driver/names.ts";
+import { findingsAbout } from "./application/findings.ts";
+import { guessesIn } from "./application/guesses.ts";
+import { applicationOf, type DescribedManifests } from "./application/index.ts";
+import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
+import { type Incident, whyNoTarget } from "./incidents.ts";
+import { placementFindings } from "./placement.ts";
+import type { Finding, Guess, IncidentResult, SkippedIncident } from "./result.ts";
+import { webhookFindings } from "./webhooks.ts";
+
+/** What the figures rest on. */
+interface Assessment {
+  readonly guesses: readonly Guess[];
+  /** In addition to those of the steady state. */
+  readonly findings: readonly Finding[];
+  readonly skipped: readonly SkippedIncident[];
+}
+
+/**
+ * Names the guesses behind the results and the incidents that had no target, and tries the worst placements.
+ *
+ * @param isAskedFor whether the user has named the incidents
+ */
+export function assess(
+  steady: ModelledState,
+  manifests: DescribedManifests,
+  incidents: readonly Incident[],
+  results: readonly IncidentResult[],
+  isAskedFor: boolean,
+): Assessment {
+  const { application = applicationOf(manifests) } = steady;
+  const objects = manifests.objects.map(({ object }) => object);
+  const watched = { ...subjectsToMeasure(steady, objects), application };
+  const names = watched.workloads.map(({ name }) => name);
+  const budgets = steady.trial.objects<PodDisruptionBudget>("poddisruptionbudgets");
+  return {
+    guesses: guessesIn(application, results),
+    findings: [
+      ...names.flatMap((name) => findingsAbout(application.programs.get(displayName(name))!, budgets)),
+      ...webhookFindings(steady, objects, application),
+      ...placementFindings(steady, watched, incidents, results),
+    ],
+    skipped: incidents
+      .filter(({ name }) => !results.some(({ incident }) => incident === name))
+      .map((incident) => ({ incident: incident.name, reason: whyNoTarget(incident, steady.trial, names), isAskedFor })),
+  };
+}

@@ -1,0 +1,35 @@
+import * as Schema from "effect/Schema";
+import { readDocument } from "../../../runner/loader/document.ts";
+import { UsageError } from "../../../runner/loader/usage-error.ts";
+import type { CheckResult } from "../result.ts";
+
+const NAMED = { kind: Schema.String, namespace: Schema.String, name: Schema.String };
+
+/** What a comparison reads, and every release has written. */
+const BaselineSchema = Schema.Struct({
+  loaded: Schema.Array(Schema.Struct({ ...NAMED, state: Schema.String })),
+  findings: Schema.Array(Schema.Struct({ ...NAMED, id: Schema.String })),
+  incidents: Schema.Array(
+    Schema.Struct({
+      incident: Schema.String,
+      workloads: Schema.Array(Schema.Struct(NAMED)),
+      blocked: Schema.Array(Schema.Struct({ by: Schema.String })),
+      services: Schema.Array(
+        Schema.Struct({
+          outageSeconds: Schema.Number,
+          failedShare: Schema.Number,
+          recoveredAfterSeconds: Schema.NullOr(Schema.Number),
+        }),
+      ),
+    }),
+  ),
+  immutableFields: Schema.optionalKey(Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Unknown))),
+});
+
+/** An earlier result of `--json`. */
+export function loadBaseline(file: string): CheckResult {
+  const { value } = readDocument(file);
+  if (!Schema.is(BaselineSchema)(value))
+    throw new UsageError(`${file}: expected a result that seatrial check --json has written`);
+  return value as CheckResult;
+}

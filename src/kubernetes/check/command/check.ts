@@ -1,0 +1,126 @@
+import { ROUTE_KINDS } from "../../cluster/driver/ingress.ts";
+import { type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
+import type { Manifests } from "../../cluster/manifests/index.ts";
+import { assess } from "../assessment.ts";
+import type { Expectation } from "../expectations.ts";
+import { loadExpectations, loadStatements } from "../expectations-file.ts";
+import { immutableFieldsOf, refusedChanges } from "../findings/changes.ts";
+import { summarizeFix } from "../fix/report.ts";
+import { type FixSearchInput, searchForFix } from "../fix/search.ts";
+import { asWritten, servedWorkloads } from "../fix/unit.ts";
+import { INCIDENTS, parseIncidentNames } from "../incidents.ts";
+import { applyManifests, assertFewEnoughPods, hasWorkloads } from "../index.ts";
+import { type InputOptions, loadCheckInput } from "../input/load.ts";
+import { limitedServices, problemsIn } from "../problems.ts";
+import { withSeverity } from "../report/findings.ts";
+import { decideCheck } from "../report/gate.ts";
+import { risksIn } from "../report/risks.ts";
+import type { CheckResult, Fix } from "../result.ts";
+import type { SteadyState } from "../steady-state.ts";
+import { loadBaseline } from "./baseline.ts";
+import { runExperiments } from "./experiments.ts";
+import { assertOutputsWritable, type CheckOutputs, writePatches, writeReports } from "./outputs.ts";
+
+/** The options of `check`. */
+export interface CheckCommandOptions extends InputOptions, CheckOutputs {
+  readonly baseline?: string;
+  readonly incidents?: readonly string[];
+  /** In seconds. */
+  readonly maxOutage?: number;
+  /** A file with expectations, instead of those beside the manifests. */
+  readonly expect?: string;
+  readonly fix?: boolean;
+  /** Print all tables, timelines and risks. */
+  readonly verbose?: boolean;
+  readonly workers?: number;
+}
+
+/** Runs incidents against manifests, and writes the reports that the options name. */
+export async function checkManifests(
+  paths: readonly string[],
+  options: CheckCommandOptions,
+  onSteadyState: (state: Pick<SteadyState, "loaded" | "findings">) => void,
+  tell: FixSearchInput["tell"],
+): Promise<CheckResult> {
+  assertOutputsWritable(options);
+  const earlier = options.baseline === undefined ? null : loadBaseline(options.baseline);
+  const input = loadCheckInput(paths, options);
+  const { files, nodes } = input;
+  const baseline = input.withStandIns(earlier);
+  const names = input.withOwnKinds(input.manifests.objects.map(({ object }) => objectNameOf(object)));
+  const statements = input.withStandIns(loadStatements(paths, files, options.expect, names));
+  const manifests = { ...input.manifests, statements };
+  const incidents = parseIncidentNames(options.incidents);
+  const objects = manifests.objects.map(({ object }) => object);
+  assertFewEnoughPods(objects);
+  // The limit applies to all services and incidents that the expectations do not name.
+  const limit = { service: "*", incident: "*", figure: "outageSeconds", from: "--max-outage" } as const;
+  const expectations: readonly Expectation[] = [
+    ...(options.maxOutage === undefined ? [] : [{ ...limit, most: options.maxOutage }]),
+    ...loadExpectations(paths, files, options.expect, {
+      services: servicesIn(manifests),
+      incidents: INCIDENTS.map(({ name }) => name),
+    }),
+  ];
+  const steady = applyManifests(manifests, nodes);
+  const { loaded } = steady;
+  const findings = [...steady.findings, ...refusedChanges(earlier?.immutableFields ?? {}, input.written)];
+  onSteadyState(input.withOwnKinds({ loaded, findings }));
+  const given = { manifests, nodes, incidents, isFilmed: options.html !== undefined };
+  const results = await runExperiments(steady, given, options.workers, tell);
+  const locate = (object: ObjectName, field?: string) => input.locate(object, field) ?? undefined;
+  const assessed = assess(steady, manifests, incidents, results, options.incidents !== undefined);
+  const guesses = assessed.guesses.map((guess) => ({ ...guess, ...locate(guess, guess.field) }));
+  const located = [...findings, ...assessed.findings].map((finding) => ({
+    ...withSeverity(finding),
+    ...locate(finding, finding.field),
+  }));
+  const measured = { loaded, findings: located, guesses, incidents: results, skipped: assessed.skipped };
+  const facts = { ...measured, problems: problemsIn(measured, expectations, baseline) };
+  const limited = limitedServices(results, expectations);
+  const { verdict, gate } = decideCheck(facts, { limited, baseline, hasWorkloads: hasWorkloads(steady, objects) });
+  const risks = risksIn(facts, { workloads: servedWorkloads(objects, statements), locate });
+  const looksForFix = options.fix === true || options.patches !== undefined;
+  const fix = looksForFix
+    ? await findAndWriteFix({ manifests, calm: steady, nodes, incidents, results, expectations, tell }, options, paths)
+    : undefined;
+  const result: CheckResult = {
+    ...input.withOwnKinds({ verdict, ...facts, risks, gate, ...(fix === undefined ? {} : { fix }) }),
+    immutableFields: immutableFieldsOf(input.written),
+  };
+  await writeReports(result, options, paths, incidents);
+  return result;
+}
+
+/** The time limit of the search. Running all incidents with its result takes as long as the check again. */
+const SEARCH_MS = 5 * 60_000;
+
+/** Looks for what keeps the services up, and writes it into a folder if there is one. */
+export async function findAndWriteFix(
+  given: Omit<FixSearchInput, "isTimeUp" | "tryAll">,
+  { patches: folder, workers, namespace }: Pick<CheckCommandOptions, "patches" | "workers" | "namespace">,
+  paths: readonly string[] = [],
+): Promise<Fix> {
+  const { incidents, tell } = given;
+  const end = Date.now() + SEARCH_MS;
+  const found = await searchForFix({
+    ...given,
+    tryAll: (steady, manifests, nodes) =>
+      runExperiments(steady, { manifests, nodes, incidents, isFilmed: false }, workers, (incident, target) =>
+        tell(`--fix: ${incident}`, target),
+      ),
+    isTimeUp: () => Date.now() > end,
+  });
+  const fix = summarizeFix(found);
+  const objects = given.manifests.objects.map(({ object }) => asWritten(object));
+  if (folder !== undefined) writePatches(folder, fix, objects, paths, namespace);
+  return fix;
+}
+
+/** The names that expectations may use, such as `shop/web` and `Ingress shop/web`, refused objects included. */
+function servicesIn({ objects, flaws }: Manifests): readonly string[] {
+  const kinds: readonly string[] = ["Service", "Ingress", ...ROUTE_KINDS];
+  return [...objects.map(({ object }) => objectNameOf(object)), ...flaws.flatMap(({ object }) => object ?? [])]
+    .filter(({ kind }) => kinds.includes(kind))
+    .map(({ kind, namespace, name }) => `${kind === "Service" ? "" : `${kind} `}${namespace || "default"}/${name}`);
+}

@@ -1,0 +1,51 @@
+import { availableParallelism } from "node:os";
+import { setImmediate } from "node:timers/promises";
+import { type ExperimentsTask, runUnclaimedExperiments } from "../experiment-tasks.ts";
+import type { Incident } from "../incidents.ts";
+import { type IncidentResult, planExperiments } from "../index.ts";
+import type { SteadyState } from "../steady-state.ts";
+import { WorkerPool } from "../../../runner/workers/pool.ts";
+
+/** Another thread needs some seconds to start, and then to reach the steady state. */
+const EXPERIMENTS_PER_THREAD = 12;
+
+/**
+ * Runs each incident against each of its targets, and returns the results in that order. Each thread has a cluster of
+ * its own, and takes the next experiment when it is done with one.
+ *
+ * @param workers how many threads there may be, with this one; left out: one per core
+ * @param tell is called before each incident of this thread
+ */
+export async function runExperiments(
+  steady: SteadyState,
+  {
+    manifests,
+    nodes,
+    incidents,
+    isFilmed,
+  }: Omit<ExperimentsTask, "incidents" | "taken"> & { readonly incidents: readonly Incident[] },
+  workers = availableParallelism(),
+  tell: (incident: string, target: string) => void = () => {},
+): Promise<readonly IncidentResult[]> {
+  const experiments = planExperiments(steady, manifests, incidents, isFilmed);
+  const otherThreads = Math.min(workers, Math.floor(experiments.length / EXPERIMENTS_PER_THREAD)) - 1;
+  const results = new Map<number, IncidentResult>();
+  const taken = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
+  const pool = otherThreads > 0 ? new WorkerPool({ workers: otherThreads, suites: [] }) : null;
+  try {
+    const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
+    // If a worker fails, what it has taken is done below.
+    const others = Array.from({ length: Math.max(0, otherThreads) }, () =>
+      pool!.run("experiments", task).catch(() => []),
+    );
+    for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {
+      results.set(i, result);
+      // The pool can only hand out its tasks in between.
+      await setImmediate();
+    }
+    for (const share of await Promise.all(others)) for (const [i, result] of share) results.set(i, result);
+  } finally {
+    await pool?.close();
+  }
+  return experiments.map((experiment, i) => results.get(i) ?? experiment.tryOut());
+}

@@ -1,0 +1,223 @@
+/** Names the field of a workload whose change would alter what an incident did to it. */
+
+import type { Deployment, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
+import { OUT_OF_SERVICE_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
+import { podSpecOf } from "../cluster/manifests/index.ts";
+import type { Program } from "./application/index.ts";
+import { containersOf, podLabelsOf } from "./application/selection.ts";
+import type { Incident } from "./incidents.ts";
+import { SILENT_NODES } from "./phases.ts";
+import type { WorkloadFigures } from "./result.ts";
+
+const TEMPLATE = "spec.template.spec";
+
+/** What happened to a workload in a run, besides its figures. */
+export interface Observations {
+  readonly program?: Program | undefined;
+  /** Whether requests failed because of it. */
+  readonly hasFailedRequests?: boolean;
+  /** The index of the container that gets those requests. */
+  readonly serving?: number;
+  readonly wasPreempted?: boolean;
+  readonly wasOutvoted?: boolean;
+  readonly hasBudget?: boolean;
+  /** Why a pod had no node at the end, in the words of the scheduler. */
+  readonly unschedulable?: string | undefined;
+  /** Whether a pod was still bound to a lost node at the end, and nobody had deleted it. */
+  readonly isTolerating?: boolean;
+  /** Why the API refused its pods at some time. */
+  readonly refusal?: string | undefined;
+}
+
+type Cause = Pick<WorkloadFigures, "decidedBy" | "remedy">;
+type Figures = Omit<WorkloadFigures, "decidedBy">;
+
+const NONE: Cause = { decidedBy: "" };
+
+function cause(decidedBy: string, remedy: string): Cause {
+  return { decidedBy, remedy };
+}
+
+/** The field of a workload that decides what an incident did to it; empty if it did nothing. */
+export function decidingField(incident: Incident, object: KubeObject, figures: Figures): string {
+  return causeOf(incident, object, figures, {}).decidedBy;
+}
+
+export function causeOf(incident: Incident, object: KubeObject, figures: Figures, seen: Observations): Cause {
+  const { wanted, readyMin, belowWantedSeconds } = figures;
+  const parts = incident.name.split("+");
+  const isRolled = parts.some((part) => part.startsWith("rollout"));
+  const isDrained = parts.some((part) => part === "node-drained" || part === "nodes-upgraded");
+  const isSilent = parts.some((part) => SILENT_NODES.includes(part));
+  const isPlanned = !isSilent && !parts.includes("node-restarted") && !parts.includes("master-lost");
+  const ofRequests = isPlanned && seen.hasFailedRequests === true ? whyRequestsFail(object, isRolled, seen) : NONE;
+  if (belowWantedSeconds === 0) return ofRequests;
+  if (object.kind === "Pod") return cause("kind: Pod (nothing replaces it)", "run it as a Deployment");
+  if (seen.wasPreempted === true)
+    return cause(
+      `${TEMPLATE}.priorityClassName (preempted by a pod of higher priority)`,
+      "give it a priority as high as that of its neighbours, or leave room for their rollouts",
+    );
+  const isDown = readyMin === 0 || seen.wasOutvoted === true;
+  // That a pod is not replaced matters less than that the others were not enough.
+  const stuck = isDown && wanted > 1 && !isPlanned ? null : whyNotReplaced(object, figures, isSilent, seen);
+  if (stuck !== null) return stuck;
+  // Without a probe, a StatefulSet stops the next member before the last one is back.
+  const hasSpare = wanted > (seen.program?.quorum?.value.majority ?? 1);
+  if (isRolled && object.kind === "StatefulSet" && hasSpare && ofRequests.decidedBy.includes(".readinessProbe"))
+    return ofRequests;
+  if (isRolled && (isDown || ofRequests === NONE)) return decidingRollout(object, wanted);
+  if (object.kind === "DaemonSet") return ofRequests;
+  if (readyMin === 0 && wanted === 1) {
+    const single = seen.program?.single;
+    return cause(
+      "spec.replicas: 1",
+      single
+        ? `use the program's own replication; more replicas alone do harm: ${single.value}`
+        : "run two or more replicas on different nodes, with a PodDisruptionBudget",
+    );
+  }
+  if (seen.wasOutvoted === true && seen.program?.quorum?.value.majority === seen.program?.quorum?.value.members)
+    return cause(`spec.replicas: ${wanted} (its quorum needs every member)`, "run three members");
+  if (isDown && isDrained && seen.hasBudget !== true)
+    return cause(
+      "spec.selector (no PodDisruptionBudget selects its pods)",
+      "add a PodDisruptionBudget with maxUnavailable: 1",
+    );
+  if (isDown && !isPlanned) {
+    const [place, what] = [parts.includes("zone-lost") ? "zone" : "node", readyMin === 0 ? "all" : "most"];
+    return cause(
+      `${TEMPLATE}.topologySpreadConstraints (${what} of its pods are in one ${place})`,
+      `spread its pods over ${readyMin === 0 ? "" : "at least three "}${place}s`,
+    );
+  }
+  if (!isSilent || belowWantedSeconds <= 60 || object.kind === "StatefulSet") return ofRequests;
+  return cause(
+    `${TEMPLATE}.tolerations (${UNREACHABLE_TAINT}: ${tolerated(object)} s)`,
+    `tolerate ${UNREACHABLE_TAINT} for a shorter time`,
+  );
+}
+
+/** What the scheduler says, the field that this is about, and the remedy. The first that fits decides. */
+const UNSCHEDULABLE: readonly (readonly [RegExp, string, string])[] = [
+  [
+    /Insufficient|Too many pods/,
+    "containers[0].resources.requests (no other node has room)",
+    "request less, or keep a spare node",
+  ],
+  [
+    /free ports/,
+    "containers[0].ports (its host port is taken on every other node)",
+    "drop the hostPort, or keep a spare node",
+  ],
+  [
+    /anti-affinity/,
+    "affinity.podAntiAffinity (it allows no other node)",
+    "make the rule a preferred one, or keep a spare node",
+  ],
+  [
+    /topology spread/,
+    "topologySpreadConstraints (they allow no other node)",
+    "set nodeTaintsPolicy: Honor, or whenUnsatisfiable: ScheduleAnyway",
+  ],
+  [/pod affinity/, "affinity.podAffinity (it allows no other node)", "make the rule a preferred one"],
+  [/volume|PersistentVolume/, "volumes (no other node can use its volume)", "use a volume that other nodes can reach"],
+  [/node affinity\/selector/, "nodeSelector (no other node fits it or the node affinity)", "let it run on more nodes"],
+];
+
+/** The name of the webhook that an error of the API is about. */
+export function failedWebhookIn(message: string): string | undefined {
+  return /failed calling webhook "(.*?)"/.exec(message)?.[1];
+}
+
+/** Why the successor of a pod comes late or never. Null: nothing keeps it. */
+function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean, seen: Observations): Cause | null {
+  const isForEver = figures.recoveredAfterSeconds === null;
+  const webhook = failedWebhookIn(seen.refusal ?? "");
+  if (webhook !== undefined && (isForEver || figures.belowWantedSeconds > 30))
+    return cause(
+      `failurePolicy: Fail (webhook ${webhook} is down, so the API refuses its pods)`,
+      "exempt the webhook's own namespace with a namespaceSelector, and run the webhook on several nodes",
+    );
+  if (!isForEver) return null;
+  if (seen.refusal?.includes("quota"))
+    return cause(
+      `${TEMPLATE}.containers[0].resources (a ResourceQuota refuses another pod)`,
+      "raise the quota by one pod",
+    );
+  if (isSilent && object.kind === "StatefulSet")
+    return cause(
+      "kind: StatefulSet (its pods are not replaced while the Node object is there)",
+      `have lost nodes deleted, or tainted with ${OUT_OF_SERVICE_TAINT}`,
+    );
+  const [, field, remedy] = UNSCHEDULABLE.find(([pattern]) => pattern.test(seen.unschedulable ?? "")) ?? [];
+  if (field !== undefined) return cause(`${TEMPLATE}.${field}`, remedy!);
+  if (seen.isTolerating === true && object.kind !== "DaemonSet")
+    return cause(
+      `${TEMPLATE}.tolerations (its pod stays on a lost node)`,
+      `give the toleration of ${UNREACHABLE_TAINT} a short tolerationSeconds, and tolerate other taints by key`,
+    );
+  if (isSilent && podSpecOf(object)?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim))
+    return cause(
+      `${TEMPLATE}.volumes (the lost node keeps the disk until its Node object is deleted, or has the taint ${OUT_OF_SERVICE_TAINT})`,
+      `have lost nodes deleted, or tainted with ${OUT_OF_SERVICE_TAINT}`,
+    );
+  return null;
+}
+
+/** Ends a remedy that would not be enough without a probe. */
+export const AND_A_PROBE = ", and add a readiness probe";
+
+/** Why requests fail although other pods are ready. */
+function whyRequestsFail(object: KubeObject, isRolled: boolean, { program, serving = 0 }: Observations): Cause {
+  const field = `${object.kind === "Pod" ? "spec" : TEMPLATE}.containers[${serving}]`;
+  const { readinessProbe, startupProbe, lifecycle, name } = containersOf(object)[serving]!;
+  const isUnprobed = (readinessProbe ?? startupProbe) === undefined;
+  const pauses =
+    lifecycle?.preStop !== undefined || program?.shutdown.some(({ value }) => value.container === name) === true;
+  if (isUnprobed && ((program?.start?.value.seconds ?? 0) > 1 || (isRolled && pauses)))
+    return cause(`${field}.readinessProbe (a pod gets requests before its program listens)`, "add a readiness probe");
+  const stopped = `${field}.lifecycle.preStop (a pod still gets requests after its program has stopped)`;
+  if (pauses) return cause(stopped, "let it sleep longer before SIGTERM, within terminationGracePeriodSeconds");
+  const remedy = "add a preStop hook that sleeps for some seconds";
+  return isUnprobed ? cause(`${stopped}, and no readinessProbe`, remedy + AND_A_PROBE) : cause(stopped, remedy);
+}
+
+/** The field that lets a rollout remove pods before their successors are ready. */
+function decidingRollout(object: KubeObject, wanted: number): Cause {
+  const { updateStrategy } =
+    (object as { readonly spec?: { readonly updateStrategy?: { readonly type?: string } } }).spec ?? {};
+  if (updateStrategy?.type === "OnDelete" && wanted > 1)
+    return {
+      decidedBy: "spec.updateStrategy.type: OnDelete (people delete each pod in turn, and then its successor comes)",
+    };
+  if (object.kind === "StatefulSet")
+    return wanted === 1
+      ? { decidedBy: "spec.replicas: 1 (the pod of a StatefulSet goes before its successor comes)" }
+      : { decidedBy: "spec.updateStrategy (each pod goes before its successor comes)" };
+  if (object.kind === "DaemonSet")
+    return cause("spec.updateStrategy.rollingUpdate.maxUnavailable", "replace fewer pods at a time, or use maxSurge");
+  const { type, rollingUpdate } = (object as Deployment).spec.strategy ?? {};
+  if (type === "Recreate") return { decidedBy: "spec.strategy.type: Recreate" };
+  return cause(
+    `spec.strategy.rollingUpdate.maxUnavailable: ${rollingUpdate?.maxUnavailable ?? "25%"}`,
+    "set maxUnavailable: 0",
+  );
+}
+
+/** Whether a rule spreads the pods. One that does not select them has no such effect. */
+export function isKeptApart(object: KubeObject): boolean {
+  const { affinity, topologySpreadConstraints = [] } = podSpecOf(object) ?? {};
+  const apart = affinity?.podAntiAffinity;
+  return [
+    ...topologySpreadConstraints,
+    ...(apart?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+    ...(apart?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
+  ].some(({ labelSelector }) => matchesLabels(selectorOf(labelSelector), podLabelsOf(object)));
+}
+
+function tolerated(object: KubeObject): number {
+  const own = podSpecOf(object)?.tolerations?.find(({ key = UNREACHABLE_TAINT }) => key === UNREACHABLE_TAINT);
+  return own?.tolerationSeconds ?? 300;
+}

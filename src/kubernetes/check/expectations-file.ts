@@ -1,0 +1,142 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { isObject } from "../../../models/machinery/apply/values.ts";
+import { parseSeconds } from "../../../models/machinery/duration.ts";
+import type { ObjectName } from "../cluster/driver/names.ts";
+import { decodeFileText, displayPath } from "../cluster/manifests/files.ts";
+import type { ValidationError } from "../../engine/harness/schema.ts";
+import { SourceDocument } from "../../runner/loader/document.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
+import type { Statement } from "./application/index.ts";
+import { isStatedKey, isWorkloadName, statementsIn } from "./application/statements.ts";
+import type { Expectation, LimitedFigure } from "./index.ts";
+
+/** The name of the file beside the manifests. kubectl and kustomize pass over it: they read .yaml, .yml and .json. */
+export const EXPECTATIONS_FILE = "seatrial.expect";
+
+const FIGURES: Readonly<Record<string, LimitedFigure>> = {
+  outage: "outageSeconds",
+  failed: "failedShare",
+  recovered: "recoveredAfterSeconds",
+};
+
+/** The names that an expectation may use. */
+interface Known {
+  /** `shop/web` */
+  readonly services: readonly string[];
+  readonly incidents: readonly string[];
+}
+
+/**
+ * The expectations beside the manifests. Those for a single manifest may name services of the manifests beside it.
+ *
+ * @param paths files and folders with manifests
+ * @param files the manifests in them
+ * @param named a file that is to be read instead
+ * @throws UsageError with file, line and field of each mistake
+ */
+export function loadExpectations(
+  paths: readonly string[],
+  files: readonly string[],
+  named: string | undefined,
+  known: Known,
+): readonly Expectation[] {
+  const { documents, isComplete } = documentsFor(paths, files, named);
+  return documents.flatMap((document) => expectationsIn(document, known, isComplete));
+}
+
+/** What the same files state about the programs behind these objects. The other parameters are as above. */
+export function loadStatements(
+  paths: readonly string[],
+  files: readonly string[],
+  named: string | undefined,
+  objects: readonly ObjectName[],
+): readonly Statement[] {
+  const { documents, isComplete } = documentsFor(paths, files, named);
+  return documents.flatMap((document) => statementsIn(document, objects, isComplete));
+}
+
+/** `isComplete`: the files may name only objects of these manifests. */
+function documentsFor(paths: readonly string[], files: readonly string[], named: string | undefined) {
+  const folders = paths.filter((path) => existsSync(path) && statSync(path).isDirectory());
+  const near = new Set([...folders, ...files.filter((file) => file !== "-").map(dirname)]);
+  const found = [...near].map((folder) => join(folder, EXPECTATIONS_FILE)).filter((file) => existsSync(file));
+  return {
+    documents: (named === undefined ? found : [named]).map(
+      (file) => new SourceDocument(displayPath(file), textOf(file)),
+    ),
+    isComplete: named !== undefined || folders.length === paths.length,
+  };
+}
+
+function expectationsIn(document: SourceDocument, known: Known, isComplete: boolean): readonly Expectation[] {
+  const errors: ValidationError[] = [];
+  const found: Expectation[] = [];
+  const reject = (path: ValidationError["path"], message: string) => void errors.push({ path, message });
+  const figuresAt = (path: readonly string[], value: unknown, service: string, incident: string) => {
+    for (const [key, given] of entriesOf(value)) {
+      const figure = FIGURES[key];
+      const most = figure === undefined ? null : mostOf(figure, given);
+      if (figure === undefined) reject([...path, key], unknownKey(key, Object.keys(FIGURES)));
+      else if (most === null)
+        reject([...path, key], `expected ${shapeOf(figure)} or any, not ${JSON.stringify(given)}`);
+      else found.push({ service, incident, figure, most, from: `${document.file}:${document.lineOf([...path, key])}` });
+    }
+  };
+  if (!isObject(document.value))
+    reject([], "expected services with what is expected of each, such as shop/web: { outage: 30s }");
+  for (const [name, value] of entriesOf(document.value)) {
+    if (isWorkloadName(name)) continue;
+    const service = name === "*" || name.includes("/") ? name : `default/${name}`;
+    if (service !== "*" && isComplete && !known.services.includes(service))
+      reject([name], `there is no Service ${service}${didYouMean(service, known.services)}`);
+    if (!isObject(value)) reject([name], `expected incidents or figures, such as { outage: 30s }`);
+    const [figures, incidents] = partsOf(value, (key) => key in FIGURES);
+    figuresAt([name], figures, service, "*");
+    for (const [incident, expected] of incidents) {
+      if (isStatedKey(incident)) continue;
+      if (incident !== "*" && !incident.split("+").every((part) => known.incidents.includes(part)))
+        reject([name, incident], unknownKey(incident, [...Object.keys(FIGURES), "*", ...known.incidents]));
+      else if (!isObject(expected)) reject([name, incident], "expected figures, such as { outage: 30s, failed: 10% }");
+      else figuresAt([name, incident], expected, service, incident);
+    }
+  }
+  if (errors.length > 0) document.reject(errors);
+  return found;
+}
+
+/** YAML takes a `*` without quotes for an alias. */
+function textOf(file: string): string {
+  try {
+    return decodeFileText(readFileSync(file)).replace(/^(\s*)\*(\s*:)/gm, '$1"*"$2');
+  } catch {
+    throw new UsageError(`${file}: cannot be read: expected a file with expectations`);
+  }
+}
+
+function unknownKey(key: string, valid: readonly string[]): string {
+  return `unknown name${didYouMean(key, valid)}: expected one of ${valid.join(", ")}`;
+}
+
+function shapeOf(figure: LimitedFigure): string {
+  return figure === "failedShare" ? "a share such as 10%" : "a duration such as 30s";
+}
+
+/** Seconds, or a share of 1. Null: it is neither. */
+function mostOf(figure: LimitedFigure, value: unknown): number | null {
+  if (value === "any") return Number.POSITIVE_INFINITY;
+  if (figure !== "failedShare") return parseSeconds(String(value));
+  const percent = /^(\d+(?:\.\d+)?) ?%$/.exec(String(value));
+  const share = percent === null ? value : Number(percent[1]) / 100;
+  return typeof share === "number" && share >= 0 && share <= 1 ? share : null;
+}
+
+function partsOf(value: unknown, isFirst: (key: string) => boolean) {
+  const all = entriesOf(value);
+  return [Object.fromEntries(all.filter(([key]) => isFirst(key))), all.filter(([key]) => !isFirst(key))] as const;
+}
+
+function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
+  return isObject(value) ? Object.entries(value) : [];
+}

@@ -1,0 +1,193 @@
+import type { Deployment, EndpointSlice, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { controllerOf } from "../../../models/machinery/meta.ts";
+import { isPodReady } from "../../../models/machinery/pods.ts";
+import { attachedDisks, diskOnOtherNode } from "../cluster/driver/disks.ts";
+import { hasBackends } from "../cluster/driver/ingress.ts";
+import { displayName, displayNameOf, objectNameOf } from "../cluster/driver/names.ts";
+import { type EntryPoint, Reachability } from "../cluster/driver/reachability.ts";
+import { podsOf, SERVING_KINDS, servicesWithPods } from "../cluster/driver/workloads.ts";
+import { podSpecOf } from "../cluster/manifests/index.ts";
+import type { Application } from "./application/index.ts";
+import { causeOf } from "./deciding-fields.ts";
+import type { Incident, IncidentTarget } from "./incidents.ts";
+import { type MeasuredSubjects, OutageMeter } from "./meter.ts";
+import { WorkloadObserver } from "./observations.ts";
+import { HEARTBEAT_MS, SILENT_NODES, withBestPhase } from "./phases.ts";
+import type { BlockedOperation, IncidentResult, ServiceFigures } from "./result.ts";
+import { CUT_OFF_MS } from "./scripts/nodes.ts";
+import { creationFailureOf } from "./scripts/workloads.ts";
+import { nodeStatusOf, podStatusOf, type Status, StatusRecorder, serviceStatusOf } from "../cluster/driver/status-history.ts";
+import type { SteadyState } from "./steady-state.ts";
+import { Timeline } from "./timeline.ts";
+import { runningTimerSeconds, startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
+import type { Trial } from "./trial.ts";
+
+/** The longest time between two looks at the cluster; changes are seen when they happen. */
+const STEP_MS = 1000;
+/** An incident is over when everything has been as before for this time. */
+const RECOVERED_MS = 30_000;
+/** Nothing more is expected after this time without any change, besides the timers that are running. */
+const QUIET_MS = 60_000;
+const LIMIT_MS = 7_200_000;
+/** How much longer an upgrade may take for each node. */
+const LIMIT_A_NODE_MS = 300_000;
+/** A volume is taken from a lost node after six minutes without a pod. */
+const FORCED_DETACH_SECONDS = 360;
+/** The longest pause of a controller whose pods the API refuses. */
+const RETRY_SECONDS_MAX = 1000;
+/** How much of the steady state before an incident its status history shows. */
+const BEFORE_SECONDS = 10;
+
+/** A steady state, and the model of the programs that run in it. */
+export interface ModelledState extends SteadyState {
+  readonly application?: Application;
+}
+
+/** The services that answer and the workloads that run in the steady state. */
+export function subjectsToMeasure(
+  { trial, loaded, application }: ModelledState,
+  objects: readonly KubeObject[],
+): MeasuredSubjects {
+  const reach = new Reachability(trial);
+  const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
+  return {
+    services: [...servicesWithPods(trial), ...objects.filter(hasBackends)].filter(
+      (entryPoint) => reach.answeredShare(entryPoint) > 0,
+    ),
+    workloads: objects
+      .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(displayNameOf(object)))
+      .map((object) => {
+        const name = objectNameOf(object);
+        // It has as many as it wants, whoever says how many that is.
+        return { object, name, wanted: podsOf(trial, name).filter(isPodReady).length };
+      })
+      .filter(({ wanted }) => wanted > 0),
+    ...(application === undefined ? {} : { application }),
+  };
+}
+
+export interface ExperimentOptions {
+  /** The incident begins after this time. */
+  readonly phaseMs: number;
+  /** Whether to keep what happened to each service, node and pod. */
+  readonly isFilmed: boolean;
+}
+
+/** Runs an incident in a copy of the steady state, and measures until the cluster recovers or nothing changes. */
+export function runExperiment(
+  steady: Trial,
+  incident: Incident,
+  target: IncidentTarget,
+  watched: MeasuredSubjects,
+  { phaseMs, isFilmed }: ExperimentOptions,
+): IncidentResult {
+  const trial = steady.copy();
+  trial.run(phaseMs);
+  const start = trial.nowMs;
+  const meter = new OutageMeter(watched, start);
+  const timeline = new Timeline(start, trial.pods, trial.nodes, attachedDisks(trial));
+  timeline.add(start, target.name, incident.name);
+  const recorder = isFilmed ? new StatusRecorder() : null;
+  const allAnswered = watched.services.map(() => 1);
+  recorder?.take(-BEFORE_SECONDS, statusesOf(trial, watched.services, allAnswered));
+  const blocked: BlockedOperation[] = [];
+  meter.sample(trial, trial.pods);
+  const course = incident.course(trial, target, blocked);
+  const limitMs = LIMIT_MS + LIMIT_A_NODE_MS * target.nodes.length + 1000 * replacementSeconds(watched);
+  const observer = new WorkloadObserver(watched, meter);
+  let waiting = course.next();
+  let [recoveredSince, changedAt, before, seen] = [start, start, "", -1];
+  let timersMs: number | undefined;
+  let early: readonly ServiceFigures[] | undefined;
+  const isQuiet = () => {
+    const quietMs = trial.nowMs - Math.max(changedAt, trial.waitsUntilMs) - QUIET_MS;
+    if (quietMs >= 0) timersMs ??= 1000 * runningTimersSeconds(trial, meter, watched);
+    return quietMs >= (timersMs ?? 0);
+  };
+  while (trial.nowMs - start < limitMs && !isQuiet()) {
+    while (waiting.done !== true && waiting.value()) waiting = course.next();
+    const { nowMs, changes } = trial;
+    if (changes === seen && !meter.isDue(nowMs)) meter.goOn(nowMs);
+    else {
+      const { pods, nodes } = trial;
+      const { outvoted } = meter;
+      meter.sample(trial, pods);
+      // The pods of a CronJob come and go for ever.
+      const lasting = pods.filter((pod) => controllerOf(pod)?.kind !== "Job");
+      timeline.observe(nowMs, lasting, nodes, attachedDisks(trial));
+      for (const one of meter.outvoted)
+        if (!outvoted.includes(one)) timeline.add(nowMs, one.metadata.name, "without a majority");
+      observer.observe(trial);
+      recorder?.take((nowMs - start) / 1000, statusesOf(trial, watched.services, meter.shares));
+      const taints = nodes.reduce((sum, { spec }) => sum + (spec?.taints?.length ?? 0), 0);
+      const state = `${timeline.length} ${trial.lost.size} ${lasting.length} ${taints} ${meter.shares.join()}`;
+      if (state !== before) changedAt = nowMs;
+      before = state;
+      [seen, timersMs] = [changes, undefined];
+    }
+    if (nowMs - start >= HEARTBEAT_MS) early ??= meter.services;
+    if (!meter.isWhole || waiting.done !== true) recoveredSince = nowMs;
+    if (nowMs - recoveredSince >= RECOVERED_MS) break;
+    const dueAtMs = Math.min(meter.dueAtMs, early === undefined ? start + HEARTBEAT_MS : meter.dueAtMs);
+    trial.runToChange(Math.max(1, Math.min(STEP_MS, dueAtMs - nowMs)));
+  }
+  course.return();
+  const { services } = meter;
+  const result: IncidentResult = {
+    incident: incident.name,
+    target: target.name,
+    equalTargets: target.equal,
+    services,
+    workloads: meter.workloads.map((figures, i) => ({
+      ...figures,
+      ...causeOf(incident, watched.workloads[i]!.object, figures, observer.observationsOf(i, trial, services)),
+    })),
+    blocked,
+    timeline: timeline.moments,
+    ...(recorder === null ? {} : { film: recorder.film((trial.nowMs - start) / 1000) }),
+  };
+  if (!SILENT_NODES.includes(incident.name)) return result;
+  return withBestPhase(
+    result,
+    early ?? [],
+    incident.name === "node-cut-off" ? CUT_OFF_MS / 1000 : Number.POSITIVE_INFINITY,
+  );
+}
+
+function statusesOf(trial: Trial, services: readonly EntryPoint[], shares: readonly number[]): readonly Status[] {
+  const reach = new Reachability(trial);
+  const { lost } = trial;
+  const slices = trial.objects<EndpointSlice>("endpointslices");
+  return [
+    ...services.map((service, i) => serviceStatusOf(service, slices, shares[i]!)),
+    ...trial.nodes.map((node) => nodeStatusOf(node, !lost.has(node.metadata.name))),
+    ...trial.pods.map((pod) => podStatusOf(pod, reach.isWorking(pod))),
+  ];
+}
+
+/** The longest timer of the manifests, or of a controller that works for them, that may be running. */
+function runningTimersSeconds(trial: Trial, meter: OutageMeter, { workloads, application }: MeasuredSubjects): number {
+  const [{ lost }, disks] = [trial, attachedDisks(trial)];
+  const seconds = workloads.flatMap(({ object, name, wanted }) => {
+    const pods = meter.podsOf(name);
+    const start = application?.programs.get(displayName(name))?.start?.value.seconds ?? 0;
+    const { minReadySeconds = 0 } = (object as Deployment).spec;
+    return [
+      ...pods.map((pod) => minReadySeconds + runningTimerSeconds(pod, lost, start)),
+      pods.some((pod) => diskOnOtherNode(pod, disks) !== null) ? FORCED_DETACH_SECONDS : 0,
+      pods.length < wanted || creationFailureOf(trial, name) !== null ? RETRY_SECONDS_MAX : 0,
+    ];
+  });
+  return seconds.reduce((longest, one) => Math.max(longest, one), 0);
+}
+
+/** How long it may take to replace all pods of a workload, one after the other. */
+function replacementSeconds({ workloads, application }: MeasuredSubjects): number {
+  const seconds = workloads.map(({ object, name, wanted }) => {
+    const start = application?.programs.get(displayName(name))?.start?.value.seconds ?? 0;
+    const { terminationGracePeriodSeconds: grace = 30 } = podSpecOf(object)!;
+    const { minReadySeconds = 0 } = (object as Deployment).spec;
+    return wanted * Math.min(TIMER_SECONDS_MAX, start + startTimerSeconds(object) + minReadySeconds + grace);
+  });
+  return Math.max(0, ...seconds);
+}

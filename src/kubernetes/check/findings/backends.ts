@@ -1,0 +1,189 @@
+import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import type { RoleBinding } from "../../../../models/machinery/rbac.ts";
+import { hasBackends, ingressFindings } from "../../cluster/driver/ingress.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
+import { nearestName } from "../../../engine/narration/nearest.ts";
+import { wrongPortsIn } from "../application/dependencies.ts";
+import { containersOf } from "../application/selection.ts";
+import { settingsOf } from "../application/settings.ts";
+import { referencesIn } from "../references.ts";
+import type { Finding } from "../result.ts";
+import { besides, finding, ofKind, type Rule } from "./context.ts";
+
+/** References by name: from Ingresses, routes, webhooks and APIServices to Services, and from pods to what they use. */
+
+export const backends: Rule = (context) =>
+  context.objects.filter(hasBackends).flatMap((entry) =>
+    ingressFindings(entry, ofKind<Service>(context, "Service")).map((found): Finding => {
+      // Operators create Services, too.
+      const mayExist = found.text.endsWith("does not exist") && besides(entry, context.unseen).length > 0;
+      return {
+        ...found,
+        severity: mayExist ? "note" : "warning",
+        fix: "name an existing Service and one of its ports",
+      };
+    }),
+  );
+
+interface ServiceReference {
+  readonly namespace?: string;
+  readonly name?: string;
+  readonly port?: number;
+}
+
+interface Caller extends KubeObject {
+  readonly spec?: { readonly service?: ServiceReference };
+  readonly webhooks?: readonly {
+    readonly failurePolicy?: string;
+    readonly clientConfig?: { readonly service?: ServiceReference };
+  }[];
+}
+
+const DEFAULT_PORT = 443;
+
+/** The Services that the API server calls. Those of namespaces without any pod among the manifests are taken to exist. */
+export const calledServices: Rule = (context) =>
+  ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration", "APIService"]
+    .flatMap((kind) => ofKind<Caller>(context, kind))
+    .flatMap((caller) => {
+      const calls = [
+        {
+          service: caller.spec?.service,
+          field: "spec.service",
+          effect: "its API is unavailable, and no namespace can be deleted",
+        },
+        ...(caller.webhooks ?? []).map(({ clientConfig, failurePolicy }, i) => ({
+          service: clientConfig?.service,
+          field: `webhooks[${i}].clientConfig.service`,
+          effect:
+            failurePolicy === "Ignore" ? "the webhook has no effect" : "the API refuses all that the webhook covers",
+        })),
+      ];
+      const found = new Map<string, Finding>();
+      for (const { service: { namespace, name, port = DEFAULT_PORT } = {}, field, effect } of calls) {
+        const isThere = ({ metadata }: KubeObject) => metadata.namespace === namespace;
+        if (name === undefined || !context.workloads.some(isThere)) continue;
+        const service = ofKind<Service>(context, "Service").find((one) => isThere(one) && one.metadata.name === name);
+        if (service?.spec.type === "ExternalName" || service?.spec.ports?.some((one) => one.port === port)) continue;
+        const key = `${namespace}/${name}:${port}`;
+        const target =
+          service === undefined
+            ? `Service ${namespace}/${name}, which does not exist`
+            : `port ${port} of Service ${namespace}/${name}, which has no such port`;
+        const fix = "name an existing Service and one of its ports";
+        if (!found.has(key))
+          found.set(
+            key,
+            finding(caller, "no-backend", "warning", { field, key, text: `calls ${target}: ${effect}`, fix }),
+          );
+      }
+      return [...found.values()];
+    });
+
+/** Whether two names differ by a prefix, or by a typo in one word. */
+function isMistakenFor(name: string, other: string): boolean {
+  if (name.endsWith(`-${other}`) || other.endsWith(`-${name}`)) return true;
+  const [words, otherWords] = [name.split("-"), other.split("-")];
+  const [at, ...more] = words.flatMap((word, i) => (word === otherWords[i] ? [] : i));
+  return (
+    words.length === otherWords.length &&
+    at !== undefined &&
+    more.length === 0 &&
+    nearestName(words[at]!, [otherWords[at]!]) !== null
+  );
+}
+
+/** An account may come from elsewhere. It is a warning if the manifests have one with a similar name that no pod uses. */
+export const serviceAccounts: Rule = (context) => {
+  const accountOf = (workload: KubeObject) => podSpecOf(workload)?.serviceAccountName || "default";
+  return context.workloads.flatMap((workload) => {
+    const name = accountOf(workload);
+    const given = besides(workload, ofKind(context, "ServiceAccount")).map(({ metadata }) => metadata.name);
+    if (name === "default" || given.includes(name) || context.isDump) return [];
+    const used = besides(workload, context.workloads).map(accountOf);
+    const meant = given.find(
+      (other) => !used.includes(other) && (other.startsWith(name) || isMistakenFor(name, other)),
+    );
+    const hint = meant === undefined ? "" : ` (did you mean ${meant}?)`;
+    return finding(workload, "no-service-account", hint === "" ? "note" : "warning", {
+      field: `${podSpecFieldOf(workload)}.serviceAccountName`,
+      key: name,
+      text: `gets no pods without ServiceAccount ${name}, which is not among the manifests${hint}: it is taken to exist`,
+      fix: "add the ServiceAccount, or correct its name",
+    });
+  });
+};
+
+export const addresses: Rule = ({ workloads, objects, application }) =>
+  workloads.flatMap((workload) => {
+    const found = containersOf(workload)
+      .flatMap((container) => settingsOf(workload, container, objects))
+      .flatMap((setting) =>
+        wrongPortsIn(setting, workload.metadata.namespace ?? "default", application?.providers ?? new Map()).map(
+          (service) =>
+            finding(workload, "wrong-address", "warning", {
+              field: setting.field,
+              key: displayNameOf(service),
+              text: `calls ${displayNameOf(service)} on a port that it lacks (${setting.evidence})`,
+              fix: `use a port of the Service: ${service.spec.ports?.map(({ port }) => port).join(", ")}`,
+            }),
+        ),
+      );
+    return oncePerKey(found);
+  });
+
+function oncePerKey(findings: readonly Finding[]): readonly Finding[] {
+  return [...new Map(findings.map((one) => [one.key, one])).values()];
+}
+
+/** A missing ConfigMap or Secret is taken to exist, but an unused one with nearly its name speaks against that. */
+export const misnamedReferences: Rule = (context) =>
+  context.workloads.flatMap((workload) =>
+    oncePerKey(
+      referencesIn(workload).flatMap(({ kind, name, field }) => {
+        const given = besides(workload, ofKind(context, kind)).map(({ metadata }) => metadata.name);
+        if (context.isDump || given.includes(name)) return [];
+        const isUsed = (other: string) =>
+          besides(workload, context.workloads)
+            .flatMap(referencesIn)
+            .some((one) => one.kind === kind && one.name === other);
+        const meant = given.find((other) => isMistakenFor(name, other) && !isUsed(other));
+        if (meant === undefined) return [];
+        return finding(workload, "misnamed-reference", "warning", {
+          field,
+          key: `${kind} ${name}`,
+          text: `does not start without ${kind} ${name}, which is not among the manifests (did you mean ${meant}?)`,
+          fix: `add the ${kind}, or correct its name`,
+        });
+      }),
+    ),
+  );
+
+/** A binding names the account of a workload, but in a namespace where the manifests have none. */
+export const boundAccounts: Rule = (context) =>
+  ["RoleBinding", "ClusterRoleBinding"]
+    .flatMap((kind) => ofKind<RoleBinding>(context, kind))
+    .flatMap((binding) => {
+      const subjects = (binding.subjects ?? []).filter(
+        ({ kind, name }) => kind === "ServiceAccount" && name !== "default",
+      );
+      return oncePerKey(
+        subjects.flatMap(({ name }) => {
+          const homes = ofKind(context, "ServiceAccount").flatMap(({ metadata }) =>
+            metadata.name === name ? metadata.namespace : [],
+          );
+          const named = subjects.flatMap((one) =>
+            one.name === name ? one.namespace || binding.metadata.namespace : [],
+          );
+          if (context.isDump || homes.length === 0 || homes.some((home) => named.includes(home))) return [];
+          return finding(binding, "misnamed-reference", "warning", {
+            field: "subjects",
+            key: name,
+            text: `grants its role to ServiceAccount ${named[0]}/${name}, but that account is in namespace ${homes[0]}`,
+            fix: `correct the subject, or install with --namespace ${named[0]}`,
+          });
+        }),
+      );
+    });

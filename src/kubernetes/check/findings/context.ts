@@ -1,0 +1,63 @@
+import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { isSidecar } from "../../../../models/machinery/pods.ts";
+import { structOfKind } from "../../../../models/machinery/types/index.ts";
+import { objectNameOf } from "../../cluster/driver/names.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
+import type { Application } from "../application/index.ts";
+import type { Finding, Severity } from "../result.ts";
+
+/** What the rules look at. */
+export interface Context {
+  /** All valid objects, simulated or not. */
+  readonly objects: readonly KubeObject[];
+  /** The simulated objects that have pods. */
+  readonly workloads: readonly KubeObject[];
+  /** Objects that have pods in a real cluster only, such as the custom resources of operators, and refused workloads. */
+  readonly unseen: readonly KubeObject[];
+  /** The hooks that no installation runs, such as those of upgrades. */
+  readonly laterHooks?: readonly KubeObject[];
+  /** Left out: nothing is known about the programs. */
+  readonly application?: Application | undefined;
+  /** Whether the nodes are those of the user. */
+  readonly hasGivenNodes?: boolean;
+  readonly isDump: boolean;
+}
+
+export type Rule = (context: Context) => readonly Finding[];
+
+/** The objects of a built-in kind. A custom resource may have the same kind, as Knative's Service has. */
+export function ofKind<O extends KubeObject>({ objects }: Context, kind: string): readonly O[] {
+  return objects.filter((object) => object.kind === kind && isBuiltIn(object)) as O[];
+}
+
+export function isBuiltIn({ apiVersion, kind }: KubeObject): boolean {
+  return structOfKind(apiVersion, kind) !== undefined;
+}
+
+export function besides(object: KubeObject, others: readonly KubeObject[]): readonly KubeObject[] {
+  return others.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);
+}
+
+/** The containers that keep running, sidecars included, with their fields. */
+export function runningContainersOf(
+  workload: KubeObject,
+): readonly { readonly container: Container; readonly field: string }[] {
+  const { containers = [], initContainers = [] } = podSpecOf(workload) ?? {};
+  const at = podSpecFieldOf(workload);
+  return [
+    ...containers.map((container, i) => ({ container, field: `${at}.containers[${i}]` })),
+    ...initContainers.flatMap((container, i) =>
+      isSidecar(container) ? [{ container, field: `${at}.initContainers[${i}]` }] : [],
+    ),
+  ];
+}
+
+export function finding(
+  object: KubeObject,
+  id: string,
+  severity: Severity,
+  details: Pick<Finding, "text" | "field" | "key" | "fix">,
+): Finding {
+  return { ...objectNameOf(object), id, severity, ...details };
+}

@@ -1,0 +1,67 @@
+import type { EndpointSlice, PodDisruptionBudget, Service } from "../../../../models/machinery/kinds/index.ts";
+import { displayName, displayNameOf } from "../../cluster/driver/names.ts";
+import { Reachability, slicesOf } from "../../cluster/driver/reachability.ts";
+import { servicesWithPods } from "../../cluster/driver/workloads.ts";
+import type { Finding } from "../result.ts";
+import type { Trial } from "../trial.ts";
+import { autoscalers } from "./autoscalers.ts";
+import { addresses, backends, boundAccounts, calledServices, misnamedReferences, serviceAccounts } from "./backends.ts";
+import { blockingBudget, budgets } from "./budgets.ts";
+import type { Context, Rule } from "./context.ts";
+import { earlyHooks, lastingHooks } from "./hooks.ts";
+import { frequentJobs, gracePeriods, memoryLimits } from "./limits.ts";
+import { livenessProbes } from "./liveness.ts";
+import { blockedCalls, egressWithoutDns } from "./network-policies.ts";
+import { loneDatabases } from "./operators.ts";
+import { agentPriorities, hostResolvers, podSecurity, surges } from "./pods.ts";
+import { livenessPorts, probesOfLoopback, probesOfServicePorts, servicePorts, strayPods } from "./ports.ts";
+import { coldStarts } from "./probes.ts";
+import { silentService, versionedSelectors } from "./services.ts";
+
+/** The rules that need only the manifests. A new one is an entry here, and a row in docs/check-input.md. */
+export const RULES: readonly Rule[] = [
+  servicePorts,
+  livenessPorts,
+  backends,
+  calledServices,
+  serviceAccounts,
+  budgets,
+  autoscalers,
+  loneDatabases,
+  memoryLimits,
+  gracePeriods,
+  frequentJobs,
+  egressWithoutDns,
+  earlyHooks,
+  strayPods,
+  probesOfServicePorts,
+  versionedSelectors,
+  addresses,
+  misnamedReferences,
+  boundAccounts,
+  blockedCalls,
+  podSecurity,
+  agentPriorities,
+  hostResolvers,
+  coldStarts,
+  livenessProbes,
+  probesOfLoopback,
+  lastingHooks,
+  surges,
+];
+
+/** What is wrong with manifests without any fault. */
+export function findingsIn(context: Context, steady: Trial): readonly Finding[] {
+  const found = RULES.flatMap((rule) => rule(context));
+  const reach = new Reachability(steady);
+  // A Service whose ports are wrong is not reported twice.
+  const failed = new Set(found.filter(({ severity }) => severity === "failure").map(displayName));
+  const slices = steady.objects<EndpointSlice>("endpointslices");
+  const hasEndpoints = (service: Service) =>
+    slicesOf(service, slices).some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false));
+  const silent = servicesWithPods(steady)
+    .filter((service) => reach.answeredShare(service) === 0)
+    .filter((service) => !failed.has(displayNameOf(service)))
+    .map((service) => silentService(service, hasEndpoints(service), context));
+  return [...silent, ...steady.objects<PodDisruptionBudget>("poddisruptionbudgets").flatMap(blockingBudget), ...found];
+}

@@ -1,0 +1,160 @@
+/** Liveness probes that kill a healthy program: while it starts, while it is busy, or while another server is down. */
+import type { Container, KubeObject, Probe } from "../../../../models/machinery/kinds/index.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
+import { isProxy } from "../application/dependencies.ts";
+import type { Program } from "../application/index.ts";
+import { checksOtherMembers, knownProgramOf } from "../application/known-programs.ts";
+import { containersOf } from "../application/selection.ts";
+import { findSetting, type Setting, settingsOf } from "../application/settings.ts";
+import { allowedStartSeconds, TELLING_DELAY_SECONDS } from "../application/timing.ts";
+import type { Severity } from "../result.ts";
+import { besides, type Context, finding, type Rule, runningContainersOf } from "./context.ts";
+
+interface Probed {
+  readonly workload: KubeObject;
+  readonly container: Container;
+  readonly probe: Probe;
+  readonly settings: readonly Setting[];
+  /** Left out: the container answers no Service, or only helps the one that does. */
+  readonly server: Program | undefined;
+}
+
+type Check = (
+  probed: Probed,
+  context: Context,
+) => { readonly text: string; readonly fix: string; readonly severity?: Severity } | null;
+
+const CHECKS: readonly (readonly [id: string, Check])[] = [
+  ["liveness-needs-others", needsOthers],
+  ["probe-kills-start", killsStart],
+  ["probe-kills-busy-pod", killsBusyPod],
+];
+
+export const livenessProbes: Rule = (context) =>
+  context.workloads.flatMap((workload) =>
+    runningContainersOf(workload).flatMap(({ container, field }) => {
+      const { livenessProbe: probe, name, image } = container;
+      if (probe === undefined) return [];
+      const program = context.application?.programs.get(displayNameOf(workload));
+      const isServer = (program?.services.length ?? 0) > 0 && !/exporter|metrics/.test(`${name} ${image}`);
+      const settings = settingsOf(workload, container, context.objects);
+      const probed = { workload, container, probe, settings, server: isServer ? program : undefined };
+      return CHECKS.flatMap(([id, check]) => {
+        const found = check(probed, context);
+        if (found === null) return [];
+        const { severity = "warning", ...details } = found;
+        return finding(workload, id, severity, { field: `${field}.livenessProbe`, key: name, ...details });
+      });
+    }),
+  );
+
+const DATABASE_VARIABLE =
+  /(^|_)(DATABASE|DATASOURCE|DB|POSTGRES(QL|DB)?|MYSQL|MARIADB|PG)_*(URL|URI|HOST(NAME)?|DSN|CONNECTION(_STRING)?)$/i;
+const DATABASE_URL = /\b(postgres(ql)?|mysql|mariadb|sqlserver)(\+\w+)?:\/\//;
+
+/** The evidence that a server keeps its data in an SQL database. The value of a variable may come from elsewhere. */
+function databaseOf({ container, settings, server }: Probed): string | undefined {
+  if (server === undefined || knownProgramOf(container).keepsData || isProxy(container)) return undefined;
+  const variables = [...((container.env ?? []) as readonly { readonly name: string }[]), ...settings];
+  const variable = variables.find(
+    ({ name }) => DATABASE_VARIABLE.test(name) && !settings.some((one) => one.name === name && one.text === ""),
+  );
+  return variable === undefined ? findSetting(settings, DATABASE_URL)?.evidence : `env ${variable.name}`;
+}
+
+/** Spring Boot's overall health includes its databases and queues. */
+const OVERALL_HEALTH = /\/actuator\/health\/?$/;
+const READINESS_PATH = /read(yz?|iness)\/?$/;
+const SHALLOW_PATH = /live|ping|healthz|version/;
+
+function needsOthers(probed: Probed): ReturnType<Check> {
+  const { workload, container, probe } = probed;
+  const path = probe.httpGet?.path ?? "";
+  const fix = "let the liveness probe check only the process itself";
+  if (OVERALL_HEALTH.test(path) || (desiredPodCount(workload) > 1 && checksOtherMembers(container, probe)))
+    return {
+      text: `is restarted while other servers are down: the liveness probe of container ${container.name} also depends on them`,
+      fix,
+    };
+  const database = databaseOf(probed);
+  const isShared = path === container.readinessProbe?.httpGet?.path && !SHALLOW_PATH.test(path);
+  if (database === undefined || !(isShared || READINESS_PATH.test(path))) return null;
+  return {
+    text: `may be restarted while its database (${database}) is down: its liveness probe asks the readiness check ${path}`,
+    fix,
+    // Many programs have only one check, which asks nobody else.
+    severity: READINESS_PATH.test(path) ? "warning" : "note",
+  };
+}
+
+/** A default probe with a delay of a minute allows this much: its authors have thought of slow starts. */
+const MIGRATION_SECONDS = 80;
+const MIGRATES =
+  /^(-\w*c)?=.*\b(migrate|db upgrade|alembic upgrade)\b|^(?![^=]*(skip|disable|no[-_]))[^=]*migrat[^=]*=(true|1)$/is;
+const MIGRATION_TASK =
+  /migrat|schema|alembic|flyway|liquibase|(init|upgrade|setup)[-_ ]?db|db[-_ :]?(init|upgrade|setup)/i;
+
+function killsStart(probed: Probed, context: Context): ReturnType<Check> {
+  const { workload, container, probe, settings, server } = probed;
+  if (container.startupProbe !== undefined) return null;
+  const fix = "allow several minutes with a startupProbe";
+  const [expected, allowed] = [container.readinessProbe?.initialDelaySeconds ?? 0, allowedStartSeconds(container)];
+  const limit = `its liveness probe can kill it after ${allowed} s`;
+  if (expected >= Math.max(TELLING_DELAY_SECONDS, 2 * allowed))
+    return { text: `may never start: its readiness probe expects a start of ${expected} s, but ${limit}`, fix };
+  // The model of the program has its own findings for these.
+  if (server === undefined || server.start?.isStated || (server.start?.value.usualSeconds ?? -1) >= allowed)
+    return null;
+  if (allowed >= MIGRATION_SECONDS || probe.exec !== undefined) return null;
+  const evidence =
+    findSetting(
+      settings.filter(({ kind }) => kind !== "file"),
+      MIGRATES,
+    )?.evidence ?? (isMigratedByOthers(workload, context) ? undefined : databaseOf(probed));
+  if (evidence === undefined) return null;
+  return { text: `never starts if it is slow to reach or migrate its database (${evidence}): ${limit}`, fix };
+}
+
+function isMigratedByOthers(workload: KubeObject, { workloads, laterHooks = [] }: Context): boolean {
+  const jobs = besides(workload, [...workloads, ...laterHooks]).filter(({ kind }) => kind === "Job");
+  const tasks = [...(podSpecOf(workload)?.initContainers ?? []), ...jobs.flatMap(containersOf)];
+  return [
+    ...jobs.map(({ metadata }) => metadata.name),
+    ...tasks.map(({ name, command = [], args = [] }) => [name, ...command, ...args].join(" ")),
+  ].some((text) => MIGRATION_TASK.test(text));
+}
+
+/** These load a runtime, which can take a second by itself. */
+const SLOW_COMMAND =
+  /(?:^|-c\s+|&&\s*|exec\s+)(?:\S*\/)?(node|npm|java|celery|airflow|rails|bundle|mongosh|nodetool|cqlsh|rabbitmqctl|rabbitmq-diagnostics)\s/;
+/** Servers with one event loop or few workers, in which a probe waits behind requests. */
+const QUEUES_PROBES =
+  /\b(gunicorn|uvicorn|uwsgi|puma)|^(NODE_(ENV|OPTIONS)|RAILS_ENV|DJANGO_SETTINGS_MODULE|WEB_CONCURRENCY)=/i;
+const BUSY_SECONDS = 30;
+
+function killsBusyPod(probed: Probed): ReturnType<Check> {
+  const why = (probed.probe.timeoutSeconds ?? 1) > 1 ? null : whyOneSecondIsShort(probed);
+  if (why === null) return null;
+  return {
+    text: `may be restarted under load: the liveness probe of container ${probed.container.name} times out after 1 s, and ${why}`,
+    fix: "raise timeoutSeconds and failureThreshold of the liveness probe",
+  };
+}
+
+function whyOneSecondIsShort({ container: { readinessProbe }, probe, settings, server }: Probed): string | null {
+  const { failureThreshold = 3, periodSeconds = 10, exec, httpGet } = probe;
+  const [, command] = SLOW_COMMAND.exec(exec?.command?.join(" ") ?? "") ?? [];
+  if (command !== undefined) return `it has to start ${command}`;
+  if (server === undefined) return null;
+  if (failureThreshold === 1) return "one failure is enough";
+  if (httpGet === undefined || failureThreshold * periodSeconds > BUSY_SECONDS) return null;
+  const patience = readinessProbe?.timeoutSeconds ?? 1;
+  if (patience >= 5 && readinessProbe?.httpGet?.path === httpGet.path)
+    return `the readiness probe allows ${patience} s for the same check`;
+  const runtime = findSetting(
+    settings.filter(({ kind }) => kind !== "file"),
+    QUEUES_PROBES,
+  );
+  return runtime === undefined ? null : `such a server (${runtime.evidence}) lets it wait behind requests`;
+}

@@ -1,0 +1,160 @@
+import type { KubeObject, LabelSelector, ServicePort } from "../../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
+import { isForMetrics } from "../application/selection.ts";
+import type { Finding } from "../result.ts";
+import { besides, type Context, finding, isBuiltIn, type Rule } from "./context.ts";
+import { declaredPortsOf } from "./ports.ts";
+
+interface Peer {
+  readonly podSelector?: LabelSelector;
+  readonly namespaceSelector?: LabelSelector;
+  readonly ipBlock?: unknown;
+}
+
+interface TrafficRule {
+  readonly from?: readonly Peer[];
+  readonly to?: readonly Peer[];
+  readonly ports?: readonly {
+    readonly port?: number | string;
+    readonly endPort?: number;
+    readonly protocol?: string;
+  }[];
+}
+
+type Direction = "ingress" | "egress";
+
+interface NetworkPolicy extends KubeObject {
+  readonly spec?: {
+    readonly podSelector?: LabelSelector;
+    readonly policyTypes?: readonly string[];
+    readonly ingress?: readonly TrafficRule[];
+    readonly egress?: readonly TrafficRule[];
+  };
+}
+
+/** The policies that isolate the pods of a workload. None if a policy of Cilium or Calico may allow more. */
+function policiesOf(workload: KubeObject, direction: Direction, context: Context): readonly NetworkPolicy[] {
+  const all = context.objects.filter(({ kind }) => kind.endsWith("NetworkPolicy"));
+  if (!all.every(isBuiltIn) || podSpecOf(workload)?.hostNetwork === true) return [];
+  return (besides(workload, all) as readonly NetworkPolicy[]).filter(
+    ({ spec: { podSelector = {}, policyTypes = [], egress = [] } = {} }) =>
+      (policyTypes.length === 0
+        ? direction === "ingress" || egress.length > 0
+        : policyTypes.some((type) => type.toLowerCase() === direction)) &&
+      matchesLabels(selectorOf(podSelector), podMetadataOf(workload).labels),
+  );
+}
+
+/** OpenShift's DNS pods listen on the second one. */
+const DNS_PORTS = [53, 5353];
+
+/** Policies add up, so one rule of any policy that selects a pod is enough. A pod without any rule is meant to call nobody. */
+export const egressWithoutDns: Rule = (context) => {
+  const found = new Map<KubeObject, Finding>();
+  for (const workload of context.workloads) {
+    const policies = policiesOf(workload, "egress", context).filter(({ spec }) => (spec?.egress ?? []).length > 0);
+    const [policy] = policies;
+    if (policy === undefined || found.has(policy) || policies.some(({ spec }) => spec?.egress?.some(mayAllowDns)))
+      continue;
+    const text = `lets ${displayNameOf(workload)} resolve no name: no rule of its egress reaches the cluster's DNS`;
+    found.set(
+      policy,
+      finding(policy, "egress-without-dns", "warning", {
+        field: "spec.egress",
+        text,
+        fix: "allow port 53 over UDP and TCP to kube-system",
+      }),
+    );
+  }
+  return [...found.values()];
+};
+
+function mayAllowDns({ to = [], ports = [] }: TrafficRule): boolean {
+  const hasPort = ports.some(
+    ({ port, endPort }) => typeof port !== "number" || DNS_PORTS.some((dns) => port <= dns && dns <= (endPort ?? port)),
+  );
+  // A peer with only a pod selector is in the policy's own namespace.
+  const leavesNamespace = to.some(({ namespaceSelector, ipBlock }) => (namespaceSelector ?? ipBlock) !== undefined);
+  return hasPort || (ports.length === 0 && (to.length === 0 || leavesNamespace));
+}
+
+/** Requests to the pods behind a Service. */
+interface Call {
+  /** Null: anybody. */
+  readonly client: KubeObject | null;
+  readonly server: KubeObject;
+  /** One open port is enough. */
+  readonly ports: readonly ServicePort[];
+}
+
+/** A Service whose ports are closed to everybody, and a program that may not call a Service that it needs. */
+export const blockedCalls: Rule = (context) => {
+  if (context.application === undefined) return [];
+  const { programs, providers } = context.application;
+  const blocked = (client: KubeObject | null, keys: readonly string[], direction: Direction) => {
+    const blockers = keys
+      .flatMap((key) => providers.get(key) ?? [])
+      .flatMap(({ service, workloads }) =>
+        workloads.map((server) => blockerOf({ client, server, ports: service.spec.ports ?? [] }, direction, context)),
+      );
+    if (blockers.length === 0 || blockers.includes(undefined)) return [];
+    const who = client === null ? "every client" : displayNameOf(client);
+    return [
+      finding(blockers[0]!, "policy-blocks-service", "warning", {
+        field: `spec.${direction}`,
+        key: `${who} ${keys[0]} ${direction}`,
+        text: `keeps ${who} from Service ${keys[0]}: no ${direction} rule among the manifests allows it`,
+        fix: "allow the client on the port of the pods (targetPort), not on that of the Service",
+      }),
+    ];
+  };
+  const closed = new Map(
+    [...providers]
+      .filter(([, { service }]) => service.spec.clusterIP !== "None" && !isForMetrics(service))
+      .map(([key]) => [key, blocked(null, [key], "ingress")]),
+  );
+  const ofClients = [...programs.values()].flatMap(({ object, needs }) =>
+    needs
+      .filter(({ value }) => !closed.get(value[0]!)?.length)
+      .flatMap(({ value }) => [...blocked(object, value, "ingress"), ...blocked(object, value, "egress")]),
+  );
+  return [...closed.values(), ofClients].flat();
+};
+
+/** The policy to change, if no rule allows a call. */
+function blockerOf({ client, server, ports }: Call, direction: Direction, context: Context): NetworkPolicy | undefined {
+  const [own, other] = direction === "ingress" ? [server, client] : [client!, server];
+  const policies = policiesOf(own, direction, context);
+  const rulesOf = ({ spec }: NetworkPolicy) => spec?.[direction] ?? [];
+  const isAllowed = policies.flatMap(rulesOf).some((rule) => {
+    const peers = rule.from ?? rule.to ?? [];
+    const hasPeer = other === null || peers.length === 0 || peers.some((peer) => mayMatch(peer, own, other));
+    return hasPeer && (ports.length === 0 || ports.some((port) => opens(rule, port, server)));
+  });
+  return isAllowed ? undefined : (policies.find((policy) => rulesOf(policy).length > 0) ?? policies[0]);
+}
+
+/** The addresses of pods and the labels of namespaces depend on the cluster, so they are taken to match. */
+function mayMatch({ podSelector = {}, namespaceSelector, ipBlock }: Peer, own: KubeObject, other: KubeObject): boolean {
+  if (ipBlock !== undefined || podSpecOf(other)?.hostNetwork === true) return true;
+  return (
+    (namespaceSelector !== undefined || own.metadata.namespace === other.metadata.namespace) &&
+    matchesLabels(selectorOf(podSelector), podMetadataOf(other).labels)
+  );
+}
+
+/** A policy sees a connection after the proxy has replaced the Service's port by that of the pod. */
+function opens({ ports = [] }: TrafficRule, served: ServicePort, server: KubeObject): boolean {
+  const numberOf = (port: number | string) =>
+    typeof port === "number" ? port : declaredPortsOf(server).find(({ name }) => name === port)?.containerPort;
+  const target = numberOf(served.targetPort || served.port);
+  if (ports.length === 0 || target === undefined) return true;
+  return ports.some(
+    ({ port, endPort = 0, protocol = "TCP" }) =>
+      protocol === (served.protocol ?? "TCP") &&
+      (port === undefined || numberOf(port) === target || (Number(port) <= target && target <= endPort)),
+  );
+}

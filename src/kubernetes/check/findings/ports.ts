@@ -1,0 +1,268 @@
+import type { Container, KubeObject, Probe, Service, ServicePort } from "../../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
+import { backendService, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
+import { hooksOf } from "../../cluster/manifests/hooks.ts";
+import { podMetadataOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
+import { isForMetrics, selects } from "../application/selection.ts";
+import { settingsOf } from "../application/settings.ts";
+import type { Finding } from "../result.ts";
+import { besides, type Context, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
+import { selectedBy } from "./services.ts";
+
+/** A program may listen on a port that it does not declare. So a number that does not fit is a warning, and a name a failure. */
+
+const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
+
+function portOfProbe(probe: Probe | undefined): { readonly port: string | number; readonly handler: string } | null {
+  const handler = (["httpGet", "tcpSocket", "grpc"] as const).find((name) => probe?.[name] !== undefined);
+  return handler === undefined ? null : { port: probe![handler]!.port, handler };
+}
+
+/** The probes whose port is a name that their container lacks (kubernetes pkg/probe/util.go, ResolveContainerPort). */
+function unresolvedProbesOf(workload: KubeObject) {
+  return runningContainersOf(workload).flatMap(({ container, field }) =>
+    PROBES.flatMap((probe) => {
+      const { port, handler } = portOfProbe(container[probe]) ?? {};
+      if (typeof port !== "string" || container.ports?.some(({ name }) => name === port)) return [];
+      const text = `the ${probe} of container ${container.name} names the port ${port}, ${butItHas([container])}`;
+      return [{ probe, container, text, field: `${field}.${probe}.${handler}.port` }];
+    }),
+  );
+}
+
+/** The kubelet discards the result of a probe that it cannot run, so such a pod never gets ready. Null: there is none. */
+export function probeThatNeverPasses(workload: KubeObject): { readonly reason: string; readonly field: string } | null {
+  const found = unresolvedProbesOf(workload).find(({ probe }) => probe !== "livenessProbe");
+  return found === undefined ? null : { reason: `never ready: ${found.text}`, field: found.field };
+}
+
+export const livenessPorts: Rule = ({ workloads }) =>
+  workloads.flatMap((workload) =>
+    unresolvedProbesOf(workload)
+      .filter(({ probe }) => probe === "livenessProbe")
+      .map(({ container, text, field }) =>
+        finding(workload, "unknown-port", "failure", {
+          field,
+          key: container.name,
+          text: `is never restarted when it hangs: ${text}`,
+          fix: "name a port of the container",
+        }),
+      ),
+  );
+
+/** The kubelet sends probes from the network of its node. */
+export const probesOfLoopback: Rule = ({ workloads }) =>
+  workloads
+    .filter((workload) => podSpecOf(workload)?.hostNetwork !== true && !getsSidecar(workload))
+    .flatMap((workload) =>
+      runningContainersOf(workload).flatMap(({ container, field }) =>
+        PROBES.flatMap((probe) => {
+          const { host = "" } = (container[probe]?.httpGet ?? container[probe]?.tcpSocket ?? {}) as {
+            readonly host?: string;
+          };
+          if (!["localhost", "127.0.0.1", "::1"].includes(host) || container.ports?.some(({ hostPort }) => hostPort))
+            return [];
+          return finding(workload, "wrong-address", "warning", {
+            field: `${field}.${probe}`,
+            key: container.name,
+            text: `never passes its ${probe}: the host ${host} is the node, not the pod`,
+            fix: "remove the host from the probe",
+          });
+        }).slice(0, 1),
+      ),
+    );
+
+function butItHas(containers: readonly Container[]): string {
+  const ports = containers.flatMap(({ ports = [] }) =>
+    ports.map(({ name, containerPort, protocol = "TCP" }) => {
+      const number = protocol === "TCP" ? containerPort : `${containerPort}/${protocol}`;
+      return name ? `${name} (${number})` : String(number);
+    }),
+  );
+  return ports.length === 0 ? "but it declares no port" : `but it has only ${ports.join(", ")}`;
+}
+
+function containersOf(workload: KubeObject): readonly Container[] {
+  return runningContainersOf(workload).map(({ container }) => container);
+}
+
+export const servicePorts: Rule = (context) =>
+  ofKind<Service>(context, "Service").flatMap((service) => {
+    const selected = service.spec.type === "ExternalName" ? [] : selectedBy(service, context);
+    if (selected.length === 0 || selected.some(getsSidecar)) return [];
+    return (service.spec.ports ?? []).flatMap((port, i) => {
+      const target = port.targetPort || port.port;
+      const at = {
+        field: `spec.ports[${i}].${port.targetPort ? "targetPort" : "port"}`,
+        key: port.name ?? String(port.port),
+      };
+      return typeof target === "string"
+        ? unknownName(service, port, selected, at)
+        : unknownNumber(service, target, selected, at, context);
+    });
+  });
+
+/** A probe goes to the pod itself, so the port of its Service is the wrong one. */
+export const probesOfServicePorts: Rule = (context) =>
+  context.workloads
+    .filter((workload) => SERVING_KINDS.includes(workload.kind) && !getsSidecar(workload))
+    .flatMap((workload) => {
+      const ports = ofKind<Service>(context, "Service").flatMap((one) =>
+        selects(one, workload) ? (one.spec.ports ?? []) : [],
+      );
+      return runningContainersOf(workload).flatMap(({ container, field }) =>
+        PROBES.flatMap((probe) => {
+          const { port, handler } = portOfProbe(container[probe]) ?? {};
+          const mapped = ports.find((one) => one.port === port);
+          if (
+            mapped === undefined ||
+            ports.some((one) => (one.targetPort || one.port) === port) ||
+            hasPort(workload, mapped.port, context)
+          )
+            return [];
+          return finding(workload, "undeclared-port", "warning", {
+            field: `${field}.${probe}.${handler}.port`,
+            key: container.name,
+            text: `may never pass its ${probe}: ${port} is the port of its Service, ${butItHas([container])}`,
+            fix: `probe port ${mapped.targetPort}`,
+          });
+        }).slice(0, 1),
+      );
+    });
+
+/** Pods that a Service selects by accident, and that {@link servicePorts} misses: those of Jobs, and those behind named ports. */
+export const strayPods: Rule = (context) =>
+  ofKind<Service>(context, "Service").flatMap((service) => {
+    const { clusterIP, type, ports = [], selector = {} } = service.spec;
+    const selected = selectedBy(service, context);
+    if (clusterIP === "None" || type === "ExternalName" || isForMetrics(service) || selected.length === 0) return [];
+    const targets = ports.map(({ port, targetPort }) => targetPort || port);
+    const serves = (workload: KubeObject) =>
+      targets.some((target) =>
+        typeof target === "number"
+          ? mayListen(workload, target, context)
+          : declaredPortsOf(workload).some(({ name }) => name === target),
+      );
+    const isNamed = targets.every((target) => typeof target === "string");
+    const tasks = besides(service, [...context.workloads, ...(context.laterHooks ?? [])]).filter(
+      (one) => runsBesideService(one) && matchesLabels(selectorOfLabels(selector), podMetadataOf(one).labels),
+    );
+    const others = isNamed && selected.some(serves) ? selected.filter((one) => !getsSidecar(one) && !serves(one)) : [];
+    const isRouted = context.objects
+      .filter(hasBackends)
+      .some((entry) => backendsOf(entry).some((one) => backendService(entry, one, [service])));
+    return [...others, ...tasks.filter((task) => declaredPortsOf(task).length === 0)].map((workload) =>
+      finding(service, "selects-other-pods", isNamed && !isRouted && tasks.includes(workload) ? "note" : "warning", {
+        field: "spec.selector",
+        key: displayNameOf(workload),
+        text: isNamed
+          ? `also selects the pods of ${displayNameOf(workload)}, which lack its ports: kube-proxy skips them, but kubectl port-forward and some ingress controllers fail`
+          : `also sends requests to the pods of ${displayNameOf(workload)} while they run, but they declare no port`,
+        fix: "add a label to the selector that only the serving pods have",
+      }),
+    );
+  });
+
+/** A hook of the installation or the deletion runs while nobody uses the Service. */
+function runsBesideService(object: KubeObject): boolean {
+  const hooks = hooksOf(object);
+  return (
+    ["Job", "CronJob"].includes(object.kind) &&
+    (hooks.length === 0 || hooks.some((event) => /upgrade|rollback|Sync/.test(event)))
+  );
+}
+
+export function declaredPortsOf(workload: KubeObject): NonNullable<Container["ports"]> {
+  return containersOf(workload).flatMap(({ ports = [] }) => ports);
+}
+
+/** A webhook adds containers and ports to such pods. */
+function getsSidecar(workload: KubeObject): boolean {
+  const { labels, annotations } = podMetadataOf(workload);
+  return Object.entries<string>({ ...labels, ...annotations }).some(
+    ([key, value]) =>
+      /\/(agent-)?inject$|^inject\.|^dapr\.io\/enabled$/.test(key) && !["false", "disabled"].includes(value),
+  );
+}
+
+type Place = Pick<Finding, "field" | "key">;
+
+/** Pods without the name are no endpoints of that port, which only matters if no pod has it (endpointslice FindPort). */
+function unknownName(
+  service: Service,
+  port: ServicePort,
+  selected: readonly KubeObject[],
+  at: Place,
+): readonly Finding[] {
+  const declared = selected.flatMap(declaredPortsOf);
+  if (declared.some(({ name, protocol = "TCP" }) => name === port.targetPort && protocol === (port.protocol ?? "TCP")))
+    return [];
+  const [workload] = selected as [KubeObject];
+  // Clients of a headless Service connect to the addresses of its pods, on any port.
+  const severity = service.spec.clusterIP === "None" ? "note" : "failure";
+  return [
+    finding(service, "unknown-port", severity, {
+      ...at,
+      text: `sends port ${port.port} to the port named ${port.targetPort} of ${displayNameOf(workload)}, ${butItHas(containersOf(workload))}`,
+      fix: "set targetPort to a port of the pods, or remove this port",
+    }),
+  ];
+}
+
+/** controller-runtime serves webhooks there without any setting. */
+const WEBHOOK_PORT = 9443;
+
+function unknownNumber(
+  service: Service,
+  target: number,
+  selected: readonly KubeObject[],
+  at: Place,
+  context: Context,
+): readonly Finding[] {
+  if (service.spec.clusterIP === "None") return [];
+  const others = selected.filter((workload) => !mayListen(workload, target, context));
+  if (others.length < selected.length)
+    return others.map((workload) =>
+      finding(service, "selects-other-pods", "warning", {
+        field: "spec.selector",
+        key: `${at.key} ${workload.metadata.name}`,
+        text: `also sends requests for port ${target} to ${displayNameOf(workload)}, ${butItHas(containersOf(workload))}`,
+        fix: "add a label to the selector that only the serving pods have",
+      }),
+    );
+  // Without any declared port, nothing says where the program listens.
+  const declaring = selected.find((workload) => containersOf(workload).some(({ ports = [] }) => ports.length > 0));
+  if (declaring === undefined) return [];
+  const isUsual = target === WEBHOOK_PORT && service.metadata.name.includes("webhook");
+  // Many charts list a port for metrics that are turned off.
+  const isScraped = isForMetrics({ ...service, spec: { ports: [{ name: at.key!, port: target }] } });
+  return [
+    finding(service, "undeclared-port", isUsual || isScraped ? "note" : "warning", {
+      ...at,
+      text: `sends requests to port ${target} of ${displayNameOf(declaring)}, ${butItHas(containersOf(declaring))}`,
+      fix: `set targetPort to a port of the pods, or declare port ${target}`,
+    }),
+  ];
+}
+
+function mayListen(workload: KubeObject, port: number, context: Context): boolean {
+  const isProbed = containersOf(workload).some((container) =>
+    PROBES.some((probe) => portOfProbe(container[probe])?.port === port),
+  );
+  return isProbed || hasPort(workload, port, context);
+}
+
+/** Whether a workload declares a port, or is configured with it: `--listen=:8080`, `PORT=8080`, `listen 80;`. */
+function hasPort(workload: KubeObject, port: number, { objects }: Context): boolean {
+  // After the name of another host, it is the port of a server that the program calls.
+  const pattern = new RegExp(
+    `(?:(?<![\\w.:)}-])|(?<=(?:^|[^\\w.)}-]|0\\.0\\.0\\.0|localhost|IP\\)):))${port}(?![\\w.])`,
+  );
+  return containersOf(workload).some(
+    (container) =>
+      container.ports?.some(({ containerPort }) => containerPort === port) ||
+      settingsOf(workload, container, objects).some(({ text }) => pattern.test(text)),
+  );
+}

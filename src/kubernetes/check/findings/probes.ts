@@ -1,0 +1,47 @@
+/** Probes that depend on other pods. The simulated ones only ask whether a program has started. */
+import type { Service, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
+import { desiredPodCount } from "../../cluster/manifests/index.ts";
+import { checksOtherMembers } from "../application/known-programs.ts";
+import { findSetting, settingsOf } from "../application/settings.ts";
+import { besides, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
+
+/** After all members have stopped, each is ready only with the others. So those must start, and have names, before it is. */
+export const coldStarts: Rule = (context) =>
+  ofKind<StatefulSet>(context, "StatefulSet").flatMap((set) => {
+    const waits = runningContainersOf(set).some(
+      ({ container }) =>
+        [container.readinessProbe, container.startupProbe].some((probe) => checksOtherMembers(container, probe)) &&
+        findSetting(settingsOf(set, container, context.objects), /force_boot(?!=(no|false))/i) === undefined,
+    );
+    if (!waits || desiredPodCount(set) < 2) return [];
+    const deadlock = (field: string, why: string, fix: string) =>
+      finding(set, "members-wait-for-each-other", "warning", {
+        field,
+        key: field,
+        text: `may not recover after all its pods have stopped: its probe needs other members, and ${why}`,
+        fix,
+      });
+    const peers = (besides(set, ofKind(context, "Service")) as readonly Service[]).find(
+      ({ metadata }) => metadata.name === set.spec.serviceName,
+    );
+    return [
+      ...(set.spec.podManagementPolicy === "Parallel"
+        ? []
+        : [
+            deadlock(
+              "spec.podManagementPolicy",
+              "OrderedReady starts none before the first is ready",
+              "set podManagementPolicy: Parallel",
+            ),
+          ]),
+      ...(peers === undefined || peers.spec.publishNotReadyAddresses === true
+        ? []
+        : [
+            deadlock(
+              "spec.serviceName",
+              "they have no DNS names before they are ready",
+              `set publishNotReadyAddresses: true in Service ${peers.metadata.name}`,
+            ),
+          ]),
+    ];
+  });

@@ -1,0 +1,146 @@
+import type { Deployment, KubeObject, Service, StringMap } from "../../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
+import { APP_VERSION } from "../../../../models/machinery/well-known.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
+import { desiredPodCount } from "../../cluster/manifests/index.ts";
+import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
+import { nearestName } from "../../../engine/narration/nearest.ts";
+import { isForMetrics, selects } from "../application/selection.ts";
+import { roleRulesIn, rulesAllowing } from "../references.ts";
+import type { Finding } from "../result.ts";
+import { besides, type Context, finding, ofKind, type Rule } from "./context.ts";
+
+/** The workloads that have pods all the time, and to which a Service sends requests. */
+export function selectedBy(service: Service, { workloads }: Context): readonly KubeObject[] {
+  return workloads.filter((workload) => SERVING_KINDS.includes(workload.kind) && selects(service, workload));
+}
+
+const FIELD = "spec.selector";
+
+/** Says why a Service answers nothing without any fault. It is a note if its pods are beyond the simulation. */
+export function silentService(service: Service, hasEndpoints: boolean, context: Context): Finding {
+  const selector = service.spec.selector ?? {};
+  const labels = Object.entries(selector)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(", ");
+  const silent = `answers nothing: no ready pod has ${labels}`;
+  const unmeasured = (why: string) =>
+    finding(service, "not-measured", "note", { field: FIELD, text: `has no figures: ${why}` });
+  if (hasEndpoints) return unmeasured("it has ready pods, but the simulated requests do not reach them");
+  const selected = selectedBy(service, context);
+  if (selected.length > 0) {
+    const idle = selected.find((workload) => desiredPodCount(workload) === 0);
+    if (idle === undefined) return finding(service, "no-pods-behind", "warning", { field: FIELD, text: silent });
+    if (isScaledByKeda(idle, context)) return unmeasured(`KEDA scales ${displayNameOf(idle)} up from no pods`);
+    const text = `answers nothing: ${displayNameOf(idle)} has no replicas`;
+    return finding(service, "no-pods-behind", "warning", {
+      field: FIELD,
+      text,
+      fix: "give it a replica, or remove the Service",
+    });
+  }
+  const neighbours = besides(service, context.workloads);
+  const task = neighbours.find((one) => matchesLabels(selectorOfLabels(selector), podMetadataOf(one).labels));
+  if (task !== undefined) return unmeasured(`${displayNameOf(task)} has pods only for a while`);
+  const services = ofKind<Service>(context, "Service");
+  for (const workload of neighbours) {
+    const typo = typoIn(selector, podMetadataOf(workload).labels ?? {});
+    if (typo === null) continue;
+    // Names that differ in one letter may be meant: a workload that has a Service of its own is no evidence.
+    const isServed = services.some((other) => selectedBy(other, context).includes(workload));
+    if (isServed && besides(service, context.unseen).length > 0) continue;
+    return finding(service, "no-pods-behind", isServed ? "warning" : "failure", {
+      field: `${FIELD}[${typo.key}]`,
+      text: `${silent}, but ${displayNameOf(workload)} has ${typo.meant}`,
+      fix: `select ${typo.meant}`,
+    });
+  }
+  const candidates = besides(service, context.unseen);
+  const unseen = candidates.find(({ metadata }) => service.metadata.name.includes(metadata.name)) ?? candidates[0];
+  if (unseen !== undefined)
+    return unmeasured(`its pods may be those of ${displayNameOf(unseen)}, which is not simulated`);
+  if (neighbours.length === 0)
+    return unmeasured(`no pod of namespace ${service.metadata.namespace} is among the manifests`);
+  if (
+    service.metadata.namespace === "kube-system" &&
+    Object.values(selector).every((value) => OF_THE_CLUSTER.test(value))
+  )
+    return unmeasured("its pods are taken to be a part of the cluster");
+  if (isForOperatedPods(selector, context)) return unmeasured("an operator is taken to create its pods");
+  const labelled = neighbours.find(
+    (workload) =>
+      SERVING_KINDS.includes(workload.kind) && lacksOnlyKeys(selector, podMetadataOf(workload).labels ?? {}),
+  );
+  if (labelled !== undefined && rulesAllowing(context.objects, ["patch", "update"], ["pods"]).length > 0)
+    return unmeasured(`the pods of ${displayNameOf(labelled)} are taken to get their other labels as they run`);
+  return finding(service, "no-pods-behind", "warning", {
+    field: FIELD,
+    text: silent,
+    fix: "select the labels of a pod template, or remove the Service",
+  });
+}
+
+/** The one label of a selector that nearly matches, if all others do. */
+function typoIn(selector: StringMap, labels: StringMap): { readonly key: string; readonly meant: string } | null {
+  const [key, ...others] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
+  if (key === undefined || others.length > 0) return null;
+  const isNear = (one: string, other: string) =>
+    Math.abs(one.length - other.length) <= 1 && nearestName(one, [other]) !== null;
+  const meant = Object.entries(labels).find(([name, value]) =>
+    name === key ? isNear(selector[key]!, value) : value === selector[key] && !(name in selector) && isNear(key, name),
+  );
+  return meant === undefined ? null : { key, meant: meant.join("=") };
+}
+
+/** Whether pods match a selector once they have further labels or another role, as a primary gets `role: master`. */
+function lacksOnlyKeys(selector: StringMap, labels: StringMap): boolean {
+  const present = Object.keys(selector).filter((key) => key in labels && !/role$/.test(key));
+  return present.length > 0 && present.every((key) => labels[key] === selector[key]);
+}
+
+/** The labels of the pods that a cluster brings along. */
+const OF_THE_CLUSTER = /^(kube-(dns|proxy|apiserver|scheduler|controller-manager)|coredns|etcd)$/;
+
+/** Whether a role may create pods, and a label that no template has is in the domain of one of the roles' API groups. */
+function isForOperatedPods(selector: StringMap, { objects, workloads }: Context): boolean {
+  const groups = roleRulesIn(objects).flatMap(({ apiGroups = [] }) => apiGroups);
+  const isOperators = (key: string) =>
+    groups.some((group) => group.includes(".") && `.${key}`.includes(`.${group}/`)) &&
+    workloads.every((workload) => podMetadataOf(workload).labels?.[key] === undefined);
+  return (
+    Object.keys(selector).some(isOperators) &&
+    rulesAllowing(objects, ["create"], ["pods", "deployments", "statefulsets", "daemonsets"]).length > 0
+  );
+}
+
+function isScaledByKeda(workload: KubeObject, { objects }: Context): boolean {
+  return besides(workload, objects).some((object) => {
+    const { spec } = object as { readonly spec?: { readonly scaleTargetRef?: { readonly name?: unknown } } };
+    return object.kind.endsWith("ScaledObject") && spec?.scaleTargetRef?.name === workload.metadata.name;
+  });
+}
+
+const VERSION_LABELS: readonly string[] = ["helm.sh/chart", "chart", APP_VERSION];
+
+/** A selector that changes with each release. */
+export const versionedSelectors: Rule = (context) => {
+  const found = (object: KubeObject, selector: StringMap | undefined, effect: string) => {
+    const label = VERSION_LABELS.find((key) => /\d\.\d/.test(selector?.[key] ?? ""));
+    if (label === undefined) return [];
+    return finding(object, "version-in-selector", "warning", {
+      field: FIELD,
+      text: `selects pods by the version in ${label}: when that changes, ${effect}`,
+      fix: "select only labels that stay the same in all releases",
+    });
+  };
+  const ofWorkload = (one: KubeObject) =>
+    found(one, (one as Deployment).spec.selector?.matchLabels, "the API refuses the update");
+  return [
+    ...ofKind<Service>(context, "Service")
+      // A workload with such a selector has its own finding, which comes first in an upgrade.
+      .filter((one) => !isForMetrics(one) && selectedBy(one, context).flatMap(ofWorkload).length === 0)
+      .flatMap((one) => found(one, one.spec.selector, "it drops all old pods before a new one is ready")),
+    ...context.workloads.flatMap(ofWorkload),
+  ];
+};

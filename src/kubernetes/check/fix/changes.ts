@@ -1,0 +1,251 @@
+import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
+import type { Deployment, Json, KubeObject, Probe, Toleration } from "../../../../models/machinery/kinds/index.ts";
+import {
+  HOSTNAME_LABEL,
+  NOT_READY_TAINT,
+  POD_TEMPLATE_HASH_LABEL,
+  UNREACHABLE_TAINT,
+  ZONE_LABEL,
+} from "../../../../models/machinery/well-known.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { includesIncident, PLANNED } from "../expectations.ts";
+import { isStandIn } from "../input/rollouts.ts";
+import { SILENT_NODES } from "../phases.ts";
+import type { Shortfall } from "./needs.ts";
+import { type FixTarget, selectorOfPods, servingContainers, singleNodeClaimOf } from "./unit.ts";
+
+/** A change to one object: a strategic merge patch, or a new object. */
+export interface ManifestChange {
+  readonly kind: "replicas" | "spread" | "budget" | "strategy" | "readiness" | "preStop" | "toleration" | "deadline";
+  /** Its effect, in a few words. */
+  readonly text: string;
+  /** A warning for the author of the manifests, or empty. */
+  readonly caution: string;
+  /** With apiVersion, kind, name and namespace of the object. */
+  readonly patch: KubeObject;
+  readonly isNew: boolean;
+}
+
+const DRAINS: readonly string[] = ["node-drained", "nodes-upgraded"];
+const NODES: readonly string[] = [...SILENT_NODES, ...DRAINS, "node-restarted", "master-lost"];
+const ROLLOUTS: readonly string[] = ["rollout", "rollout-broken"];
+
+/** The incidents in which a kind of change can make a difference. */
+const CONCERNS: Readonly<Record<ManifestChange["kind"], readonly string[]>> = {
+  replicas: [...NODES, ...PLANNED, ...ROLLOUTS],
+  spread: NODES,
+  budget: DRAINS,
+  strategy: ROLLOUTS,
+  readiness: [...NODES, ...PLANNED, ...ROLLOUTS],
+  preStop: PLANNED,
+  toleration: SILENT_NODES,
+  deadline: ["start"],
+};
+
+export function addressesShortfall({ kind }: ManifestChange, { incident }: Shortfall): boolean {
+  return includesIncident(CONCERNS[kind], incident);
+}
+
+/** All changes that could meet the needs of a workload, the most costly first. */
+export function candidateChanges(
+  unit: FixTarget,
+  objects: readonly KubeObject[],
+  isStrong: boolean,
+): readonly ManifestChange[] {
+  const wanted = unit.single === "" ? Math.max(unit.wanted, isStrong ? 3 : 2) : unit.wanted;
+  // A patch would replace the lists of a Rollout's pod template, because kustomize has no schema to merge them.
+  const isPatchable = ({ kind }: ManifestChange) => !isStandIn(unit.object) || kind === "replicas" || kind === "budget";
+  return [
+    replicas(unit, wanted),
+    wanted < 2 ? null : spread(unit, isStrong),
+    budget(unit, wanted, objects),
+    strategy(unit, wanted, objects),
+    toleration(unit),
+    preStop(unit, wanted),
+    readiness(unit),
+    deadline(unit),
+  ].filter(
+    (one): one is ManifestChange =>
+      one !== null && isPatchable(one) && unit.needs.some((need) => addressesShortfall(one, need)),
+  );
+}
+
+const TEMPLATE_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"];
+
+function patchOf({ apiVersion, kind, metadata }: KubeObject, spec: unknown): KubeObject {
+  const { name, namespace } = metadata;
+  return {
+    apiVersion,
+    kind,
+    metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+    spec,
+  } as KubeObject;
+}
+
+function change(kind: ManifestChange["kind"], text: string, patch: KubeObject, caution = ""): ManifestChange {
+  return { kind, text, caution, patch, isNew: false };
+}
+
+function ofPods({ object }: FixTarget, spec: unknown): KubeObject {
+  return patchOf(object, { template: { spec } });
+}
+
+function replicas({ object, wanted, autoscaler }: FixTarget, next: number): ManifestChange | null {
+  if (next <= wanted) return null;
+  const caution = "Only for a program that can run more than once at a time.";
+  if (autoscaler === null)
+    return change("replicas", `${next} replicas instead of ${wanted}`, patchOf(object, { replicas: next }), caution);
+  const patch = patchOf(autoscaler, { minReplicas: next, maxReplicas: Math.max(next, autoscaler.spec.maxReplicas) });
+  return change("replicas", `at least ${next} replicas instead of ${wanted}`, patch, caution);
+}
+
+/** Keeps the pods of one version on different nodes and in different zones. */
+function spread(unit: FixTarget, isStrict: boolean): ManifestChange | null {
+  const { object } = unit;
+  if (!TEMPLATE_KINDS.includes(object.kind) || object.kind === "DaemonSet") return null;
+  const { topologySpreadConstraints = [], affinity } = podSpecOf(object) ?? {};
+  const isApart = (key: string) =>
+    topologySpreadConstraints.some(({ topologyKey }) => topologyKey === key) ||
+    (affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(
+      ({ topologyKey }) => topologyKey === key,
+    );
+  const keys = [HOSTNAME_LABEL, ZONE_LABEL].filter((key) => !isApart(key));
+  if (keys.length === 0) return null;
+  const constraints = keys.map((topologyKey) => ({
+    topologyKey,
+    maxSkew: 1,
+    whenUnsatisfiable: isStrict && topologyKey !== ZONE_LABEL ? "DoNotSchedule" : "ScheduleAnyway",
+    labelSelector: selectorOfPods(object),
+    // Otherwise, pods of the version before count as well, and the new ones end up together.
+    ...(object.kind === "Deployment" ? { matchLabelKeys: [POD_TEMPLATE_HASH_LABEL] } : {}),
+  }));
+  const patch = ofPods(unit, { topologySpreadConstraints: constraints });
+  return change("spread", "its pods on different nodes and in different zones", patch);
+}
+
+/** A new budget is named after its workload, unless one of these has that name. */
+const NAMESAKES: readonly string[] = ["PodDisruptionBudget", ...TEMPLATE_KINDS];
+
+/** Lets drains take one pod at a time. A budget that allows nothing is changed even if there is only one pod. */
+function budget(unit: FixTarget, wanted: number, objects: readonly KubeObject[]): ManifestChange | null {
+  const { object, budget: given, wanted: before, majority } = unit;
+  // A budget that protects the majority of a quorum stays.
+  if (given !== null && wanted - 1 < majority) return null;
+  if (given === null) {
+    if (wanted < 2 || object.kind === "DaemonSet" || object.kind === "Pod") return null;
+    const { name, namespace } = object.metadata;
+    const isTaken = objects.some(
+      (one) =>
+        one !== object &&
+        NAMESAKES.includes(one.kind) &&
+        one.metadata.name === name &&
+        one.metadata.namespace === namespace,
+    );
+    const metadata = { ...object.metadata, name: isTaken ? `${name}-${object.kind.toLowerCase()}` : name };
+    const named = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata };
+    const patch = patchOf(named, { maxUnavailable: 1, selector: selectorOfPods(object) });
+    return { ...change("budget", "a PodDisruptionBudget, so that drains take one pod at a time", patch), isNew: true };
+  }
+  const { minAvailable, maxUnavailable } = given.spec;
+  const text = "a PodDisruptionBudget that lets drains take a pod";
+  const caution = wanted < 2 ? "Drains then end, and the service is silent until its pod runs elsewhere." : "";
+  if (maxUnavailable !== undefined)
+    return scaledValue(maxUnavailable, wanted, true) > 0
+      ? null
+      : change("budget", text, patchOf(given, { maxUnavailable: 1 }), caution);
+  if (scaledValue(minAvailable ?? 0, Math.max(before, wanted), true) < wanted) return null;
+  return change("budget", text, patchOf(given, { minAvailable: wanted - 1 }), caution);
+}
+
+/** Keeps all pods until their successors are ready, or takes one first where both do not fit. */
+function strategy(
+  { object, needs, single, majority }: FixTarget,
+  wanted: number,
+  objects: readonly KubeObject[],
+): ManifestChange | null {
+  if (object.kind !== "Deployment") return null;
+  const { type = "RollingUpdate", rollingUpdate = {} } = (object as Deployment).spec.strategy ?? {};
+  if (type === "Recreate") return null;
+  const rolling = (text: string, limits: object) =>
+    change("strategy", text, patchOf(object, { strategy: { type, rollingUpdate: limits } }));
+  if (needs.some(({ figure, incident }) => figure === "blocked" && includesIncident(ROLLOUTS, incident))) {
+    if (wanted - 1 < majority) return null;
+    if (singleNodeClaimOf(object, objects) === null)
+      return rolling("rollouts that stop one pod before they start its successor", { maxUnavailable: 1, maxSurge: 0 });
+    const patch = patchOf(object, { strategy: { type: "Recreate", rollingUpdate: null } });
+    const caution = "Each rollout then silences the service until the new pod is ready.";
+    return change("strategy", "rollouts that stop the old pod first", patch, caution);
+  }
+  const { maxUnavailable = "25%", maxSurge = "25%" } = rollingUpdate as { maxUnavailable?: string; maxSurge?: string };
+  // A successor beside the old pod would be one instance more.
+  if (scaledValue(maxUnavailable, wanted, false) === 0 || single !== "") return null;
+  const surge = scaledValue(maxSurge, wanted, true) > 0 ? maxSurge : 1;
+  return rolling("rollouts that keep each pod until its successor is ready", { maxUnavailable: 0, maxSurge: surge });
+}
+
+const TOLERATED = [NOT_READY_TAINT, UNREACHABLE_TAINT];
+const TOLERATION_SECONDS = 30;
+
+/** Replaces the pod of a lost node sooner. */
+function toleration(unit: FixTarget): ManifestChange | null {
+  const { object, single, wanted } = unit;
+  // More pods are the better answer; and the pods of a StatefulSet wait for their node in any case.
+  if ((single === "" && wanted < 2) || object.kind !== "Deployment") return null;
+  const { tolerations: given = [], volumes = [] } = podSpecOf(object) ?? {};
+  // On another node, the successor would begin without the data; a member of a quorum would run twice.
+  if (unit.majority > 0 || (single !== "" && volumes.some((volume) => "hostPath" in volume))) return null;
+  const kept = given.filter(({ key }) => !TOLERATED.includes(key ?? ""));
+  const short = { operator: "Exists", effect: "NoExecute", tolerationSeconds: TOLERATION_SECONDS } as const;
+  const patch = ofPods(unit, { tolerations: [...kept, ...TOLERATED.map((key): Toleration => ({ key, ...short }))] });
+  const text = `its pod is replaced ${TOLERATION_SECONDS} s after its node is marked as lost, not 300 s`;
+  return change("toleration", text, patch, "A node that is cut off for longer than that loses the pod, too.");
+}
+
+const GRACE_SECONDS = 30;
+
+/** Lets a program serve on until no proxy sends requests to it any more. */
+function preStop(unit: FixTarget, wanted: number): ManifestChange | null {
+  // With one pod, a pause only seems to help: it hides the gap if the successor starts within it, beside the old pod.
+  if (wanted < 2 && unit.object.kind !== "DaemonSet") return null;
+  const { pauseSeconds: seconds } = unit;
+  const containers = servingContainers(unit).flatMap(([{ name, lifecycle }]) =>
+    lifecycle?.preStop === undefined ? [{ name, lifecycle: { preStop: { sleep: { seconds } } } }] : [],
+  );
+  if (containers.length === 0 || !TEMPLATE_KINDS.includes(unit.object.kind)) return null;
+  const { terminationGracePeriodSeconds: grace = GRACE_SECONDS } = podSpecOf(unit.object) ?? {};
+  const longer = grace >= 2 * seconds ? {} : { terminationGracePeriodSeconds: grace + seconds };
+  const text = `${seconds} s between the decision to stop a pod and SIGTERM`;
+  return change("preStop", text, ofPods(unit, { ...longer, containers }), "Needs Kubernetes 1.30 or later.");
+}
+
+/** Sends requests to a pod only when its program answers. */
+function readiness(unit: FixTarget): ManifestChange | null {
+  // Members that are not ready cannot find each other through a headless Service.
+  if (unit.majority > 0) return null;
+  const containers = servingContainers(unit).flatMap(([{ name, readinessProbe, livenessProbe }, port]) =>
+    readinessProbe === undefined ? [{ name, readinessProbe: probeLike(livenessProbe, port) }] : [],
+  );
+  if (containers.length === 0 || !TEMPLATE_KINDS.includes(unit.object.kind)) return null;
+  const caution = "A page that says whether the program can serve is better than the bare port.";
+  return change("readiness", "a readiness probe", ofPods(unit, { containers }), caution);
+}
+
+/** Reuses the liveness probe: a program that passes it also answers. */
+function probeLike(liveness: Probe | undefined, port: number): Json {
+  const { httpGet, tcpSocket, exec, grpc } = (liveness ?? {}) as Readonly<Record<string, Json>>;
+  const [how = { tcpSocket: { port } }] = Object.entries({ httpGet, tcpSocket, exec, grpc })
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => ({ [key]: value! }));
+  return { ...how, periodSeconds: 5 };
+}
+
+const DEADLINE_SECONDS = 600;
+
+/** Gives a Deployment the usual time to come up, or more if it had that. */
+function deadline({ object }: FixTarget): ManifestChange | null {
+  if (object.kind !== "Deployment") return null;
+  const { progressDeadlineSeconds: given = DEADLINE_SECONDS } = (object as Deployment).spec;
+  const next = given < DEADLINE_SECONDS ? DEADLINE_SECONDS : 4 * given;
+  const text = `${next} s to come up before it counts as failed, not ${given} s`;
+  return change("deadline", text, patchOf(object, { progressDeadlineSeconds: next }));
+}

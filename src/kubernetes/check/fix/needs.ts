@@ -1,0 +1,88 @@
+import { displayName } from "../../cluster/driver/names.ts";
+import { SHORT_DEADLINE } from "../deadlines.ts";
+import { blockedIn, type Expectation, expectationFor, isPlanned, type LimitedFigure } from "../expectations.ts";
+import type { IncidentResult } from "../result.ts";
+import type { SteadyState } from "../steady-state.ts";
+import { type PeakFigures, peaksOf } from "../worst.ts";
+
+/** A figure that is worse than it should be. */
+export interface Shortfall {
+  /** `shop/web`, or what blocks a drain or a rollout: `PodDisruptionBudget shop/web`. */
+  readonly subject: string;
+  readonly incident: string;
+  readonly figure: LimitedFigure | "blocked";
+  /** The value that would be good enough. */
+  readonly aim: number;
+  /** Only the failures count in which this workload has a part. Left out: all. */
+  readonly workload?: string;
+}
+
+export { includesIncident } from "../expectations.ts";
+
+const START = "start";
+
+/** Presents the missed deadlines of a start without faults as the result of an incident. */
+export function startupAsIncident({ findings }: Pick<SteadyState, "findings">): IncidentResult {
+  const short = findings.filter(({ id }) => id === SHORT_DEADLINE);
+  const blocked = short.map((finding) => ({ what: "rollout", by: displayName(finding), reason: finding.text }));
+  return { incident: START, target: "", equalTargets: [], services: [], workloads: [], blocked, timeline: [] };
+}
+
+/** Finds the figures that are worse than expected or, without expectations, all downtime. */
+export function findShortfalls(
+  incidents: readonly IncidentResult[],
+  expectations: readonly Expectation[],
+): readonly Shortfall[] {
+  const needs = new Map<string, Shortfall>();
+  for (const result of incidents)
+    for (const { by } of blockedIn(result))
+      needs.set(`${result.incident} ${by}`, { subject: by, incident: result.incident, figure: "blocked", aim: 0 });
+  return [
+    ...needs.values(),
+    ...peaksOf(incidents).flatMap((peak) =>
+      (["outageSeconds", "failedShare", "recoveredAfterSeconds"] as const).flatMap((figure) => {
+        const { service: subject, incident } = peak;
+        const expected = expectationFor(expectations, subject, incident, figure);
+        const aim = expected?.most ?? (expectations.length > 0 ? Number.POSITIVE_INFINITY : ideal(peak, figure));
+        return peak[figure] > aim ? [{ subject, incident, figure, aim }] : [];
+      }),
+    ),
+  ];
+}
+
+function ideal({ incident }: PeakFigures, figure: LimitedFigure): number {
+  const isLimited = figure === "outageSeconds" || (figure === "failedShare" && isPlanned(incident));
+  return isLimited ? 0 : Number.POSITIVE_INFINITY;
+}
+
+/** The worst value of a figure; 0 if no incident touches it. */
+export function worstFigure(
+  { subject, incident, figure, workload }: Shortfall,
+  results: readonly IncidentResult[],
+): number {
+  const all = results.filter((result) => result.incident === incident);
+  const same = workload === undefined ? all : all.map((result) => causedBy(workload, result));
+  if (figure === "blocked") return same.some(({ blocked }) => blocked.some(({ by }) => by === subject)) ? 1 : 0;
+  return peaksOf(same).find(({ service }) => service === subject)?.[figure] ?? 0;
+}
+
+/** A result without the services that failed only because of other workloads. */
+export function causedBy(workload: string, result: IncidentResult): IncidentResult {
+  const services = result.services.filter(
+    ({ causedBy: causes = [] }) => causes.length === 0 || causes.some((cause) => displayName(cause) === workload),
+  );
+  return { ...result, services };
+}
+
+/** The rest of a shortfall, weighted as seconds of downtime. */
+export function shortfallSeconds({ figure, aim }: Shortfall, value: number): number {
+  const excess = Math.min(Math.max(0, value - aim), FOR_EVER);
+  return excess * { outageSeconds: 1, recoveredAfterSeconds: 0.1, failedShare: 10, blocked: FOR_EVER }[figure];
+}
+
+const FOR_EVER = 3600;
+
+/** How much a figure may differ between two runs, because of other changes or the phase of heartbeats. */
+export function toleranceOf({ figure }: Shortfall, value: number): number {
+  return figure === "failedShare" ? 0.05 : figure === "blocked" ? 0 : Math.max(10, value / 5);
+}

@@ -1,0 +1,181 @@
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
+import { joinNames, printable, printableLines } from "../../../engine/narration/text.ts";
+import { markdownCell } from "../../../engine/reporters/markdown.ts";
+import { type Colors, NO_COLORS } from "../../../engine/reporters/text.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import { isKeptApart } from "../deciding-fields.ts";
+import { isStandIn } from "../input/rollouts.ts";
+import { hangingIndent, serviceMatrix } from "../render.ts";
+import type { Fix, FixedWorkload, IncidentResult } from "../result.ts";
+import { worstFiguresOf } from "../worst.ts";
+import type { ManifestChange } from "./changes.ts";
+import type { Shortfall } from "./needs.ts";
+import { patchesOf, yamlOf } from "./patches.ts";
+import type { FixSearchResult } from "./search.ts";
+import { asWritten, type FixTarget } from "./unit.ts";
+
+/** The result of a search, as data. */
+export function summarizeFix({ outcomes, incidents, wasCut }: FixSearchResult): Fix {
+  const { patches, resources } = patchesOf(outcomes.flatMap(({ changes }) => changes));
+  const originals = new Map(outcomes.map(({ unit: { object } }) => [displayNameOf(object), object]));
+  return {
+    patches: patches.map((patch) => withoutDefaultNamespace(asWritten(patch, originals.get(displayNameOf(patch))))),
+    resources: resources.map(withoutDefaultNamespace),
+    workloads: outcomes.map(({ unit, changes, left }) => ({
+      ...objectNameOf(unit.object),
+      changes: changes.map(({ text }) => text),
+      cautions: cautionsOf(unit, changes),
+      unblocked: unit.needs
+        .filter((need) => need.figure === "blocked" && !left.some(({ subject }) => subject === need.subject))
+        .map(({ incident, subject }) => `${incident}, by ${subject}`),
+      left: left.map(inWords),
+      leftOut: left.length > 0 ? notTried(unit) : "",
+    })),
+    incidents,
+    isSmallest: !wasCut,
+  };
+}
+
+function notTried({ object, single }: FixTarget): string {
+  return [
+    ...(single === "" ? [] : [`more replicas: ${single}`]),
+    ...(isStandIn(object) ? ["changes to the pods: kustomize cannot merge the lists of a Rollout"] : []),
+  ].join("; ");
+}
+
+/** Manifests without a namespace go wherever their author applies them, and so must what belongs to them. */
+function withoutDefaultNamespace(object: KubeObject): KubeObject {
+  const { namespace, ...metadata } = object.metadata;
+  return namespace === "default" ? { ...object, metadata } : object;
+}
+
+function cautionsOf({ object, wanted }: FixTarget, changes: readonly ManifestChange[]): readonly string[] {
+  const cautions = changes.map(({ caution }) => caution).filter((text) => text !== "");
+  const has = (kind: ManifestChange["kind"]) => changes.some((change) => change.kind === kind);
+  // Nobody should take the scheduler's preference for a promise.
+  if (has("replicas") && !has("spread") && !isKeptApart(object))
+    cautions.push("The scheduler chose different nodes by itself; only topologySpreadConstraints would demand it.");
+  if (has("preStop") && !has("replicas") && wanted === 1)
+    cautions.push("With one pod, the figures of drains hold only if the successor is ready within the pause.");
+  return [...new Set(cautions)];
+}
+
+function inWords({ subject, incident, figure }: Shortfall): string {
+  const what = {
+    outageSeconds: "gives no answer for a while",
+    failedShare: "fails some requests",
+    recoveredAfterSeconds: "takes long to recover",
+    blocked: "blocks",
+  }[figure];
+  return `${incident}: ${subject} ${what}`;
+}
+
+/**
+ * The changes for a terminal, with the figures before and after, and the patches as YAML.
+ *
+ * @param folder where the patches are already; left out: nowhere
+ */
+export function renderFix(
+  fix: Fix,
+  before: readonly IncidentResult[],
+  folder: string | undefined,
+  paint: Colors = NO_COLORS,
+): string {
+  const { workloads, incidents, patches, resources, isSmallest } = fix;
+  if (workloads.length === 0) return "\nThere is nothing to fix.\n\n";
+  const helped = workloads.filter(({ changes }) => changes.length > 0);
+  const lines = [
+    "",
+    helped.length === 0
+      ? "Nothing that was tried helps."
+      : `${paint.good("What helps")}, as tried in the same incidents:`,
+  ];
+  for (const [changes, names] of alike(helped))
+    lines.push(hangingIndent(`${printable(joinNames(names, 8))}: ${printable(changes)}`));
+  const cautions = new Set(helped.flatMap((one) => one.cautions));
+  if (cautions.size > 0) lines.push("", ...[...cautions].map((text) => hangingIndent(printable(text))));
+  if (!isSmallest) lines.push("", "The time was up before each change had been left out once; some may not be needed.");
+  lines.push(...comparison(before, incidents));
+  const unblocked = new Set(helped.flatMap((one) => one.unblocked));
+  if (unblocked.size > 0)
+    lines.push(
+      "",
+      hangingIndent(`Blocked before, and not with these changes: ${printable(joinNames([...unblocked], 8))}`),
+    );
+  const rest = workloads.filter(({ left, changes }) => left.length > 0 || changes.length === 0);
+  if (rest.length > 0) lines.push("", "Still above zero or the expected limit with every change that was tried:");
+  for (const one of rest) {
+    const names = joinNames([...new Set(one.left.map((text) => text.split(":")[0]!))], 10);
+    const why = one.leftOut === "" ? "" : ` Not tried: ${one.leftOut}.`;
+    lines.push(hangingIndent(printable(`${displayName(one)}: ${names}.${why}`)));
+  }
+  const yaml = printedYaml([...patches, ...resources]);
+  if (helped.length > 0 && folder === undefined)
+    lines.push("", "As patches for kubectl patch or kustomize, and new objects:", "", yaml);
+  if (helped.length > 0 && folder !== undefined)
+    lines.push(
+      "",
+      `A kustomization takes the changes with components: [${printable(folder)}]`,
+      "If it sets namePrefix or nameSuffix, run check on its folder, not on its output.",
+    );
+  return `${lines.join("\n")}\n\n`;
+}
+
+/** The YAML library leaves some of the characters that a terminal obeys. */
+function printedYaml(objects: Parameters<typeof yamlOf>[0]): string {
+  return printableLines(yamlOf(objects).trimEnd());
+}
+
+/** The workloads that take the same changes. */
+function alike(workloads: readonly FixedWorkload[]): ReadonlyMap<string, readonly string[]> {
+  const groups = groupBy(workloads, ({ changes }) => changes.join("; "));
+  return new Map([...groups].map(([changes, group]) => [changes, group.map(displayName)]));
+}
+
+/** Two rows for each service: as it is, and with the changes. */
+function comparison(before: readonly IncidentResult[], after: readonly IncidentResult[]): readonly string[] {
+  const known = new Map(worstFiguresOf(before, "services").map((row) => [row.name, row]));
+  const names = new Set(after.map(({ incident }) => incident));
+  const rows = worstFiguresOf(after, "services")
+    .filter(({ byIncident }) => byIncident.length > 0)
+    .flatMap((row) => {
+      const old = known.get(row.name);
+      return old === undefined || !differ(old.byIncident, row.byIncident)
+        ? []
+        : [
+            { ...old, name: `${row.name} before` },
+            { ...row, name: `${" ".repeat(row.name.length)} after` },
+          ];
+    });
+  return rows.length === 0 ? [] : ["", ...serviceMatrix([...names], rows)];
+}
+
+function differ(before: readonly (readonly [string, unknown])[], after: readonly (readonly [string, unknown])[]) {
+  const old = new Map(before);
+  return after.some(([incident, figures]) => JSON.stringify(figures) !== JSON.stringify(old.get(incident)));
+}
+
+/** The changes for the comment of a pull request. */
+export function fixAsMarkdown({ workloads, patches, resources }: Fix): string {
+  const objects: readonly KubeObject[] = [...patches, ...resources];
+  if (objects.length === 0) return "";
+  const helped = workloads.filter(({ changes }) => changes.length > 0);
+  const lines = [...alike(helped)].map(
+    ([changes, names]) => `- ${markdownCell(joinNames(names, 30))}: ${markdownCell(changes)}`,
+  );
+  const cautions = new Set(helped.flatMap((one) => one.cautions));
+  return [
+    "",
+    "What helps, as tried in the same incidents:",
+    "",
+    ...lines,
+    "",
+    ...[...cautions].map(printable),
+    "",
+    "```yaml",
+    printedYaml(objects),
+    "```",
+    "",
+  ].join("\n");
+}

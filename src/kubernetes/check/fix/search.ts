@@ -1,0 +1,348 @@
+import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
+import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
+import type { Manifests } from "../../cluster/manifests/index.ts";
+import type { DescribedManifests } from "../application/index.ts";
+import { type Expectation, includesIncident } from "../expectations.ts";
+import { runExperiment, subjectsToMeasure } from "../experiment.ts";
+import { type Incident, targetsOf } from "../incidents.ts";
+import { applyManifests } from "../index.ts";
+import type { IncidentResult } from "../result.ts";
+import type { SteadyState } from "../steady-state.ts";
+import { subjectName } from "../worst.ts";
+import { addressesShortfall, candidateChanges, type ManifestChange } from "./changes.ts";
+import {
+  causedBy,
+  findShortfalls,
+  type Shortfall,
+  shortfallSeconds,
+  startupAsIncident,
+  toleranceOf,
+  worstFigure,
+} from "./needs.ts";
+import { applyChanges } from "./patches.ts";
+import { type FixTarget, type ServedWorkload, servedWorkloads } from "./unit.ts";
+
+/** The result of the search for one workload. */
+export interface FixOutcome {
+  readonly unit: FixTarget;
+  /** The changes that it takes; none: nothing that was tried helps. */
+  readonly changes: readonly ManifestChange[];
+  /** The shortfalls that remain with the changes. */
+  readonly left: readonly Shortfall[];
+}
+
+export interface FixSearchResult {
+  readonly outcomes: readonly FixOutcome[];
+  /** The same incidents with all changes, for the targets that affect a changed workload. */
+  readonly incidents: readonly IncidentResult[];
+  /** Whether the time was up before each change had been left out once. */
+  readonly wasCut: boolean;
+}
+
+export interface FixSearchInput {
+  readonly manifests: DescribedManifests;
+  /** Those of `--nodes`; none: the nodes of the steady state. */
+  readonly nodes: readonly Node[];
+  readonly calm: SteadyState;
+  readonly incidents: readonly Incident[];
+  readonly results: readonly IncidentResult[];
+  readonly expectations: readonly Expectation[];
+  /** Runs all incidents. */
+  readonly tryAll: (
+    calm: SteadyState,
+    manifests: Manifests,
+    nodes: readonly Node[],
+  ) => Promise<readonly IncidentResult[]>;
+  readonly isTimeUp: () => boolean;
+  readonly tell: (what: string, target: string) => void;
+}
+
+/** Changes for each workload, all tried at once: one workload's changes hardly touch another's. */
+type Selection = ReadonlyMap<FixTarget, readonly ManifestChange[]>;
+
+/**
+ * Searches for the smallest change that removes the shortfalls. It begins with all changes that could help, and leaves
+ * out one after the other, as long as nothing gets worse.
+ */
+export async function searchForFix(given: FixSearchInput): Promise<FixSearchResult> {
+  const experiments = new FixExperiments(given);
+  const objects = given.manifests.objects.map(({ object }) => object);
+  const results = [startupAsIncident(given.calm), ...given.results];
+  const units: readonly FixTarget[] = servedWorkloads(objects, given.manifests.statements ?? [])
+    .map((unit) => ({
+      ...unit,
+      needs: shortfallsOf(unit, results, given.expectations).filter((need) => experiments.isForSearch(need)),
+    }))
+    .filter(({ needs }) => needs.length > 0);
+  let selection: Selection = new Map(units.map((unit) => [unit, candidateChanges(unit, objects, false)]));
+  let levels = experiments.levelsWith(selection);
+  const others = new Map(
+    units
+      .filter((unit) => unit.single === "" && unit.needs.some((need, i) => levels.get(unit)![i]! > need.aim))
+      .map((unit) => [unit, otherChangesFor(unit, levels.get(unit)!, objects)]),
+  );
+  if (others.size > 0 && !given.isTimeUp()) {
+    const reached = experiments.levelsWith(others);
+    const isBetter = (unit: FixTarget) => lossAt(unit, reached.get(unit)!) < MUCH * lossAt(unit, levels.get(unit)!);
+    const better = [...others].filter(([unit]) => isBetter(unit));
+    selection = new Map([...selection, ...better]);
+    levels = new Map([...levels, ...better.map(([unit]) => [unit, reached.get(unit)!] as const)]);
+  }
+  const before = new Map(units.map((unit) => [unit, unit.needs.map((need) => worstFigure(need, results))]));
+  // What helps little is not worth a change.
+  selection = new Map(
+    [...selection].filter(([unit]) => lossAt(unit, levels.get(unit)!) < MUCH * lossAt(unit, before.get(unit)!)),
+  );
+  const smallest = experiments.smallest(selection, levels);
+  const wasCut = given.isTimeUp();
+  const { incidents, outcomes } = await experiments.proven(smallest, selection, levels);
+  return {
+    incidents,
+    wasCut,
+    outcomes: units.map(
+      (unit) => outcomes.get(unit) ?? { unit, changes: [], left: shortfallsOf(unit, results, given.expectations) },
+    ),
+  };
+}
+
+/** More of the same; or no more pods, if not all of them have come up. */
+function otherChangesFor(
+  unit: FixTarget,
+  levels: readonly number[],
+  objects: readonly KubeObject[],
+): readonly ManifestChange[] {
+  return levels.includes(NOT_UP)
+    ? candidateChanges(unit, objects, false).filter(
+        ({ kind }) => kind !== "replicas" && (unit.wanted > 1 || !FOR_SEVERAL_PODS.includes(kind)),
+      )
+    : candidateChanges(unit, objects, true);
+}
+
+const FOR_SEVERAL_PODS: readonly ManifestChange["kind"][] = ["preStop", "spread"];
+
+/** The shortfalls in which a workload has a part: of its own services and budget, and of the services that need it. */
+function shortfallsOf(
+  { object, subjects }: ServedWorkload,
+  results: readonly IncidentResult[],
+  expectations: readonly Expectation[],
+): readonly Shortfall[] {
+  const workload = displayNameOf(object);
+  const own = results.map((result) => causedBy(workload, result));
+  const clients = own.flatMap(({ services }) =>
+    services.filter((one) => (one.causedBy ?? []).length > 0).map(subjectName),
+  );
+  return findShortfalls(own, expectations)
+    .filter(({ subject }) => subjects.includes(subject) || clients.includes(subject))
+    .map((need) => ({ ...need, workload }));
+}
+
+const MUCH = 0.8;
+/** Stands for all figures of a workload that does not come up with the changes. */
+const NOT_UP = Number.MAX_VALUE;
+
+function lossAt({ needs }: FixTarget, levels: readonly number[]): number {
+  return needs.reduce((sum, need, i) => sum + shortfallSeconds(need, levels[i]!), 0);
+}
+
+/** Short ones first: most changes that are needed show it there. */
+const BY_LENGTH = ["pod-killed", "node-drained", "rollout", "rollout-broken", "node-restarted", "nodes-upgraded"];
+
+class FixExperiments {
+  readonly #given: FixSearchInput;
+  /** Those of the search, the short ones first. */
+  readonly #incidents: readonly Incident[];
+  /** The incident that comes only with the proof; empty: none. */
+  readonly #later: string;
+  readonly #nodes: readonly Node[];
+
+  constructor(given: FixSearchInput) {
+    this.#given = given;
+    // A node that is cut off is lost at first, so the proof is soon enough for it.
+    this.#later = given.incidents.some(({ name }) => name === "node-lost") ? "node-cut-off" : "";
+    const rank = ({ name }: Incident) => (BY_LENGTH.includes(name) ? BY_LENGTH.indexOf(name) : BY_LENGTH.length);
+    this.#incidents = given.incidents
+      .filter(({ name }) => name !== this.#later)
+      .toSorted((one, other) => rank(one) - rank(other));
+    // The same cluster each time, however large the changed manifests would have it.
+    this.#nodes = given.nodes.length > 0 ? given.nodes : given.calm.trial.nodes;
+  }
+
+  isForSearch({ incident }: Shortfall): boolean {
+    return incident !== this.#later;
+  }
+
+  /** The value of each need with the selected changes, or {@link NOT_UP}. */
+  levelsWith(selection: Selection): ReadonlyMap<FixTarget, readonly number[]> {
+    const { calm, manifests } = this.#start(selection);
+    const measured = this.#incidents.flatMap((incident) => {
+      const touched = [...selection.keys()].filter(({ needs }) =>
+        needs.some((need) => need.incident === incident.name),
+      );
+      return touched.length === 0 ? [] : [...this.#experiments(calm, manifests, touched, incident)];
+    });
+    const results = [startupAsIncident(calm), ...measured];
+    return new Map(
+      [...selection.keys()].map((unit) => [
+        unit,
+        unit.needs.map((need) => (isRunning(calm, unit) ? worstFigure(need, results) : NOT_UP)),
+      ]),
+    );
+  }
+
+  /** Leaves out one change after the other. */
+  smallest(selection: Selection, levels: ReadonlyMap<FixTarget, readonly number[]>): Selection {
+    let kept = selection;
+    const rounds = Math.max(0, ...[...selection.values()].map((changes) => changes.length));
+    for (let round = 0; round < rounds && !this.#given.isTimeUp(); round++) {
+      const tried = new Map<FixTarget, ManifestChange>();
+      for (const [unit, changes] of selection) {
+        const change = changes[round];
+        if (change !== undefined && !isSurelyNeeded(unit, change, kept.get(unit)!)) tried.set(unit, change);
+      }
+      if (tried.size === 0) continue;
+      const without = new Map(
+        [...kept].map(([unit, changes]) => [unit, changes.filter((one) => one !== tried.get(unit))]),
+      );
+      const missed = this.#worseWithout(without, tried, levels);
+      kept = new Map([...kept].map(([unit, changes]) => [unit, missed.has(unit) ? changes : without.get(unit)!]));
+    }
+    return kept;
+  }
+
+  /** The workloads that miss the change that they were tried without. */
+  #worseWithout(
+    selection: Selection,
+    tried: ReadonlyMap<FixTarget, ManifestChange>,
+    levels: ReadonlyMap<FixTarget, readonly number[]>,
+  ): ReadonlySet<FixTarget> {
+    const { calm, manifests } = this.#start(selection);
+    const start = startupAsIncident(calm);
+    const startsWorse = (unit: FixTarget) =>
+      unit.needs.some((need) => need.incident === start.incident && worstFigure(need, [start]) > need.aim);
+    const missed = new Set([...tried.keys()].filter((unit) => !isRunning(calm, unit) || startsWorse(unit)));
+    for (const incident of this.#incidents) {
+      const needs = (unit: FixTarget) =>
+        unit.needs.filter((need) => need.incident === incident.name && addressesShortfall(tried.get(unit)!, need));
+      const open = () => [...tried.keys()].filter((unit) => !missed.has(unit) && needs(unit).length > 0);
+      if (open().length === 0) continue;
+      for (const result of this.#experiments(calm, manifests, open(), incident)) {
+        for (const unit of open())
+          if (needs(unit).some((need) => isWorse(need, worstFigure(need, [result]), levels.get(unit)!, unit)))
+            missed.add(unit);
+        if (open().length === 0) break;
+        // What is not known to be possible stays as it is.
+        if (this.#given.isTimeUp()) return new Set(tried.keys());
+      }
+    }
+    return missed;
+  }
+
+  /** Runs all incidents with the smallest changes. A workload for which they are not enough gets the others back. */
+  async proven(smallest: Selection, selection: Selection, levels: ReadonlyMap<FixTarget, readonly number[]>) {
+    const units = [...smallest.keys()].filter((unit) => smallest.get(unit)!.length > 0);
+    // The services of a changed workload still fail with what they depend on.
+    const served = new Set(units.flatMap(({ subjects }) => subjects));
+    const causes = this.#given.results.flatMap((result) =>
+      onlyAbout(served, result).services.flatMap((one) => one.causedBy ?? []),
+    );
+    const run = async (changes: Selection) => {
+      const { calm, manifests } = this.#start(changes);
+      const touched = { ...manifests, objects: objectsOf(manifests, units, causes) };
+      return [startupAsIncident(calm), ...(await this.#given.tryAll(calm, touched, this.#nodes))];
+    };
+    let incidents = units.length === 0 ? [] : await run(smallest);
+    const isMissing = (unit: FixTarget) =>
+      unit.needs.some((need) => isWorse(need, worstFigure(need, incidents), levels.get(unit)!, unit));
+    const short = units.filter((unit) => smallest.get(unit) !== selection.get(unit) && isMissing(unit));
+    const last = new Map([...smallest].map(([unit, few]) => [unit, short.includes(unit) ? selection.get(unit)! : few]));
+    if (short.length > 0) incidents = await run(last);
+    const { expectations, results } = this.#given;
+    // Changes that block a drain or a rollout for the first time are worse than none.
+    const blocks = (unit: FixTarget, all: readonly IncidentResult[]) =>
+      shortfallsOf(unit, all, []).flatMap(({ figure, incident }) => (figure === "blocked" ? incident : []));
+    const harmless = units.filter((unit) =>
+      blocks(unit, incidents.slice(1)).every((name) => blocks(unit, results).includes(name)),
+    );
+    const outcomes = harmless.map((unit): [FixTarget, FixOutcome] => {
+      return [unit, { unit, changes: last.get(unit)!, left: shortfallsOf(unit, incidents, expectations) }];
+    });
+    const subjects = new Set(harmless.flatMap((unit) => unit.subjects));
+    return { incidents: incidents.slice(1).map((one) => onlyAbout(subjects, one)), outcomes: new Map(outcomes) };
+  }
+
+  #start(selection: Selection) {
+    this.#given.tell("--fix", "starting the changed manifests");
+    const manifests = applyChanges(this.#given.manifests, [...selection.values()].flat());
+    return { manifests, calm: applyManifests(manifests, this.#nodes) };
+  }
+
+  readonly #tell = (incident: string, target: string): void => this.#given.tell(`--fix: ${incident}`, target);
+
+  /** Runs one incident wherever it affects these workloads. The phase of heartbeats counts only for the proof. */
+  *#experiments(
+    calm: SteadyState,
+    manifests: Manifests,
+    units: readonly FixTarget[],
+    incident: Incident,
+  ): Generator<IncidentResult> {
+    const watched = subjectsToMeasure(
+      calm,
+      objectsOf(manifests, units).map(({ object }) => object),
+    );
+    const names = watched.workloads.map(({ name }) => name);
+    for (const target of targetsOf(incident, calm.trial, names)) {
+      this.#tell(incident.name, target.name);
+      yield runExperiment(calm.trial, incident, target, watched, { phaseMs: 0, isFilmed: false });
+    }
+  }
+}
+
+/** Without the other workloads. Services and the like stay, because they are measured. */
+function objectsOf(
+  { objects }: Manifests,
+  units: readonly FixTarget[],
+  others: readonly ObjectName[] = [],
+): Manifests["objects"] {
+  const names = new Set([...units.map(({ object }) => displayNameOf(object)), ...others.map(displayName)]);
+  return objects.filter(({ object }) => !SERVING_KINDS.includes(object.kind) || names.has(displayNameOf(object)));
+}
+
+/**
+ * A single pod answers nothing while its node has no power. Without downtime in a drain, it would owe that to a
+ * successor that starts within the pause before SIGTERM, which nothing promises.
+ */
+function isSurelyNeeded(
+  { wanted, needs }: FixTarget,
+  { kind }: ManifestChange,
+  kept: readonly ManifestChange[],
+): boolean {
+  // That the scheduler chose different nodes for the added pods is no promise.
+  if (kind === "spread") return kept.some((change) => change.kind === "replicas");
+  const isFatal = ({ figure, incident, aim }: Shortfall) =>
+    figure !== "blocked" && aim === 0 && includesIncident(TAKING_THE_POD, incident);
+  return kind === "replicas" && wanted === 1 && needs.some(isFatal);
+}
+
+const TAKING_THE_POD: readonly string[] = [
+  "node-lost",
+  "node-restarted",
+  "zone-lost",
+  "node-drained",
+  "nodes-upgraded",
+  "pod-killed",
+];
+
+/** Other services did not get all their targets, so their figures would be too good. */
+function onlyAbout(subjects: ReadonlySet<string>, result: IncidentResult): IncidentResult {
+  return { ...result, services: result.services.filter((service) => subjects.has(subjectName(service))) };
+}
+
+function isWorse(need: Shortfall, value: number, levels: readonly number[], { needs }: FixTarget): boolean {
+  const level = levels[needs.indexOf(need)]!;
+  return value > (level <= need.aim ? need.aim : level + toleranceOf(need, level));
+}
+
+function isRunning({ loaded }: SteadyState, { object }: FixTarget): boolean {
+  return loaded.some((one) => one.state === "running" && displayName(one) === displayNameOf(object));
+}

@@ -1,0 +1,139 @@
+import type {
+  Container,
+  Deployment,
+  HorizontalPodAutoscaler,
+  KubeObject,
+  LabelSelector,
+  PodDisruptionBudget,
+  Service,
+  StatefulSet,
+} from "../../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
+import { backendService, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
+import { applicationOf, type Program, type Statement } from "../application/index.ts";
+import { selects } from "../application/selection.ts";
+import { isStandIn } from "../input/rollouts.ts";
+import type { Shortfall } from "./needs.ts";
+
+export { singleNodeClaimOf } from "../application/replication.ts";
+
+/** A workload with everything that has a part in how long its services are down. */
+export interface ServedWorkload {
+  readonly object: KubeObject;
+  readonly wanted: number;
+  readonly services: readonly Service[];
+  readonly budget: PodDisruptionBudget | null;
+  readonly autoscaler: HorizontalPodAutoscaler | null;
+  /** Their names in shortfalls and problems: `shop/web`, `PodDisruptionBudget shop/web`, `Ingress shop/web`. */
+  readonly subjects: readonly string[];
+  /** Why it should not have more pods; empty if nothing speaks against it. */
+  readonly single: string;
+  /** How many of its pods have to run for its quorum; 0: it has none. */
+  readonly majority: number;
+  /** The time after which no proxy or ingress controller sends requests to a deleted pod. */
+  readonly pauseSeconds: number;
+}
+
+export interface FixTarget extends ServedWorkload {
+  readonly needs: readonly Shortfall[];
+}
+
+const PAUSE_SECONDS = 5;
+const MARGIN_SECONDS = 3;
+
+/** The workloads behind the needs. */
+export function fixTargetsOf(objects: readonly KubeObject[], needs: readonly Shortfall[]): readonly FixTarget[] {
+  return servedWorkloads(objects, [])
+    .map((unit) => ({ ...unit, needs: needs.filter(({ subject }) => unit.subjects.includes(subject)) }))
+    .filter((unit) => unit.needs.length > 0);
+}
+
+export function servedWorkloads(
+  objects: readonly KubeObject[],
+  statements: readonly Statement[],
+): readonly ServedWorkload[] {
+  const { programs, endpointDelays } = applicationOf({
+    objects: objects.map((object) => ({ object, file: "", line: 0 })),
+    statements,
+  });
+  const allServices = objects.filter((one): one is Service => one.kind === "Service");
+  return [...programs.values()].map((program) => {
+    const { object, quorum } = program;
+    const labels = labelsOf(object);
+    const isNear = ({ metadata }: KubeObject) => metadata.namespace === object.metadata.namespace;
+    const near = objects.filter(isNear);
+    const services = allServices.filter((service) => selects(service, object));
+    const budget = near
+      .filter((one): one is PodDisruptionBudget => one.kind === "PodDisruptionBudget")
+      .find(({ spec }) => matchesLabels(selectorOf(spec.selector), labels));
+    const autoscaler = near
+      .filter((one): one is HorizontalPodAutoscaler => one.kind === "HorizontalPodAutoscaler")
+      .find(
+        ({ spec }) => spec.scaleTargetRef.kind === object.kind && spec.scaleTargetRef.name === object.metadata.name,
+      );
+    const ingresses = objects.filter(
+      (one) =>
+        hasBackends(one) && backendsOf(one).some((backend) => backendService(one, backend, services) !== undefined),
+    );
+    const subjects = [
+      ...services.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
+      ...[object, budget ?? [], ingresses].flat().map((one) => displayNameOf(one)),
+    ];
+    return {
+      object,
+      wanted: Math.max(desiredPodCount(object), autoscaler?.spec.minReplicas ?? 0),
+      services,
+      budget: budget ?? null,
+      autoscaler: autoscaler ?? null,
+      subjects,
+      pauseSeconds: Math.max(
+        PAUSE_SECONDS,
+        ...ingresses.map((one) => Math.ceil(endpointDelays.get(displayNameOf(one))?.value ?? 0) + MARGIN_SECONDS),
+      ),
+      single: whyNotMore(program),
+      majority: quorum === null ? 0 : quorum.value.majority - (quorum.value.members - desiredPodCount(object)),
+    };
+  });
+}
+
+function labelsOf(object: KubeObject): Readonly<Record<string, string>> {
+  const { template } = (object as Deployment).spec;
+  return (object.kind === "Pod" ? object.metadata.labels : template.metadata?.labels) ?? {};
+}
+
+export function selectorOfPods(object: KubeObject): LabelSelector {
+  return (object as Deployment).spec.selector;
+}
+
+function whyNotMore({ object, single, quorum }: Program): string {
+  if (object.kind === "Pod") return "a Pod alone has no replicas; a Deployment would replace it";
+  if (object.kind === "DaemonSet") return "a DaemonSet has one pod on each node";
+  if (quorum !== null) return "its pods vote, so its program would have to know of more members";
+  if (single !== null) return single.value;
+  if (object.kind !== "StatefulSet") return "";
+  return ((object as StatefulSet).spec.volumeClaimTemplates ?? []).length > 0
+    ? "each pod of it has a volume of its own, so its program would have to copy the data"
+    : "the pods of a StatefulSet know one another, so its program would have to know of more";
+}
+
+/** The containers to which the services send requests, and the port of each. */
+export function servingContainers({ object, services }: ServedWorkload): readonly (readonly [Container, number])[] {
+  const containers = podSpecOf(object)?.containers ?? [];
+  const found = new Map<Container, number>();
+  for (const { spec } of services)
+    for (const { port, targetPort = port } of spec.ports ?? []) {
+      const isMeant = ({ name, containerPort }: { readonly name?: string; readonly containerPort: number }) =>
+        targetPort === (typeof targetPort === "number" ? containerPort : name);
+      const container = containers.find(({ ports = [] }) => ports.some(isMeant)) ?? containers[0];
+      const number = typeof targetPort === "number" ? targetPort : container?.ports?.find(isMeant)?.containerPort;
+      if (container !== undefined && number !== undefined && !found.has(container)) found.set(container, number);
+    }
+  return [...found];
+}
+
+/** An object, or the patch of one, with the kind that the user wrote. */
+export function asWritten(object: KubeObject, original = object): KubeObject {
+  return isStandIn(original) ? { ...object, apiVersion: "argoproj.io/v1alpha1", kind: "Rollout" } : object;
+}

@@ -1,0 +1,212 @@
+import type { Service } from "../../../models/machinery/kinds/index.ts";
+import { POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
+import { BROKEN_REGISTRY, NEW_VERSION } from "../cluster/driver/images.ts";
+import type { ObjectName } from "../cluster/driver/names.ts";
+import { displayName } from "../cluster/driver/names.ts";
+import { isMaster, zoneOf } from "../cluster/driver/nodes.ts";
+import { podsOf } from "../cluster/driver/workloads.ts";
+import { resolveClusterRole } from "../cluster/system/roles.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
+import type { BlockedOperation } from "./result.ts";
+import { cutOff, drain, lose, restart, upgrade } from "./scripts/nodes.ts";
+import type { IncidentScript, IncidentTarget } from "./scripts/steps.ts";
+import { killPod, rollOut } from "./scripts/workloads.ts";
+import type { Trial } from "./trial.ts";
+
+export type { IncidentScript, IncidentTarget };
+
+export interface Incident {
+  readonly name: string;
+  /** One sentence. */
+  readonly summary: string;
+  readonly strikes: "node" | "zone" | "master" | "workload" | "cluster";
+  /** Both incidents, if they happen together. */
+  readonly pair?: readonly [Incident, Incident];
+  readonly course: (trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]) => IncidentScript;
+}
+
+const BROKEN_VERSION = `${BROKEN_REGISTRY}/new-version:2`;
+
+const TABLE: readonly (readonly [name: string, Incident["strikes"], Incident["course"], summary: string])[] = [
+  ["node-lost", "node", lose, "A node loses power and does not come back."],
+  ["node-cut-off", "node", cutOff, "The network of a node is cut for ten minutes."],
+  ["node-restarted", "node", restart, "A node loses power and comes back after two minutes."],
+  ["node-drained", "node", drain, "Somebody drains a node, as before maintenance."],
+  ["nodes-upgraded", "cluster", upgrade, "All nodes are drained and restarted, one after the other."],
+  ["zone-lost", "zone", lose, "All nodes of a zone lose power."],
+  ["master-lost", "master", lose, "One of the masters loses power."],
+  ["pod-killed", "workload", killPod, "A pod is deleted."],
+  ["rollout", "workload", rollOut(NEW_VERSION), "A new version is rolled out."],
+  ["rollout-broken", "workload", rollOut(BROKEN_VERSION), "A new version is rolled out whose image cannot be pulled."],
+];
+
+/** All incidents of `check`, in the order of its results. A new one is a row of the table above. */
+export const INCIDENTS: readonly Incident[] = TABLE.map(([name, strikes, course, summary]) => ({
+  name,
+  summary,
+  strikes,
+  course,
+}));
+
+/** Two incidents at the same time, such as a drain during a rollout. */
+export function combineIncidents(one: Incident, other: Incident): Incident {
+  return {
+    name: `${one.name}+${other.name}`,
+    summary: `At the same time: ${one.summary} ${other.summary}`,
+    strikes: one.strikes === "workload" ? other.strikes : one.strikes,
+    pair: [one, other],
+    *course(trial, { parts }, blocked) {
+      const courses = [one, other].map((incident, i) => incident.course(trial, parts![i]!, blocked));
+      let going = courses.map((course) => ({ course, next: course.next() }));
+      try {
+        while (going.length > 0) {
+          const isDue = ({ next }: (typeof going)[number]) => next.done === true || next.value();
+          yield () => going.some(isDue);
+          going = going
+            .map((each) => (isDue(each) ? { ...each, next: each.course.next() } : each))
+            .filter(({ next }) => next.done !== true);
+        }
+      } finally {
+        for (const course of courses) course.return();
+      }
+    },
+  };
+}
+
+/** Pairs the targets of two incidents. A node goes with the workloads that have pods on it, a master with all. */
+function pairsOf(
+  [one, other]: readonly [Incident, Incident],
+  steady: Trial,
+  workloads: readonly ObjectName[],
+): readonly IncidentTarget[] {
+  const others = targetsOf(other, steady, workloads);
+  return targetsOf(one, steady, workloads).flatMap((first) =>
+    others.flatMap((second) => {
+      const workload = first.workload ?? second.workload;
+      const nodes = [...new Set([...first.nodes, ...second.nodes])];
+      const meet =
+        workload === null ||
+        nodes.length === 0 ||
+        one.strikes === "master" ||
+        other.strikes === "master" ||
+        podsOf(steady, workload).some(({ spec }) => nodes.includes(spec.nodeName ?? ""));
+      if (!meet) return [];
+      return [{ name: `${first.name}, ${second.name}`, nodes, workload, equal: [], parts: [first, second] }];
+    }),
+  );
+}
+
+const ROLLED: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
+
+/** The targets of an incident that differ, as far as these workloads are concerned. */
+export function targetsOf(
+  incident: Incident,
+  steady: Trial,
+  workloads: readonly ObjectName[],
+): readonly IncidentTarget[] {
+  const { name, strikes, pair } = incident;
+  if (pair !== undefined) return pairsOf(pair, steady, workloads);
+  const pods = steady.pods;
+  const placed = workloads.map((workload) => podsOf(steady, workload, pods).map(({ spec }) => spec.nodeName ?? ""));
+  // A Service for one pod of a StatefulSet makes that pod differ from the others.
+  for (const { metadata, spec } of steady.objects<Service>("services")) {
+    const pod = pods.find(
+      (one) => one.metadata.name === spec.selector?.[POD_NAME_LABEL] && one.metadata.namespace === metadata.namespace,
+    );
+    if (pod !== undefined) placed.push([pod.spec.nodeName ?? ""]);
+  }
+  /** Which workloads have how many pods on some nodes. */
+  const loadOf = (nodes: readonly string[]) =>
+    placed.map((places) => places.filter((node) => nodes.includes(node)).length).join();
+  const groups = new Map<string, IncidentTarget>();
+  const add = (target: Omit<IncidentTarget, "equal">, load: string) => {
+    const known = groups.get(load);
+    groups.set(
+      load,
+      known === undefined ? { ...target, equal: [] } : { ...known, equal: [...known.equal, target.name] },
+    );
+  };
+  const onNodes = (title: string, nodes: readonly string[]) => {
+    const load = loadOf(nodes);
+    if (/[1-9]/.test(load)) add({ name: title, nodes, workload: null }, load);
+  };
+  const names = steady.nodes.map(({ metadata }) => metadata.name);
+  switch (strikes) {
+    case "node":
+      for (const node of names) onNodes(node, [node]);
+      break;
+    case "zone":
+      for (const [zone, nodes] of groupBy(steady.nodes, zoneOf))
+        if (nodes.length < names.length)
+          onNodes(
+            zone,
+            nodes.map(({ metadata }) => metadata.name),
+          );
+      break;
+    case "cluster":
+      onNodes("all nodes", names);
+      break;
+    case "master": {
+      // A single master stands for one that a cloud looks after.
+      const masters = mastersOf(steady);
+      if (masters.length > 1)
+        for (const { name: title, hosts, leads } of masters)
+          add({ name: title, nodes: hosts, workload: null }, `${leads} ${loadOf([title])}`);
+      break;
+    }
+    case "workload":
+      for (const workload of workloads)
+        if (name === "pod-killed" ? workload.kind !== "DaemonSet" : ROLLED.includes(workload.kind))
+          add({ name: displayName(workload), nodes: [], workload }, displayName(workload));
+  }
+  return [...groups.values()];
+}
+
+/** Why an incident has no target in a cluster. */
+export function whyNoTarget(incident: Incident, steady: Trial, workloads: readonly ObjectName[]): string {
+  const { name, strikes, pair } = incident;
+  if (pair !== undefined) {
+    const part = pair.find((one) => targetsOf(one, steady, workloads).length === 0);
+    return part === undefined ? "no workload has pods on its nodes" : whyNoTarget(part, steady, workloads);
+  }
+  if (strikes === "master") return "it needs several control plane nodes in --nodes";
+  if (workloads.length === 0) return "no workload runs";
+  if (strikes === "zone") return "all nodes are in one zone";
+  return name === "pod-killed" ? "only DaemonSets run" : "no Deployment, StatefulSet or DaemonSet runs";
+}
+
+/** The masters, by the names of their nodes, with all their hosts, and what only one of them does at a time. */
+function mastersOf({ cluster: { world }, nodes }: Trial) {
+  const hosts = world.processes.filter(({ config }) => config.kind === "apiServer").map(({ host }) => host);
+  const names = nodes.filter(isMaster).map(({ metadata }) => metadata.name);
+  const others = names.filter((name) => !hosts.includes(name));
+  return hosts.map((host) => {
+    const name = names.includes(host) ? host : (others.shift() ?? host);
+    const leads = LEADERS.filter((role) => {
+      const leader = resolveClusterRole(role, world.processes);
+      return world.processes.some((process) => process.id === leader && process.host === host);
+    });
+    return { name, hosts: [...new Set([host, name])], leads: leads.join() };
+  });
+}
+
+const LEADERS = ["leader", "managerLeader", "schedulerLeader"];
+
+/** `node-lost`, or two that happen together: `node-drained+rollout`. */
+export function parseIncidentNames(names: readonly string[] | undefined): readonly Incident[] {
+  return names === undefined
+    ? INCIDENTS
+    : names.map((name) => {
+        const [first, second, ...more] = name.split("+").map((part) => incidentNamed(part.trim()));
+        if (more.length > 0) throw new UsageError(`--incidents ${name}: expected at most two that happen together`);
+        return second === undefined ? first! : combineIncidents(first!, second);
+      });
+}
+
+function incidentNamed(name: string): Incident {
+  const known = INCIDENTS.find((incident) => incident.name === name);
+  if (known !== undefined) return known;
+  const names = INCIDENTS.map((incident) => incident.name).join(", ");
+  throw new UsageError(`--incidents ${name}: expected one or more of ${names}, with commas between them`);
+}

@@ -1,0 +1,117 @@
+import { indexValues } from "../../../models/machinery/client/indexers.ts";
+import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
+import { attachedDisks } from "../cluster/driver/disks.ts";
+import { displayName, displayNameOf } from "../cluster/driver/names.ts";
+import { PODS_MAX, totalDesiredPods } from "../cluster/driver/sizing.ts";
+import { podsOf } from "../cluster/driver/workloads.ts";
+import { type Manifests, podSpecOf } from "../cluster/manifests/index.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { applicationOf, type DescribedManifests } from "./application/index.ts";
+import { setupOf } from "./application/simulation.ts";
+import { installManifests } from "./apply-manifests.ts";
+import { type ModelledState, runExperiment, subjectsToMeasure } from "./experiment.ts";
+import { type Incident, type IncidentTarget, targetsOf } from "./incidents.ts";
+import type { CheckManifests } from "./input/types.ts";
+import { PHASES_MS, SILENT_NODES, untilHeartbeatMs, worstOfPhases } from "./phases.ts";
+import type { IncidentResult, LoadedObject } from "./result.ts";
+import { reachSteadyState, type SteadyState } from "./steady-state.ts";
+import type { Trial } from "./trial.ts";
+import { failClosedWebhooksIn, registerWebhooks } from "./webhooks.ts";
+
+export type { Expectation, LimitedFigure } from "./expectations.ts";
+export { INCIDENTS } from "./incidents.ts";
+export type * from "./result.ts";
+
+/** Applies manifests to a cluster without any fault, and says what became of each object. */
+export function applyManifests(manifests: CheckManifests & DescribedManifests, nodes: readonly Node[]): ModelledState {
+  const application = applicationOf(manifests);
+  const webhooks = failClosedWebhooksIn(manifests.objects.map(({ object }) => object));
+  const steady = installManifests(manifests, nodes, setupOf(application, webhooks.length > 0), application);
+  const registered = new Set(registerWebhooks(steady.trial, webhooks).map(displayNameOf));
+  const loaded = steady.loaded.map(
+    (one): LoadedObject => (registered.has(displayName(one)) ? { ...one, state: "running", reason: "" } : one),
+  );
+  return { ...steady, loaded, application };
+}
+
+/** @throws UsageError if the objects ask for more pods than a simulated cluster may have */
+export function assertFewEnoughPods(objects: readonly KubeObject[]): void {
+  const pods = totalDesiredPods(objects);
+  if (pods > PODS_MAX) throw new UsageError(`the manifests ask for ${pods} pods: expected at most ${PODS_MAX}`);
+}
+
+/** A disk can leave a node when the node has reported that it is unmounted, with its next status. */
+const MOVES_DISKS: readonly string[] = ["node-drained", "pod-killed", "rollout"];
+/** Larger clusters are tried in one phase only, because each takes long. */
+const PHASED_NODES_MAX = 12;
+
+/** An incident with one of its targets. */
+export interface Experiment {
+  readonly incident: string;
+  readonly target: string;
+  /** Runs it in a copy of the steady state. */
+  readonly tryOut: () => IncidentResult;
+}
+
+/**
+ * Lists each incident with each of its targets. The experiments are independent.
+ *
+ * @param isFilmed whether to keep what happened to each service, node and pod
+ */
+export function planExperiments(
+  steady: ModelledState,
+  { objects }: Manifests,
+  incidents: readonly Incident[],
+  isFilmed = false,
+): readonly Experiment[] {
+  const watched = subjectsToMeasure(
+    steady,
+    objects.map(({ object }) => object),
+  );
+  const workloads = watched.workloads.map(({ name }) => name);
+  return incidents.flatMap((incident) =>
+    targetsOf(incident, steady.trial, workloads).map((target) => ({
+      incident: incident.name,
+      target: target.name,
+      tryOut: () =>
+        worstOfPhases(
+          phasesFor(incident, target, steady.trial).map((phaseMs) =>
+            runExperiment(steady.trial, incident, target, watched, { phaseMs, isFilmed }),
+          ),
+        ),
+    })),
+  );
+}
+
+function phasesFor({ name }: Incident, target: IncidentTarget, trial: Trial): readonly number[] {
+  if (name.split("+").some((part) => SILENT_NODES.includes(part) || part === "node-restarted"))
+    return [untilHeartbeatMs(trial, target.nodes)];
+  return MOVES_DISKS.includes(name) && hasDisks(trial, target) && trial.nodes.length <= PHASED_NODES_MAX
+    ? PHASES_MS
+    : [0];
+}
+
+function hasDisks(trial: Trial, { nodes, workload }: IncidentTarget): boolean {
+  const disks = attachedDisks(trial);
+  if (disks.length === 0) return false;
+  const claims = workload === null ? [] : podsOf(trial, workload).flatMap((pod) => indexValues("byClaim", pod));
+  return disks.some(({ claim, node }) => nodes.includes(node) || claims.includes(claim));
+}
+
+/** Problems without any fault: objects that do not start, and budgets and Services that do not work. */
+export function steadyStateProblems(objects: readonly KubeObject[]): readonly string[] {
+  if (totalDesiredPods(objects) > PODS_MAX) return [];
+  const { loaded, findings } = reachSteadyState(objects, []);
+  const idle = loaded.filter(({ state }) => state !== "running");
+  const broken = findings.filter(({ id }) => id === "no-drain" || id === "no-pods-behind");
+  return [
+    ...idle.map((object) => `${displayName(object)} is ${object.state}: ${object.reason}`),
+    ...broken.map((finding) => `${displayName(finding)} ${finding.text}`),
+  ];
+}
+
+/** Whether anything ran that a verdict could be about. */
+export function hasWorkloads({ loaded }: Pick<SteadyState, "loaded">, objects: readonly KubeObject[]): boolean {
+  const running = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
+  return objects.some((object) => podSpecOf(object) !== null && running.has(displayNameOf(object)));
+}

@@ -1,0 +1,208 @@
+import type {
+  ConfigMap,
+  HorizontalPodAutoscaler,
+  KubeObject,
+  PersistentVolumeClaim,
+  PodAffinityTerm,
+  PodSpec,
+  Secret,
+  Service,
+  StatefulSet,
+  StorageClass,
+} from "../../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
+import { classOfClaim, hasClass } from "../../../../models/machinery/storage-class.ts";
+import { NO_PROVISIONER } from "../../../../models/machinery/well-known.ts";
+import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
+import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
+import { podMetadataOf, podSpecFieldOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import type { Finding } from "../result.ts";
+
+/** What manifests expect of their cluster, and the simulated one lacks. A gap of ours must not keep a pod from starting. */
+
+/**
+ * The claims and PriorityClasses that pods name, and that somebody else has to create.
+ *
+ * @param refused these are not taken to exist
+ */
+export function assumedObjects(objects: readonly KubeObject[], refused: readonly ObjectName[]): readonly KubeObject[] {
+  const known = new Set([...objects.map(displayNameOf), ...refused.map(displayName)]);
+  const specs = objects.flatMap((object) => podSpecOf(object) ?? []);
+  const classes = groupBy(specs, ({ priorityClassName = "" }) => priorityClassName);
+  const autoscalers = objects.filter(({ kind }) => kind === "HorizontalPodAutoscaler") as HorizontalPodAutoscaler[];
+  const scaled = new Set(autoscalers.flatMap(({ spec }) => (spec.maxReplicas > 1 ? spec.scaleTargetRef.name : [])));
+  const mounts = objects.flatMap((object) =>
+    (podSpecOf(object)?.volumes ?? []).flatMap(({ name, persistentVolumeClaim: claim }) =>
+      claim === undefined || hasClaimTemplate(object, name) ? [] : [{ object, name: claim.claimName }],
+    ),
+  );
+  const claims = [...groupBy(mounts, ({ object, name }) => `${object.metadata.namespace}/${name}`).values()].map(
+    (users) => {
+      const { object, name } = users[0]!;
+      // Pods on several nodes can only share a volume that is no disk.
+      const isShared =
+        users.length > 1 ||
+        object.kind === "DaemonSet" ||
+        desiredPodCount(object) > 1 ||
+        scaled.has(object.metadata.name);
+      const spec = {
+        accessModes: [isShared ? "ReadWriteMany" : "ReadWriteOnce"],
+        resources: { requests: { storage: "1Gi" } },
+      };
+      return {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name, namespace: object.metadata.namespace },
+        spec,
+      };
+    },
+  );
+  const priorities = [...classes]
+    .filter(([name]) => name !== "" && !name.startsWith("system-"))
+    .map(([name, users]) => {
+      // The pods of a dump have the value of their class.
+      const value = users.find(({ priority }) => priority !== undefined)?.priority ?? 0;
+      return { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value };
+    });
+  return ([...priorities, ...claims] as readonly KubeObject[]).filter((object) => !known.has(displayNameOf(object)));
+}
+
+/** A StatefulSet replaces a volume by its claim template of the same name. */
+function hasClaimTemplate(object: KubeObject, name: string): boolean {
+  const claims = ((object as StatefulSet).spec.volumeClaimTemplates ?? []) as readonly Partial<KubeObject>[];
+  return claims.some(({ metadata }) => metadata?.name === name);
+}
+
+type Note = (field: string, text: string) => void;
+
+/**
+ * The objects without what waits for a part of the cluster that is not simulated. Each change of a pod has a note.
+ *
+ * @param isForApply whether the user installs them with `kubectl apply`
+ */
+export function adaptedObjects(
+  objects: readonly KubeObject[],
+  isForApply: boolean,
+): {
+  readonly objects: readonly KubeObject[];
+  readonly notes: readonly Finding[];
+} {
+  const notes: Finding[] = [];
+  const adapted = objects.map((object) => {
+    const note: Note = (field, text) =>
+      notes.push({
+        ...objectNameOf(object),
+        id: "field-not-simulated",
+        severity: "note",
+        field,
+        key: field,
+        text: `${field} is not simulated: ${text}`,
+      });
+    if (object.kind === "Service") return withoutAddress(object as Service);
+    if (object.kind === "Secret") return withoutType(object as Secret);
+    if (object.kind === "ConfigMap" && !isForApply) return withoutValues(object as ConfigMap);
+    if (object.kind === "PersistentVolumeClaim")
+      return provisioned(object as PersistentVolumeClaim, "spec", objects, note);
+    const spec = podSpecOf(object);
+    if (spec === null) return object;
+    const inPod: Note = (field, text) => note(`${podSpecFieldOf(object)}.${field}`, text);
+    const workload = withPodSpec(
+      object,
+      withoutForeignAffinity(withoutControllers(spec, inPod), objects, inPod),
+    ) as StatefulSet;
+    const volumeClaimTemplates = workload.spec.volumeClaimTemplates?.map((claim, i) =>
+      provisioned(claim as PersistentVolumeClaim, `spec.volumeClaimTemplates[${i}].spec`, objects, note),
+    );
+    return volumeClaimTemplates === undefined
+      ? workload
+      : { ...workload, spec: { ...workload.spec, volumeClaimTemplates } };
+  });
+  return { objects: adapted, notes };
+}
+
+/** A fixed address comes from the range of the user's cluster. */
+function withoutAddress(service: Service): KubeObject {
+  const { clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy, ...spec } = service.spec as Service["spec"] &
+    Readonly<Record<string, unknown>>;
+  const isHeadless = (clusterIP || clusterIPs?.[0]) === "None";
+  return { ...service, spec: isHeadless ? { ...spec, clusterIP: "None" } : spec } as KubeObject;
+}
+
+/** The API would check the values of some types, which have been checked and hidden by now. */
+function withoutType({ type: _, ...secret }: Secret): KubeObject {
+  return secret;
+}
+
+/** `kubectl apply` copies an object into an annotation, which has at most 256 KiB. No model reads the values. */
+function withoutValues(map: ConfigMap): KubeObject {
+  const { data, binaryData, ...rest } = map;
+  return {
+    ...rest,
+    data: Object.fromEntries(Object.keys({ ...data, ...binaryData }).map((key) => [key, ""])),
+  } as KubeObject;
+}
+
+function withoutControllers(given: PodSpec, note: Note): PodSpec {
+  const { schedulerName, schedulingGates = [], readinessGates = [], ...spec } = given;
+  if (schedulerName && schedulerName !== "default-scheduler")
+    note("schedulerName", "the default scheduler places the pods");
+  if (schedulingGates.length > 0) note("schedulingGates", "they are taken to open at once");
+  if (readinessGates.length > 0) note("readinessGates", "they are taken to be met at once");
+  const volumes = spec.volumes?.map((volume, i) => {
+    if (volume.ephemeral === undefined) return volume;
+    note(`volumes[${i}].ephemeral`, "each pod is taken to get its volume at once");
+    return { name: volume.name, emptyDir: {} };
+  });
+  const pulling = (list: "containers" | "initContainers") =>
+    spec[list]?.map((container, i) => {
+      if (container.imagePullPolicy !== "Never") return container;
+      note(`${list}[${i}].imagePullPolicy`, "every node is taken to have the image");
+      return { ...container, imagePullPolicy: "IfNotPresent" };
+    });
+  const lists = Object.entries({
+    volumes,
+    containers: pulling("containers"),
+    initContainers: pulling("initContainers"),
+  });
+  return { ...spec, ...Object.fromEntries(lists.filter(([, list]) => list !== undefined)) };
+}
+
+/** Leaves out the required affinities to pods that are not among the manifests. */
+function withoutForeignAffinity(spec: PodSpec, objects: readonly KubeObject[], note: Note): PodSpec {
+  const { podAffinity } = spec.affinity ?? {};
+  const terms = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  const isMet = ({ labelSelector }: PodAffinityTerm) =>
+    objects.some(
+      (other) => podSpecOf(other) !== null && matchesLabels(selectorOf(labelSelector), podMetadataOf(other).labels),
+    );
+  if (terms.every(isMet)) return spec;
+  note(
+    "affinity.podAffinity",
+    "the pods that it asks for are not among the manifests, and are taken to run on every node",
+  );
+  const own = { ...podAffinity, requiredDuringSchedulingIgnoredDuringExecution: terms.filter(isMet) };
+  return { ...spec, affinity: { ...spec.affinity, podAffinity: own } };
+}
+
+/** A claim for a volume that exists only in the user's cluster gets a new one of the default class. */
+function provisioned(
+  claim: PersistentVolumeClaim,
+  field: string,
+  objects: readonly KubeObject[],
+  note: Note,
+): PersistentVolumeClaim {
+  const { volumeName = "", selector, storageClassName: _, ...spec } = claim.spec ?? {};
+  const volumes = objects.filter(({ kind }) => kind === "PersistentVolume").map(({ metadata }) => metadata.name);
+  const named = objects.find(({ kind, metadata }) => kind === "StorageClass" && metadata.name === classOfClaim(claim));
+  const isStatic =
+    selector !== undefined ||
+    (hasClass(claim) && classOfClaim(claim) === "") ||
+    (named as StorageClass | undefined)?.provisioner === NO_PROVISIONER;
+  if (volumeName === "" ? !isStatic || volumes.length > 0 : volumes.includes(volumeName)) return claim;
+  const cause = volumeName !== "" ? "volumeName" : selector === undefined ? "storageClassName" : "selector";
+  note(`${field}.${cause}`, "its volume is not among the manifests, and is taken to be a disk in the zone of its pod");
+  // The annotations of a dump say that it is bound.
+  const { annotations: __, ...metadata } = claim.metadata;
+  return { ...claim, metadata, spec };
+}

@@ -1,0 +1,153 @@
+import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
+import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
+import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
+import { fromAutoscalerV1 } from "../../cluster/http/autoscalers.ts";
+import { hasChart, listManifestFiles } from "../../cluster/manifests/files.ts";
+import { hooksOf, isInstalled } from "../../cluster/manifests/hooks.ts";
+import {
+  formatDiagnostics,
+  type Installation,
+  type ManifestFile,
+  readInstallation,
+  type SourceLine,
+} from "../../cluster/manifests/index.ts";
+import { NO_CONTROLLER } from "../../cluster/manifests/not-simulated.ts";
+import { withoutZeroValues } from "../../cluster/manifests/nulls.ts";
+import type { ChartOptions } from "../../cluster/manifests/rendering/helm.ts";
+import { loadManifestPath } from "../../../runner/loader/manifests.ts";
+import { loadNodes, printManifestWarnings } from "../../input/nodes.ts";
+import { UsageError } from "../../../runner/loader/usage-error.ts";
+import { isBuiltIn } from "../findings/context.ts";
+import { hasPods } from "../findings/operators.ts";
+import { createsDependents, isFromCluster, placementsIn, whyNotRecreated, workloadOf } from "./dumps.ts";
+import { randomSecrets } from "./random-secrets.ts";
+import { isRollout, isStandIn, renamedTo, standInsFor, templateHolderOf } from "./rollouts.ts";
+import type { CheckManifests, LeftOut } from "./types.ts";
+
+export interface InputOptions extends ChartOptions {
+  /** Files with nodes. */
+  readonly nodes?: readonly string[] | undefined;
+}
+
+/** What `check` has read. */
+export interface CheckInput {
+  readonly manifests: CheckManifests;
+  /** Those of `--nodes`, or else those among the manifests. Empty: the cluster gets what the manifests need. */
+  readonly nodes: readonly Node[];
+  /** The files at the paths, except for those of charts. */
+  readonly files: readonly string[];
+  /** The valid objects as they are written, before any is left out or replaced. */
+  readonly written: readonly KubeObject[];
+  /** The line of a field, or of its nearest parent, in the user's own files. Null: the object is not among them. */
+  locate(object: ObjectName, field?: string): SourceLine | null;
+  /** A copy of a result, or of a part of one, with the user's kinds in place of those that stand in for them. */
+  withOwnKinds<T>(value: T): T;
+  /** The reverse, for a baseline. */
+  withStandIns<T>(value: T): T;
+}
+
+/**
+ * Reads files, folders, charts and kustomizations. Objects that the API would refuse are a part of the answer.
+ *
+ * @throws UsageError if something cannot be read or rendered
+ */
+export function loadCheckInput(paths: readonly string[], options: InputOptions = {}): CheckInput {
+  const ofChart = (["values", "set", "release"] as const).find((name) => options[name] !== undefined);
+  if (ofChart !== undefined && !paths.some(hasChart))
+    throw new UsageError(`--${ofChart}: expected a Helm chart among the paths`);
+  const files = paths.flatMap((path) => loadManifestPath(path, options));
+  const input = checkInputOf(files, options.namespace);
+  const { objects, flaws, leftOut = [] } = input.manifests;
+  printManifestWarnings(input.manifests);
+  const unreadable = flaws.filter(({ object }) => object === undefined);
+  if (unreadable.length > 0) throw new UsageError(...formatDiagnostics(unreadable));
+  if (objects.length + flaws.length + leftOut.length === 0)
+    throw new UsageError(`${paths.join(", ")}: expected manifests, found no objects`);
+  const nodes = options.nodes === undefined ? input.nodes : loadNodes(options.nodes);
+  return { ...input, nodes, files: paths.flatMap(listManifestFiles) };
+}
+
+/** As {@link loadCheckInput}, for files that have been read. */
+export function checkInputOf(files: readonly ManifestFile[], namespace = "default"): Omit<CheckInput, "files"> {
+  const read = readInstallation(files, {
+    namespace,
+    isSimulated: createsDependents,
+    convert: (object) => asVersion2(withoutZeroValues(object)),
+  });
+  const stored = new Map(read.stored.map((object) => [displayNameOf(object), object]));
+  const storedAs = (object: KubeObject) => stored.get(displayNameOf(object)) ?? object;
+  const written = read.objects.map(({ object }) => object);
+  const skipped = written.flatMap((object): readonly LeftOut[] => {
+    const why = whyNotInstalled(object) ?? whyMistakable(object) ?? whyNotRecreated(storedAs(object));
+    return why === null ? [] : [{ object, ...why }];
+  });
+  const standIns = standInsFor(written.filter((object) => !skipped.some((one) => one.object === object)));
+  const leftOut = [...skipped, ...standIns.leftOut];
+  const gone = new Set([...leftOut.map(({ object }) => object), ...written.filter(isNode)]);
+  const objects = read.objects.flatMap((given) => {
+    const object = standIns.replaced.get(given.object) ?? given.object;
+    return gone.has(given.object) ? [] : [object === given.object ? given : { ...given, object }];
+  });
+  const applied = objects.map(({ object }) => object);
+  const placements = placementsIn(stored, applied);
+  const workloads = new Set(applied.map(displayNameOf));
+  const isReplaced = (object: KubeObject) => object.kind === "Pod" && workloads.has(workloadOf(object, stored));
+  const manifests: CheckManifests = {
+    objects,
+    warnings: read.warnings,
+    // No installation sends a test to the API.
+    flaws: read.flaws.filter(({ object }) => object === undefined || !isTest(stored.get(displayName(object)))),
+    nothingRuns: false,
+    // The simulated pods of a workload take the place of those in the dump.
+    leftOut: leftOut.filter(({ object }) => !isReplaced(storedAs(object))),
+    placements,
+    isDump: read.stored.some(isFromCluster),
+    isFromHelm: files.some(({ text }) => /^# Source: \S+\/templates\//m.test(text)),
+    notes: [...standIns.notes, ...randomSecrets(files, read, namespace)],
+  };
+  const rollouts = applied.filter(isStandIn).map(objectNameOf);
+  return {
+    manifests,
+    nodes: written.filter(isNode).map(storedAs) as readonly Node[],
+    written,
+    locate(object, field = "") {
+      const own = renamedTo("Rollout", { ...object, field }, rollouts);
+      return read.locate(holderOf(own, own.field, read), own.field);
+    },
+    withOwnKinds: (value) => renamedTo("Rollout", value, rollouts),
+    withStandIns: (value) => renamedTo("Deployment", value, rollouts),
+  };
+}
+
+function isNode({ apiVersion, kind }: KubeObject): boolean {
+  return apiVersion === "v1" && kind === "Node";
+}
+
+function isTest(object: KubeObject | undefined): boolean {
+  return object !== undefined && !isInstalled(object) && hooksOf(object).every((event) => event.startsWith("test"));
+}
+
+function whyNotInstalled(object: KubeObject): Omit<LeftOut, "object"> | null {
+  return isInstalled(object)
+    ? null
+    : { reason: `it is a hook (${hooksOf(object).join(", ")}) that no installation runs`, hasPods: false };
+}
+
+/** A custom resource with the kind of a built-in one, such as Knative's Service, must not be taken for that. */
+function whyMistakable(object: KubeObject): Omit<LeftOut, "object"> | null {
+  const isMistakable = !isBuiltIn(object) && KNOWN_RESOURCES.some(({ kind }) => kind === object.kind);
+  return isMistakable ? { reason: NO_CONTROLLER, hasPods: hasPods(object) } : null;
+}
+
+/** The API converts an autoscaler of `autoscaling/v1`, and the simulated one stores only `v2`. */
+function asVersion2(object: KubeObject): KubeObject {
+  if (object.apiVersion !== "autoscaling/v1" || object.kind !== "HorizontalPodAutoscaler") return object;
+  return { ...fromAutoscalerV1({ ...object }), apiVersion: "autoscaling/v2" } as unknown as KubeObject;
+}
+
+/** The object in which a field is written. A Rollout may take its pod template from a Deployment. */
+function holderOf(object: ObjectName, field: string, { stored }: Installation): ObjectName {
+  if (object.kind !== "Rollout" || !field.startsWith("spec.template")) return object;
+  const rollout = stored.find((one) => isRollout(one) && displayNameOf(one) === displayName(object));
+  return (rollout === undefined ? null : templateHolderOf(rollout)) ?? object;
+}

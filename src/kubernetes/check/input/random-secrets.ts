@@ -1,0 +1,50 @@
+import type { KubeObject, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { hooksOf, isRecreatedByUpgrades } from "../../cluster/manifests/hooks.ts";
+import { type ManifestFile, type Manifests, readInstallation } from "../../cluster/manifests/index.ts";
+import { imageNameOf, knownProgramOf } from "../application/known-programs.ts";
+import { volumesOf } from "../application/replication.ts";
+import { containersOf } from "../application/selection.ts";
+import { contentsOf } from "../application/settings.ts";
+import { besides, finding } from "../findings/context.ts";
+import { referencesIn } from "../references.ts";
+import type { Finding } from "../result.ts";
+
+/** The Secrets that a chart fills with new random values at each upgrade, although stored data depends on the old ones. */
+export function randomSecrets(
+  files: readonly ManifestFile[],
+  { objects }: Manifests,
+  namespace: string,
+): readonly Finding[] {
+  const stores = objects.map(({ object }) => object).filter(storesPassword);
+  return objects.flatMap(({ object: secret, file }) => {
+    if (secret.kind !== "Secret" || (hooksOf(secret).length > 0 && !isRecreatedByUpgrades(secret))) return [];
+    const store = besides(secret, stores).find((one) =>
+      referencesIn(one).some(({ kind, name }) => kind === "Secret" && name === secret.metadata.name),
+    );
+    const before = contentsOf(secret);
+    const lasting = [...before.keys()].filter((key) => /encrypt|fernet/i.test(key) || (store && /pass/i.test(key)));
+    if (lasting.length === 0) return [];
+    const upgrade = files.map(({ path, redraw }) => ({ path, text: redraw?.(file) ?? "" }));
+    const { stored } = readInstallation(upgrade, { namespace, isSimulated: () => true, convert: (one) => one });
+    const after = contentsOf(stored.find((one) => displayNameOf(one) === displayNameOf(secret)));
+    const key = lasting.find((one) => after.has(one) && after.get(one) !== before.get(one));
+    if (key === undefined) return [];
+    return finding(secret, "random-secret", "warning", {
+      field: "data",
+      text: `gets a new random ${key} at each helm upgrade, but ${store === undefined ? "stored data needs" : `the volume of ${displayNameOf(store)} keeps`} the old one`,
+      fix: "set the value yourself, or let the template keep it with lookup",
+    });
+  });
+}
+
+/** These read their password at each start. Other databases store it at the first one. */
+const REREADS_PASSWORD = /redis|valkey|keydb|dragonfly|minio|clickhouse|nats|kafka|zookeeper|prometheus/;
+
+function storesPassword(workload: KubeObject): boolean {
+  return (
+    containersOf(workload).some((one) => knownProgramOf(one).keepsData && !REREADS_PASSWORD.test(imageNameOf(one))) &&
+    (((workload as StatefulSet).spec.volumeClaimTemplates ?? []).length > 0 ||
+      volumesOf(workload).some(({ persistentVolumeClaim }) => persistentVolumeClaim))
+  );
+}

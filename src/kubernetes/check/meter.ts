@@ -1,0 +1,271 @@
+import { mapFirst } from "../../../models/kernel/index.ts";
+import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
+import { LoadBalancers } from "../cluster/driver/balancers.ts";
+import { hasBackends } from "../cluster/driver/ingress.ts";
+import type { ObjectName } from "../cluster/driver/names.ts";
+import { displayName, objectNameOf } from "../cluster/driver/names.ts";
+import { type EntryPoint, Reachability, type RoutedCluster } from "../cluster/driver/reachability.ts";
+import { podsByWorkload } from "../cluster/driver/workloads.ts";
+import type { Application } from "./application/index.ts";
+import { RequestPaths } from "./application/request-paths.ts";
+import type { ServiceFigures, WorkloadFigures } from "./result.ts";
+import type { Trial } from "./trial.ts";
+
+/** The services that answered, and the workloads that had all their pods, before an incident. */
+export interface MeasuredSubjects {
+  /** With the Ingresses. */
+  readonly services: readonly EntryPoint[];
+  readonly workloads: readonly { readonly object: KubeObject; readonly name: ObjectName; readonly wanted: number }[];
+  /** Left out: programs need nothing, and ingress controllers learn of endpoints at once. */
+  readonly application?: Application;
+}
+
+/** The times for which a value was below its full value. A value holds until the next one. Times are in seconds. */
+class Series {
+  value: number;
+  lowest: number;
+  secondsBelow = 0;
+  secondsAtZero = 0;
+  readonly #full: number;
+  #at = 0;
+  #missing = 0;
+  #first = -1;
+  #last = 0;
+
+  constructor(full: number) {
+    this.#full = this.value = this.lowest = full;
+  }
+
+  add(at: number, value = this.value): void {
+    const seconds = at - this.#at;
+    if (!this.isFull) {
+      this.secondsBelow += seconds;
+      if (this.value === 0) this.secondsAtZero += seconds;
+      this.#missing += (seconds * (this.#full - this.value)) / this.#full;
+      this.#last = at;
+    }
+    if (value < this.#full && this.#first < 0) this.#first = at;
+    this.lowest = Math.min(this.lowest, value);
+    this.value = value;
+    this.#at = at;
+  }
+
+  get isFull(): boolean {
+    return this.value >= this.#full;
+  }
+
+  /** The share that was missing from the first loss to the last. */
+  get missingShare(): number {
+    return this.#missing === 0 ? 0 : Math.round((1000 * this.#missing) / (this.#last - this.#first)) / 1000;
+  }
+
+  get recoveredAfterSeconds(): number | null {
+    return this.isFull ? rounded(this.#last) : null;
+  }
+}
+
+/** To a tenth of a second; what is shorter still counts. */
+function rounded(seconds: number): number {
+  return Math.ceil(Math.round(seconds * 1_000_000) / 100_000) / 10;
+}
+
+/** What a workload has cost a service, in seconds of its whole traffic. */
+interface Blame {
+  downSeconds: number;
+  lostSeconds: number;
+}
+
+function worstFirst(causes: ReadonlyMap<KubeObject, Blame>): readonly ObjectName[] {
+  return [...causes]
+    .sort(([, a], [, b]) => b.downSeconds - a.downSeconds || b.lostSeconds - a.lostSeconds)
+    .map(([object]) => objectNameOf(object));
+}
+
+/** A node that has just booted has no clients, and passes no health check, until its proxy has written rules. */
+function withSyncedProxies(trial: Trial): RoutedCluster {
+  const { world, lost } = trial;
+  const proxies = new Set(trial.proxies);
+  for (const { id, state } of world.processes)
+    if (state?.kind === "proxy" && mapFirst(state.kernel.rules, "") === undefined) proxies.delete(id);
+  // Without any proxy, requests would go straight to the endpoints.
+  return proxies.size === 0 ? trial : { world, lost, proxies, objects: (resource) => trial.objects(resource) };
+}
+
+class Balancers extends LoadBalancers {
+  #skipped: ReadonlySet<string> | null = null;
+
+  /** Measures as if the load balancers already knew that these nodes are down. */
+  without<T>(nodes: ReadonlySet<string>, measure: () => T): T {
+    this.#skipped = nodes;
+    const result = measure();
+    this.#skipped = null;
+    return result;
+  }
+
+  override uses(service: string, node: string, isUseful: boolean, nowMs: number): boolean {
+    return !this.#skipped?.has(node) && super.uses(service, node, isUseful, nowMs);
+  }
+}
+
+/** Measures services and workloads during an incident. */
+export class OutageMeter {
+  readonly #watched: MeasuredSubjects;
+  readonly #services: readonly Series[];
+  /** The same without the requests that load balancers send to lost nodes. */
+  readonly #servicesAtPods: readonly Series[];
+  readonly #workloads: readonly Series[];
+  readonly #startMs: number;
+  readonly #balancers: Balancers;
+  readonly #paths: RequestPaths;
+  /** For each service, the workloads because of which it failed. */
+  readonly #causes: readonly Map<KubeObject, Blame>[];
+  /** The causes at the last sample, each with the share of requests that were answered. */
+  #blamed: (readonly [Blame, number])[] = [];
+  #blamedAt = 0;
+  /** The workloads that had no majority at the last sample. */
+  #outvoted: readonly KubeObject[] = [];
+  #byWorkload: ReadonlyMap<string, readonly Pod[]> = new Map();
+  #listensAtMs = Number.POSITIVE_INFINITY;
+  #reach: Reachability | null = null;
+  #pods: readonly Pod[] = [];
+
+  constructor(watched: MeasuredSubjects, startMs: number) {
+    this.#watched = watched;
+    this.#startMs = startMs;
+    const { services, application } = watched;
+    this.#balancers = new Balancers((ingress) => 1000 * (application?.endpointDelays.get(ingress)?.value ?? 0));
+    this.#paths = new RequestPaths(services, application);
+    this.#causes = services.map(() => new Map());
+    this.#services = watched.services.map(() => new Series(1));
+    this.#servicesAtPods = watched.services.map(() => new Series(1));
+    this.#workloads = watched.workloads.map(({ wanted }) => new Series(wanted));
+  }
+
+  sample(trial: Trial, pods: readonly Pod[]): void {
+    const at = (trial.nowMs - this.#startMs) / 1000;
+    const reach = new Reachability(withSyncedProxies(trial), this.#reach);
+    this.#reach = reach;
+    this.#balancers.changesAtMs = Number.POSITIVE_INFINITY;
+    // Most changes are in the rules of a proxy.
+    const isSame =
+      reach.hasSamePrograms &&
+      trial.nowMs < this.#listensAtMs &&
+      pods.length === this.#pods.length &&
+      pods.every((pod, i) => pod === this.#pods[i]);
+    this.#pods = pods;
+    if (isSame) for (const series of this.#workloads) series.add(at);
+    else this.#sampleWorkloads(trial, reach, at);
+    const own = this.#watched.services.map((service) => reach.answeredShare(service, this.#balancers));
+    this.#sampleAtPods(trial, reach, own, at);
+    this.#chargeUntil(at);
+    this.#blamed = [];
+    for (const [i, { share, causes }] of this.#paths.outcomes(own, this.#outvoted).entries()) {
+      this.#services[i]!.add(at, share);
+      if (share >= 1) continue;
+      for (const cause of causes) {
+        const blame = this.#causes[i]!.get(cause) ?? { downSeconds: 0, lostSeconds: 0 };
+        this.#causes[i]!.set(cause, blame);
+        this.#blamed.push([blame, share]);
+      }
+    }
+  }
+
+  #sampleAtPods({ lost }: Trial, reach: Reachability, own: readonly number[], at: number): void {
+    const shares = this.#balancers.without(lost, () =>
+      own.map((share, i) =>
+        share === 1 || lost.size === 0 ? share : reach.answeredShare(this.#watched.services[i]!, this.#balancers),
+      ),
+    );
+    for (const [i, { share }] of this.#paths.outcomes(shares, this.#outvoted).entries())
+      this.#servicesAtPods[i]!.add(at, share);
+  }
+
+  #chargeUntil(at: number): void {
+    for (const [blame, share] of this.#blamed) {
+      blame.lostSeconds += (at - this.#blamedAt) * (1 - share);
+      if (share === 0) blame.downSeconds += at - this.#blamedAt;
+    }
+    this.#blamedAt = at;
+  }
+
+  #sampleWorkloads(trial: Trial, reach: Reachability, at: number): void {
+    const byWorkload = podsByWorkload(trial, this.#pods);
+    this.#byWorkload = byWorkload;
+    this.#listensAtMs = reach.nextListensAtMs;
+    this.#outvoted = this.#watched.workloads.flatMap(({ object, name }) => {
+      const quorum = this.#watched.application?.programs.get(displayName(name))?.quorum?.value;
+      const members = quorum?.workloads.flatMap((one) => byWorkload.get(one) ?? []) ?? [];
+      return members.filter((pod) => reach.isListening(pod)).length < (quorum?.majority ?? 0) ? [object] : [];
+    });
+    for (const [i, { name, wanted }] of this.#watched.workloads.entries()) {
+      const working = (byWorkload.get(displayName(name)) ?? []).filter((pod) => reach.isWorking(pod)).length;
+      // Nobody misses the pod of a DaemonSet on a node that is lost.
+      const exempt = name.kind === "DaemonSet" ? trial.lost.size : 0;
+      this.#workloads[i]!.add(at, Math.min(wanted, working + exempt));
+    }
+  }
+
+  /** When something next changes that only depends on time. */
+  get dueAtMs(): number {
+    return Math.min(this.#balancers.changesAtMs, this.#listensAtMs);
+  }
+
+  isDue(nowMs: number): boolean {
+    return nowMs >= this.dueAtMs;
+  }
+
+  /** The workloads that had no majority at the last sample. */
+  get outvoted(): readonly KubeObject[] {
+    return this.#outvoted;
+  }
+
+  /** The pods that a workload had at the last sample. */
+  podsOf(workload: ObjectName): readonly Pod[] {
+    return this.#byWorkload.get(displayName(workload)) ?? [];
+  }
+
+  /** Nothing has changed since the last sample. */
+  goOn(nowMs: number): void {
+    const at = (nowMs - this.#startMs) / 1000;
+    this.#chargeUntil(at);
+    for (const series of [...this.#services, ...this.#servicesAtPods, ...this.#workloads]) series.add(at);
+  }
+
+  /** Whether everything is as before. */
+  get isWhole(): boolean {
+    return [...this.#services, ...this.#workloads].every(({ isFull }) => isFull);
+  }
+
+  /** The share of requests to each service that were answered at the last sample. */
+  get shares(): readonly number[] {
+    return this.#services.map(({ value }) => value);
+  }
+
+  get services(): readonly ServiceFigures[] {
+    return this.#watched.services.map((service, i) => {
+      const { namespace, name } = objectNameOf(service);
+      const { secondsAtZero, secondsBelow, lowest, missingShare, recoveredAfterSeconds, value } = this.#services[i]!;
+      const podFailingSeconds = rounded(this.#servicesAtPods[i]!.secondsBelow);
+      return {
+        ...(hasBackends(service) ? { kind: service.kind } : {}),
+        namespace,
+        name,
+        outageSeconds: rounded(secondsAtZero),
+        failedShare: missingShare,
+        failingSeconds: rounded(secondsBelow),
+        ...(podFailingSeconds < rounded(secondsBelow) ? { podFailingSeconds } : {}),
+        failedShareMax: missingShare === 0 ? 0 : Math.round((1 - lowest) * 1000) / 1000,
+        recoveredAfterSeconds,
+        ...(recoveredAfterSeconds === null ? { failedShareAtEnd: Math.round((1 - value) * 1000) / 1000 } : {}),
+        ...(missingShare === 0 ? {} : { causedBy: worstFirst(this.#causes[i]!) }),
+      };
+    });
+  }
+
+  get workloads(): readonly Omit<WorkloadFigures, "decidedBy">[] {
+    return this.#watched.workloads.map(({ name, wanted }, i) => {
+      const { lowest, secondsBelow, recoveredAfterSeconds } = this.#workloads[i]!;
+      return { ...name, wanted, readyMin: lowest, belowWantedSeconds: rounded(secondsBelow), recoveredAfterSeconds };
+    });
+  }
+}

@@ -1,0 +1,88 @@
+import { findCondition } from "../../../models/machinery/conditions.ts";
+import type { KubeObject, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
+import { isDeleting } from "../../../models/machinery/meta.ts";
+import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
+import { displayName } from "../cluster/driver/names.ts";
+import type { Application } from "./application/index.ts";
+import { containersOf, podLabelsOf } from "./application/selection.ts";
+import type { Observations } from "./deciding-fields.ts";
+import type { MeasuredSubjects, OutageMeter } from "./meter.ts";
+import type { ServiceFigures } from "./result.ts";
+import { creationFailureOf } from "./scripts/workloads.ts";
+import { isPreempted } from "./timeline.ts";
+import type { Trial } from "./trial.ts";
+
+/** Collects the evidence for the causes of figures during a run. */
+export class WorkloadObserver {
+  readonly #watched: MeasuredSubjects;
+  readonly #meter: OutageMeter;
+  /** By the index of the workload. */
+  readonly #seen: Observations[];
+
+  constructor(watched: MeasuredSubjects, meter: OutageMeter) {
+    this.#watched = watched;
+    this.#meter = meter;
+    this.#seen = watched.workloads.map(() => ({}));
+  }
+
+  /** Call it after each sample of the meter. */
+  observe(trial: Trial): void {
+    for (const [i, { object, name, wanted }] of this.#watched.workloads.entries()) {
+      const note = (more: Observations) => this.#seen.splice(i, 1, { ...this.#seen[i], ...more });
+      const pods = this.#meter.podsOf(name);
+      const leaving = pods.filter(isDeleting);
+      if (leaving.some(isPreempted)) note({ wasPreempted: true });
+      if (this.#meter.outvoted.includes(object)) note({ wasOutvoted: true });
+      const refusal = pods.length - leaving.length < wanted ? creationFailureOf(trial, name) : null;
+      if (refusal !== null) note({ refusal });
+    }
+  }
+
+  /** Call it at the end of the run. */
+  observationsOf(index: number, trial: Trial, services: readonly ServiceFigures[]): Observations {
+    const { workloads, application } = this.#watched;
+    const { object, name } = workloads[index]!;
+    const pods = this.#meter.podsOf(name);
+    const pending = pods.find(({ spec }) => (spec.nodeName ?? "") === "");
+    const { lost } = trial;
+    return {
+      refusal: creationFailureOf(trial, name) ?? undefined,
+      ...this.#seen[index],
+      program: application?.programs.get(displayName(name)),
+      hasFailedRequests: services.some(
+        ({ causedBy = [], podFailingSeconds }) =>
+          podFailingSeconds !== 0 && causedBy.some((one) => displayName(one) === displayName(name)),
+      ),
+      serving: servingContainerOf(object, application),
+      hasBudget: hasBudget(trial, object),
+      unschedulable: findCondition(pending?.status?.conditions, "PodScheduled")?.message,
+      isTolerating: pods.some((pod) => lost.has(pod.spec.nodeName ?? "") && !isDeleting(pod)),
+    };
+  }
+}
+
+export function hasBudget(trial: Trial, workload: KubeObject): boolean {
+  return budgetOf(trial, workload) !== undefined;
+}
+
+export function budgetOf(trial: Trial, workload: KubeObject): PodDisruptionBudget | undefined {
+  return trial
+    .objects<PodDisruptionBudget>("poddisruptionbudgets")
+    .find(
+      ({ metadata, spec }) =>
+        metadata.namespace === workload.metadata.namespace &&
+        matchesLabels(selectorOf(spec.selector), podLabelsOf(workload)),
+    );
+}
+
+/** The index of the container that declares the first port of the workload's first Service, or else 0. */
+function servingContainerOf(workload: KubeObject, application: Application | undefined): number {
+  const provider = [...(application?.providers.values() ?? [])].find(({ workloads }) => workloads.includes(workload));
+  const { port, targetPort = port } = provider?.service.spec.ports?.[0] ?? {};
+  const index = containersOf(workload).findIndex(({ ports = [] }) =>
+    ports.some(
+      ({ name, containerPort }) => targetPort === containerPort || (name !== undefined && targetPort === name),
+    ),
+  );
+  return Math.max(0, index);
+}

@@ -1,0 +1,198 @@
+import { render } from "preact";
+import { useState } from "preact/hooks";
+import { serviceCell, workloadCell } from "../cells.ts";
+import { blockedIn } from "../expectations.ts";
+import { scopeInWords, toneOfVerdict, verdictInWords } from "../report/wording.ts";
+import type { IncidentResult, ServiceFigures, WorkloadFigures } from "../result.ts";
+import { worstFiguresOf } from "../worst.ts";
+import type { CheckData } from "../../../runner/web/data.ts";
+import { FixView } from "./fix.tsx";
+import { IncidentView } from "./incident.tsx";
+import { RisksView } from "./risks.tsx";
+
+/** Shows what incidents do to somebody's manifests. */
+export function startCheck(data: CheckData): void {
+  render(<Check data={data} />, document.getElementById("app")!);
+}
+
+type Figures = ServiceFigures | WorkloadFigures;
+
+/** A cell of the table. */
+interface Cell {
+  readonly subject: string;
+  readonly incident: string;
+  readonly figures: Figures;
+  /** Whether it is of the manifests with the fix. */
+  readonly isFixed: boolean;
+}
+
+/** A row for each service or workload. */
+interface Line {
+  readonly subject: string;
+  readonly cells: ReadonlyMap<string, Figures>;
+}
+
+function Check({ data: { paths, result, summaries } }: { readonly data: CheckData }) {
+  const { incidents, risks = [], fix } = result;
+  const fixed = linesOf([
+    ...worstFiguresOf(fix?.incidents ?? [], "services"),
+    ...worstFiguresOf(fix?.incidents ?? [], "workloads"),
+  ]);
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const services = linesOf(worstFiguresOf(incidents, "services"));
+  const workloads = linesOf(worstFiguresOf(incidents, "workloads"));
+  const [cell, setCell] = useState(() => worstCell([...services, ...workloads]));
+  const tone = { good: "holds", doubtful: "doubtful", bad: "violated" }[toneOfVerdict(result, risks)];
+  return (
+    <main class="check">
+      <header>
+        <p class="title">seatrial check {paths.join(" ")}</p>
+        <h1 class={tone}>{verdictInWords(result, risks)}</h1>
+        <p>{scopeInWords(result)}</p>
+      </header>
+      <RisksView result={result} />
+      {fix !== undefined && <FixView fix={fix} />}
+      {incidents.length > 0 && (
+        <p>
+          The manifests ran in a simulated cluster with Kubernetes' default timings, and each of these incidents was
+          injected. Choose a cell to see what happened.
+        </p>
+      )}
+      <div class="table">
+        <table>
+          <Rows {...{ names, summaries, cell, fixed }} title="Downtime (s)" lines={services} onChoose={setCell} />
+          <Rows
+            {...{ names, summaries, cell, fixed }}
+            title="Time with too few pods (s)"
+            lines={workloads}
+            blocked={incidents.flatMap((one) => blockedIn(one).map(({ by }) => `${one.incident} ${by}`))}
+            onChoose={setCell}
+          />
+        </table>
+      </div>
+      <p class="facts legend">
+        {Object.entries(TONES).map(([tone, text]) => (
+          <span key={tone}>
+            <i class={`cell ${tone}`} /> {text}
+          </span>
+        ))}
+        <span>20 (50 %): for 20 s, half of the requests fail</span>
+      </p>
+      {cell !== null && (
+        <IncidentView
+          key={`${cell.subject} ${cell.incident} ${cell.isFixed}`}
+          subject={cell.subject}
+          isFixed={cell.isFixed}
+          summary={summaries[cell.incident] ?? ""}
+          results={worstFirst(cell.isFixed ? fix!.incidents : incidents, cell)}
+        />
+      )}
+    </main>
+  );
+}
+
+function linesOf(worst: ReturnType<typeof worstFiguresOf>): readonly Line[] {
+  return worst.map(({ name, byIncident }) => ({ subject: name, cells: new Map(byIncident) }));
+}
+
+/** The cell to begin with. */
+function worstCell(lines: readonly Line[]): Cell | null {
+  const cells = lines.flatMap(({ subject, cells }) =>
+    [...cells].map(([incident, figures]): Cell => ({ subject, incident, figures, isFixed: false })),
+  );
+  return cells.reduce<Cell | null>(
+    (worst, one) => (worst === null || secondsOf(one.figures) > secondsOf(worst.figures) ? one : worst),
+    null,
+  );
+}
+
+/** The runs of an incident. That of the cell comes first. */
+function worstFirst(incidents: readonly IncidentResult[], { incident, figures }: Cell): readonly IncidentResult[] {
+  const has = (one: IncidentResult) => [...one.services, ...one.workloads].includes(figures as WorkloadFigures);
+  const runs = incidents.filter((one) => one.incident === incident);
+  return [...runs.filter(has), ...runs.filter((one) => !has(one))];
+}
+
+function secondsOf(figures: Figures): number {
+  if ("outageSeconds" in figures) return figures.outageSeconds + figures.failedShare;
+  // A service that gives no answer matters more.
+  return figures.belowWantedSeconds / 1000;
+}
+
+const LONG_SECONDS = 60;
+
+const TONES = {
+  good: "no downtime",
+  part: "less than a minute, or some requests",
+  bad: "a minute or more, or no recovery",
+} as const;
+
+function toneOf(figures: Figures): string {
+  const seconds = "outageSeconds" in figures ? figures.outageSeconds : figures.belowWantedSeconds;
+  if (seconds >= LONG_SECONDS || (seconds > 0 && figures.recoveredAfterSeconds === null)) return "bad";
+  return seconds > 0 || ("failedShare" in figures && figures.failedShare > 0) ? "part" : "good";
+}
+
+function textOf(figures: Figures | undefined): string {
+  if (figures === undefined) return "";
+  return "outageSeconds" in figures ? serviceCell(figures) : workloadCell(figures);
+}
+
+interface RowsProperties {
+  readonly title: string;
+  readonly names: readonly string[];
+  readonly summaries: CheckData["summaries"];
+  readonly lines: readonly Line[];
+  /** The same with the fix, as far as it was tried. */
+  readonly fixed: readonly Line[];
+  /** `rollout Deployment shop/web`: it has all its pods, but only of the old version. */
+  readonly blocked?: readonly string[];
+  readonly cell: Cell | null;
+  readonly onChoose: (cell: Cell) => void;
+}
+
+function Rows({ title, names, summaries, lines, fixed, blocked = [], cell, onChoose }: RowsProperties) {
+  if (lines.length === 0) return null;
+  const all = lines.flatMap((line) => {
+    const after = fixed.find(({ subject }) => subject === line.subject);
+    const differs = [...(after?.cells ?? [])].some(
+      ([name, figures]) => textOf(figures) !== textOf(line.cells.get(name)),
+    );
+    return [{ ...line, isFixed: false }, ...(differs ? [{ ...after!, isFixed: true }] : [])];
+  });
+  return (
+    <tbody>
+      <tr>
+        <th scope="col">{title}</th>
+        {names.map((name) => (
+          <th key={name} scope="col" title={summaries[name]}>
+            {name}
+          </th>
+        ))}
+      </tr>
+      {all.map(({ subject, cells, isFixed }) => (
+        <tr key={`${subject} ${isFixed}`} class={isFixed ? "fixed" : ""}>
+          <th scope="row">{isFixed ? "↳ with the fix" : subject}</th>
+          {names.map((incident) => {
+            const figures = cells.get(incident);
+            if (figures === undefined) return <td key={incident} />;
+            const isBlocked = !isFixed && blocked.includes(`${incident} ${subject}`);
+            const isChosen = cell?.subject === subject && cell.incident === incident && cell.isFixed === isFixed;
+            return (
+              <td key={incident}>
+                <button
+                  type="button"
+                  class={isBlocked ? "bad" : toneOf(figures)}
+                  aria-pressed={isChosen}
+                  onClick={() => onChoose({ subject, incident, figures, isFixed })}
+                >
+                  {isBlocked ? "blocked" : textOf(figures)}
+                </button>
+              </td>
+            );
+          })}
+        </tr>
+      ))}
+    </tbody>
+  );
+}

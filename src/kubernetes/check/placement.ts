@@ -1,0 +1,266 @@
+/** Tries the worst placement that the manifests allow: the pods of a workload on one node, or in one zone. */
+
+import { findCondition } from "../../../models/machinery/conditions.ts";
+import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isDeleting } from "../../../models/machinery/meta.ts";
+import { isPodReady } from "../../../models/machinery/pods.ts";
+import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
+import { entryPointName } from "../cluster/driver/ingress.ts";
+import { displayName } from "../cluster/driver/names.ts";
+import { zoneOf } from "../cluster/driver/nodes.ts";
+import { podsByWorkload } from "../cluster/driver/workloads.ts";
+import { podSpecOf } from "../cluster/manifests/index.ts";
+import type { KubectlCommand } from "../cluster/system/requests.ts";
+import type { Application } from "./application/index.ts";
+import { isForOnePod, podLabelsOf } from "./application/selection.ts";
+import { isKeptApart } from "./deciding-fields.ts";
+import { includesIncident } from "./expectations.ts";
+import { type ModelledState, runExperiment } from "./experiment.ts";
+import type { Incident } from "./incidents.ts";
+import type { MeasuredSubjects } from "./meter.ts";
+import { budgetOf, hasBudget } from "./observations.ts";
+import { untilHeartbeatMs } from "./phases.ts";
+import { durationInWords } from "./report/wording.ts";
+import type { Finding, IncidentResult } from "./result.ts";
+import { startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
+import type { Trial } from "./trial.ts";
+import { isSilentForever } from "./worst.ts";
+
+type Workload = MeasuredSubjects["workloads"][number];
+
+/** A part of the cluster that an incident takes away as a whole. */
+interface Domain {
+  readonly name: "node" | "zone";
+  readonly label: string;
+  readonly incidents: readonly string[];
+  readonly of: (node: Node) => string;
+}
+
+const DOMAINS: readonly Domain[] = [
+  {
+    name: "node",
+    label: HOSTNAME_LABEL,
+    incidents: ["node-lost", "node-cut-off", "node-restarted"],
+    of: ({ metadata }) => metadata.name,
+  },
+  { name: "zone", label: ZONE_LABEL, incidents: ["zone-lost"], of: zoneOf },
+];
+
+/** Workloads for different pools of nodes need a round each. */
+const ROUNDS_MAX = 3;
+const QUIET_MS = 30_000;
+
+/** A finding for each workload that survives an incident only because of where the scheduler happened to put it. */
+export function placementFindings(
+  steady: ModelledState,
+  watched: MeasuredSubjects & { readonly application: Application },
+  incidents: readonly Incident[],
+  results: readonly IncidentResult[],
+): readonly Finding[] {
+  const { application } = watched;
+  // Each workload is to answer for its own pods only.
+  const programs = new Map([...application.programs].map(([name, program]) => [name, { ...program, needs: [] }]));
+  const measured = { ...watched, application: { ...application, programs } };
+  const isPlaced = ({ name }: Workload) => steady.placed.some((one) => displayName(one) === displayName(name));
+  const findings = new Map<Workload, Finding>();
+  for (const domain of DOMAINS) {
+    const incident = incidents.find(({ name }) => domain.incidents.includes(name));
+    const tried = results.filter((result) => result.incident === incident?.name);
+    if (incident === undefined || tried.length === 0) continue;
+    let left = watched.workloads.filter(
+      (one) =>
+        one.wanted > 1 &&
+        one.name.kind !== "DaemonSet" &&
+        !findings.has(one) &&
+        !isPlaced(one) &&
+        (domain.name === "zone" || !isForcedApart(one.object)) &&
+        servicesOf(one, application).length > 0 &&
+        !tried.some((result) => isDown(one, result, application)),
+    );
+    for (let round = 0; round < ROUNDS_MAX && left.length > 0; round++) {
+      const home = steady.trial.nodes.find(
+        ({ metadata }) => metadata.name === podsIn(steady.trial, left[0]!)[0]!.spec.nodeName,
+      )!;
+      const nodes = steady.trial.nodes
+        .filter((node) => domain.of(node) === domain.of(home))
+        .map(({ metadata }) => metadata.name);
+      const trial = packed(steady.trial, left, nodes, application);
+      const outside = (one: Workload) =>
+        podsIn(trial, one).filter((pod) => !nodes.includes(pod.spec.nodeName ?? "")).length;
+      const exposed = left.filter(
+        (one) => podsIn(trial, one).every(isPodReady) && outside(one) < neededBy(one, application),
+      );
+      if (exposed.length > 0) {
+        const target = { name: domain.of(home), nodes, workload: null, equal: [] };
+        const result = runExperiment(trial, incident, target, measured, {
+          phaseMs: untilHeartbeatMs(trial, nodes),
+          isFilmed: false,
+        });
+        for (const one of exposed)
+          for (const finding of findingOf(one, domain, result, application, hasBudget(trial, one.object)))
+            findings.set(one, finding);
+      }
+      left = left.slice(1).filter((one) => outside(one) === one.wanted);
+    }
+  }
+  const isDrained = results.some(({ incident }) => includesIncident(["node-drained", "nodes-upgraded"], incident));
+  const drains = (isDrained ? watched.workloads : []).flatMap((one) =>
+    simultaneousDrains(one, steady.trial, application, findings.get(one)),
+  );
+  return [...findings.values(), ...drains];
+}
+
+/** The incidents drain one node at a time. Autoscalers and surge upgrades do not, and only a budget makes them wait. */
+function simultaneousDrains(
+  workload: Workload,
+  trial: Trial,
+  application: Application,
+  ofPlacement: Finding | undefined,
+): readonly Finding[] {
+  const { name, object, wanted } = workload;
+  const [service] = servicesOf(workload, application);
+  const needed = neededBy(workload, application);
+  if (wanted <= needed || name.kind === "DaemonSet" || service === undefined) return [];
+  const budget = budgetOf(trial, object);
+  const { expectedPods = 0, desiredHealthy = 0 } = budget?.status ?? {};
+  // `may-share-a-node` tells of a missing budget, and `budget-below-quorum` of a weak one.
+  const isTold =
+    budget === undefined ? ofPlacement?.id === "may-share-a-node" && ofPlacement.severity === "warning" : needed > 1;
+  if (isTold || (budget !== undefined && (expectedPods === 0 || desiredHealthy > 0))) return [];
+  const what = budget === undefined ? "no PodDisruptionBudget" : `a budget (${budget.metadata.name}) that keeps no pod`;
+  return [
+    {
+      ...name,
+      id: "no-budget",
+      severity: "warning",
+      field: "spec.replicas",
+      text: `has ${what}: simultaneous drains, as by an autoscaler or a surge upgrade, can evict ${needed > 1 ? "most of its members" : `all its ${wanted} pods`} and take Service ${service} down`,
+      fix: "give it a PodDisruptionBudget with maxUnavailable: 1",
+    },
+  ];
+}
+
+function isForcedApart(object: KubeObject): boolean {
+  const { affinity, topologySpreadConstraints = [] } = podSpecOf(object)!;
+  return [
+    ...(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+    ...topologySpreadConstraints.filter(
+      ({ whenUnsatisfiable, maxSkew }) => whenUnsatisfiable === "DoNotSchedule" && maxSkew === 1,
+    ),
+  ].some(
+    ({ topologyKey, labelSelector }) =>
+      topologyKey === HOSTNAME_LABEL && matchesLabels(selectorOf(labelSelector), podLabelsOf(object)),
+  );
+}
+
+/** The keys of the Services that stand for all pods of a workload. */
+function servicesOf({ name }: Workload, { programs, providers }: Application): readonly string[] {
+  return programs.get(displayName(name))!.services.filter((key) => !isForOnePod(providers.get(key)!.service));
+}
+
+/** How many of its pods a workload needs to answer. */
+function neededBy({ name, wanted }: Workload, { programs }: Application): number {
+  const quorum = programs.get(displayName(name))?.quorum?.value;
+  return quorum === undefined ? 1 : Math.max(1, quorum.majority - (quorum.members - wanted));
+}
+
+function isDown(workload: Workload, { workloads }: IncidentResult, application: Application): boolean {
+  const figures = workloads.find((one) => displayName(one) === displayName(workload.name));
+  return figures !== undefined && figures.readyMin < neededBy(workload, application);
+}
+
+function podsIn(trial: Trial, { name }: Workload): readonly Pod[] {
+  return podsByWorkload(trial).get(displayName(name)) ?? [];
+}
+
+/** A copy of a cluster in which the scheduler had to place these workloads on these nodes, as far as their rules let it. */
+function packed(
+  steady: Trial,
+  workloads: readonly Workload[],
+  nodes: readonly string[],
+  { programs }: Application,
+): Trial {
+  const trial = steady.copy();
+  const others = trial.nodes
+    .filter(({ metadata, spec }) => !nodes.includes(metadata.name) && spec?.unschedulable !== true)
+    .map(({ metadata }) => metadata.name);
+  const send = (commands: readonly KubectlCommand[]) => {
+    const answers = commands.map((command) => trial.kubectl(command));
+    trial.cluster.runUntil(() => answers.every((answer) => answer() !== null), QUIET_MS);
+    trial.run(2000);
+  };
+  const pods = () => {
+    const byWorkload = podsByWorkload(trial);
+    return workloads.flatMap(({ name }) => byWorkload.get(displayName(name)) ?? []);
+  };
+  const secondsOf = ({ object, name, wanted }: Workload) => {
+    const { terminationGracePeriodSeconds: grace = 30 } = podSpecOf(object)!;
+    return wanted * (grace + startTimerSeconds(object) + (programs.get(displayName(name))?.start?.value.seconds ?? 0));
+  };
+  const limitMs = QUIET_MS + 1000 * Math.min(TIMER_SECONDS_MAX, Math.max(...workloads.map(secondsOf)));
+  const wanted = workloads.reduce((sum, one) => sum + one.wanted, 0);
+  const isRefused = ({ status }: Pod) => findCondition(status?.conditions, "PodScheduled")?.status === "False";
+  const isUp = (pod: Pod) => isPodReady(pod) && !isDeleting(pod);
+  send(others.map((node) => ({ kind: "cordon", node })));
+  // One pod of each workload at a time, as a drain with a budget would move them.
+  for (let turn = 0; turn < Math.max(...workloads.map((one) => one.wanted)); turn++) {
+    const moving = workloads
+      .map((one) => podsIn(trial, one))
+      .filter((all) => !all.some(isRefused))
+      .flatMap((all) => all.find(({ spec }) => !nodes.includes(spec.nodeName ?? "")) ?? []);
+    if (moving.length === 0) break;
+    send(
+      moving.map(({ metadata: { name, namespace = "default" } }) => ({
+        kind: "delete",
+        resource: "pods",
+        namespace,
+        name,
+        wait: false,
+      })),
+    );
+    trial.cluster.runUntil(
+      () => pods().filter((pod) => isUp(pod) || isRefused(pod)).length >= wanted && !pods().some(isDeleting),
+      limitMs,
+      1000,
+    );
+  }
+  send(others.map((node) => ({ kind: "uncordon", node })));
+  trial.cluster.runUntil(() => pods().filter(isUp).length >= wanted, limitMs, 1000);
+  // Proxies collect changes for a second.
+  trial.run(5000);
+  return trial;
+}
+
+function findingOf(
+  workload: Workload,
+  domain: Domain,
+  result: IncidentResult,
+  application: Application,
+  isBudgeted: boolean,
+): readonly Finding[] {
+  const keys = servicesOf(workload, application);
+  const [worst] = result.services
+    .filter(
+      ({ kind, namespace, name, outageSeconds }) =>
+        kind === undefined && outageSeconds > 0 && keys.includes(`${namespace}/${name}`),
+    )
+    .toSorted((a, b) => b.outageSeconds - a.outageSeconds);
+  if (worst === undefined) return [];
+  const isQuorum = neededBy(workload, application) > 1;
+  const isPreferred = domain.name === "node" && isKeptApart(workload.object);
+  const time = isSilentForever(worst) ? "forever" : `for ${durationInWords(worst.outageSeconds)}`;
+  const isDrainable = domain.name === "node" && !isBudgeted;
+  const which = isQuorum ? "most of its members" : `all its ${workload.wanted} pods`;
+  return [
+    {
+      ...workload.name,
+      id: `may-share-a-${domain.name}`,
+      // The scheduler heeds a preference unless nodes are full, and few workloads must survive the loss of a zone.
+      severity: (domain.name === "node" ? !isPreferred : isQuorum) ? "warning" : "note",
+      field: "spec.template.spec",
+      text: `may have ${which} ${domain.name === "node" ? "on one node" : "in one zone"}, since ${isPreferred ? "its rules only prefer" : "nothing demands"} another placement: ${result.incident} then takes ${entryPointName(worst)} down ${time}${isDrainable ? "; without a PodDisruptionBudget, a drain evicts them at once" : ""}`,
+      fix: `add a topologySpreadConstraint for ${domain.label} with maxSkew: 1 and whenUnsatisfiable: DoNotSchedule${isDrainable ? ", and a budget" : ""}`,
+    },
+  ];
+}

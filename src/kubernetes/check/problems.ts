@@ -1,0 +1,187 @@
+import { displayName } from "../cluster/driver/names.ts";
+import { blockedIn, type Expectation, expectationFor, isPlanned, type LimitedFigure } from "./expectations.ts";
+import { findingsOf, isKnownTo, isSilentService, noveltyOf } from "./report/findings.ts";
+import type { CheckProblem, CheckResult, Finding, IncidentResult } from "./result.ts";
+import { type PeakFigures, peaksOf, subjectName } from "./worst.ts";
+
+/** Differences that come from chance alone, such as the moment of a heartbeat, are not worse. */
+const TOLERANCES = { outageSeconds: 10, recoveredAfterSeconds: 10, failedShare: 0.05 };
+
+const FIGURES: readonly LimitedFigure[] = ["outageSeconds", "failedShare", "recoveredAfterSeconds"];
+
+type Facts = Pick<CheckResult, "loaded" | "incidents"> & Partial<Pick<CheckResult, "findings">>;
+
+/**
+ * Lists objects that do not start or are refused, findings that fail, and figures that are worse than expected.
+ *
+ * @param expectations without any, and without a baseline, an outage is a figure and not a failure
+ * @param baseline an earlier result: only what is worse than there counts, and every new warning does
+ */
+export function problemsIn(
+  facts: Facts,
+  expectations: readonly Expectation[],
+  baseline: CheckResult | null,
+): readonly CheckProblem[] {
+  const { loaded, incidents } = facts;
+  const before = new Set((baseline?.loaded ?? []).map((object) => `${displayName(object)} ${object.state}`));
+  const idle = loaded
+    .filter(({ state }) => state === "refused" || state === "not started")
+    .filter((object) => !before.has(`${displayName(object)} ${object.state}`))
+    .map((object) => ({ subject: displayName(object), incident: "", text: `${object.state}: ${object.reason}` }));
+  const calm = [...idle, ...findingsOf(facts).flatMap((finding) => findingProblem(finding, expectations, baseline))];
+  const peaks = peaksOf(incidents);
+  const known = new Map(peaksOf(baseline?.incidents ?? []).map((peak) => [keyOf(peak), peak]));
+  const [lost, lostBefore] = [lostSecondsIn(incidents), lostSecondsIn(baseline?.incidents ?? [])];
+  const figures = peaks.flatMap((peak) => {
+    const earlier = known.get(keyOf(peak));
+    const limitOf = (figure: LimitedFigure) => expectationFor(expectations, peak.service, peak.incident, figure);
+    const exceeded = FIGURES.flatMap((figure) =>
+      problemOf(peak, figure, limitOf(figure), baseline === null ? null : (earlier?.[figure] ?? "unmeasured")),
+    );
+    const isAllowed = limitOf("failedShare") !== null || (peak.outageSeconds > 0 && limitOf("outageSeconds") !== null);
+    return exceeded.length > 0 || earlier === undefined || isAllowed
+      ? exceeded
+      : moreFailures(peak, lost.get(keyOf(peak))!, lostBefore.get(keyOf(peak))!);
+  });
+  const silent = incidents.length === 0 ? [] : unmeasured(facts, expectations, peaks, [...known.values()]);
+  return [
+    ...calm,
+    ...silent.filter(({ subject }) => !calm.some((problem) => problem.subject === subject)),
+    ...figures,
+    ...(baseline === null ? [] : newlyBlocked(incidents, baseline.incidents)),
+  ];
+}
+
+/** The measured services that have a limit in some incident. */
+export function limitedServices(
+  incidents: readonly IncidentResult[],
+  expectations: readonly Expectation[],
+): readonly string[] {
+  const limited = peaksOf(incidents).filter(({ service, incident }) =>
+    FIGURES.some((figure) => Number.isFinite(expectationFor(expectations, service, incident, figure)?.most)),
+  );
+  return [...new Set(limited.map(({ service }) => service))];
+}
+
+function keyOf({ service, incident }: Pick<PeakFigures, "service" | "incident">): string {
+  return `${service} ${incident}`;
+}
+
+function findingProblem(
+  finding: Finding,
+  expectations: readonly Expectation[],
+  baseline: CheckResult | null,
+): readonly CheckProblem[] {
+  if (finding.severity === "note" || (baseline !== null && isKnownTo(baseline, finding))) return [];
+  const problem = (why: string) => [{ subject: displayName(finding), incident: "", text: finding.text + why }];
+  if (finding.severity === "failure") return problem("");
+  if (baseline !== null) return noveltyOf(finding, baseline) === "new" ? problem("; not so in the baseline") : [];
+  const service = `${finding.namespace}/${finding.name}`;
+  // A Service that never answers exceeds every limit that applies to it.
+  const limit = expectations.find(
+    (one) => Number.isFinite(one.most) && expectationFor(expectations, service, one.incident, one.figure) === one,
+  );
+  return isSilentService(finding) && limit !== undefined ? problem(`; it has a limit (${limit.from})`) : [];
+}
+
+/** @param before the figure in the baseline; null: there is no baseline */
+function problemOf(
+  peak: PeakFigures,
+  figure: LimitedFigure,
+  expected: Expectation | null,
+  before: number | "unmeasured" | null,
+): readonly CheckProblem[] {
+  // Without an expectation, only an outage that got worse counts.
+  const most = expected?.most ?? (before !== null && figure === "outageSeconds" ? 0 : Number.POSITIVE_INFINITY);
+  const value = peak[figure];
+  const level = before === "unmeasured" ? 0 : before;
+  // The tolerance never excuses a limit that the baseline kept.
+  const isAsBefore = level !== null && value <= level + TOLERANCES[figure] && (expected === null || level > most);
+  if (value <= most || isAsBefore) return [];
+  const limit = expected === null ? "" : `, more than ${amount(figure, most)} (${expected.from})`;
+  const earlier =
+    before === null ? "" : before === "unmeasured" ? ", not measured before" : `, ${amount(figure, before)} before`;
+  const text = `${inWords(figure, value)}${limit}${earlier}`;
+  return [{ subject: subjectOf(peak.service), incident: peak.incident, text }];
+}
+
+/** The failed requests of each service and incident, in seconds of its whole traffic. */
+function lostSecondsIn(incidents: readonly IncidentResult[]): ReadonlyMap<string, number> {
+  const lost = new Map<string, number>();
+  for (const { incident, services } of incidents)
+    for (const figures of services) {
+      const { failedShare, failedShareMax = failedShare, recoveredAfterSeconds, failingSeconds } = figures;
+      const key = keyOf({ service: subjectName(figures), incident });
+      const seconds =
+        recoveredAfterSeconds === null ? Number.POSITIVE_INFINITY : (failingSeconds ?? recoveredAfterSeconds);
+      lost.set(key, Math.max(lost.get(key) ?? 0, failedShareMax === 0 ? 0 : seconds * failedShareMax));
+    }
+  return lost;
+}
+
+/** A planned incident that cost no request must stay so. Otherwise, the loss must not grow by more than chance. */
+function moreFailures({ service, incident }: PeakFigures, lost: number, before: number): readonly CheckProblem[] {
+  const isNew = before === 0 && lost > 0 && isPlanned(incident);
+  if (!isNew && lost <= 1.5 * before + TOLERANCES.outageSeconds) return [];
+  const rounded = (seconds: number) => amount("outageSeconds", Math.round(seconds));
+  const text =
+    before === 0
+      ? "requests fail, and none did before"
+      : lost === Number.POSITIVE_INFINITY
+        ? "requests fail forever, not so before"
+        : `as many requests fail as in ${rounded(lost)} without any answer, ${rounded(before)} before`;
+  return [{ subject: subjectOf(service), incident, text }];
+}
+
+function subjectOf(service: string): string {
+  return service.includes(" ") ? service : `Service ${service}`;
+}
+
+function inWords(figure: LimitedFigure, value: number): string {
+  if (figure === "failedShare") return `${amount(figure, value)} of the requests fail`;
+  if (value === Number.POSITIVE_INFINITY) return "requests fail forever";
+  return figure === "outageSeconds"
+    ? `no answer for ${amount(figure, value)}`
+    : `requests fail until ${amount(figure, value)} after the incident`;
+}
+
+function amount(figure: LimitedFigure, value: number): string {
+  if (figure === "failedShare") return `${Math.round(value * 1000) / 10} %`;
+  return value === Number.POSITIVE_INFINITY ? "forever" : `${value} s`;
+}
+
+/** A service without figures must not pass if something is expected of it, or if the baseline measured it. */
+function unmeasured(
+  { loaded }: Facts,
+  expectations: readonly Expectation[],
+  peaks: readonly PeakFigures[],
+  earlier: readonly PeakFigures[],
+): readonly CheckProblem[] {
+  const measured = new Set(peaks.map(({ service }) => service));
+  const present = new Set(loaded.map(displayName));
+  const expected = new Set(expectations.map(({ service }) => service).filter((name) => name !== "*"));
+  const answered = earlier.map(({ service }) => service).filter((name) => present.has(subjectOf(name)));
+  return [...new Set([...expected, ...answered])]
+    .filter((name) => !measured.has(name))
+    .map((name) => ({
+      subject: subjectOf(name),
+      incident: "",
+      text: `not measured, although ${expected.has(name) ? "something is expected of it" : "it answered in the baseline"}: it has no figures, because it answers nothing without any fault`,
+    }));
+}
+
+function newlyBlocked(
+  incidents: readonly IncidentResult[],
+  before: readonly IncidentResult[],
+): readonly CheckProblem[] {
+  const known = new Set(before.flatMap(({ incident, blocked }) => blocked.map(({ by }) => `${incident} ${by}`)));
+  const found = new Map<string, CheckProblem>();
+  for (const result of incidents) {
+    const { incident } = result;
+    const earlier = before.some((one) => one.incident === incident) ? "not so before" : "not tried before";
+    for (const { what, by, reason } of blockedIn(result))
+      if (!known.has(`${incident} ${by}`) && !found.has(`${incident} ${by}`))
+        found.set(`${incident} ${by}`, { subject: by, incident, text: `blocks the ${what}, ${earlier}: ${reason}` });
+  }
+  return [...found.values()];
+}

@@ -1,0 +1,202 @@
+import type { CheckFinding } from "../cluster/driver/names.ts";
+import { displayName } from "../cluster/driver/names.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { joinNames, printable } from "../../engine/narration/text.ts";
+import { formatTable, wrapText } from "../../engine/reporters/format.ts";
+import { type Colors, NO_COLORS } from "../../engine/reporters/text.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
+import { serviceCell, workloadCell } from "./cells.ts";
+import { blockedIn } from "./expectations.ts";
+import type { CheckProblem, CheckResult, IncidentResult, LoadedObject, ServiceFigures } from "./result.ts";
+import { totalDowntime, type WorstFigures, worstFiguresOf } from "./worst.ts";
+
+export const WIDTH = 100;
+
+/** Renders the state of each object before any fault, for a terminal. */
+export function renderSteadyState(
+  { loaded, findings }: Pick<CheckResult, "loaded" | "findings">,
+  paint: Colors = NO_COLORS,
+): string {
+  const lines = [
+    readyLine(loaded),
+    ...notReadyLines(
+      loaded.filter(({ state }) => state !== "running"),
+      paint,
+    ),
+    ...findingLines(findings),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+export function readyLine(loaded: CheckResult["loaded"]): string {
+  const simulated = loaded.filter(({ state }) => state !== "not simulated");
+  const ready = loaded.filter(({ state }) => state === "running").length;
+  const others = loaded.length - simulated.length;
+  const rest = others === 0 ? "" : `; ${others} more ${others === 1 ? "is" : "are"} not simulated`;
+  return `Without any fault, ${ready} of ${pluralize(simulated.length, "object")} ${ready === 1 ? "is" : "are"} ready${rest}.`;
+}
+
+/** Renders the worst figures of each incident, their timelines, and the fields that decide them. */
+export function renderIncidents({ loaded, incidents, problems = [] }: CheckResult, paint: Colors = NO_COLORS): string {
+  if (incidents.length === 0) return "";
+  const lines = [
+    ...figureTables(incidents),
+    ...timelineLines(incidents, paint),
+    ...blockedLines(incidents, paint),
+    ...decidingFieldLines(incidents),
+    ...failures(problems, loaded, paint),
+    "",
+    hangingIndent(ASSUMPTIONS),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+export const ASSUMPTIONS =
+  "Assumed, unless guessed or stated otherwise: programs start within 2 s and stop answering at SIGTERM, and nobody deletes a lost node.";
+
+function figureTables(incidents: readonly IncidentResult[]): readonly string[] {
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const services = worstFiguresOf(incidents, "services");
+  return [
+    ...(services.length === 0 ? [] : ["", ...serviceMatrix(names, services)]),
+    "",
+    "Time with too few pods (s):",
+    ...matrix("WORKLOAD", names, worstFiguresOf(incidents, "workloads"), workloadCell),
+  ];
+}
+
+export const SERVICE_CELLS = "Downtime (s); 20 (50 %): for 20 s, half of the requests fail:";
+
+/** The table of downtime by service and incident. */
+export function serviceMatrix(
+  incidents: readonly string[],
+  rows: readonly WorstFigures<ServiceFigures>[],
+): readonly string[] {
+  return [SERVICE_CELLS, ...matrix("SERVICE", incidents, rows, serviceCell)];
+}
+
+/** A row for each service or workload, and a column for each incident, whose name takes two lines. */
+function matrix<F>(
+  title: string,
+  incidents: readonly string[],
+  rows: readonly WorstFigures<F>[],
+  cellOf: (figures: F) => string,
+): readonly string[] {
+  if (rows.length === 0) return [];
+  const cut = (name: string) => name.indexOf("-") + 1;
+  const beginnings = incidents.map((name) => name.slice(0, cut(name)));
+  return [
+    formatTable([
+      ...(beginnings.every((beginning) => beginning === "") ? [] : [["", ...beginnings]]),
+      [title, ...incidents.map((name) => name.slice(cut(name)))],
+      ...rows.map((row) => [printable(row.name), ...cellsOf(row, incidents, cellOf)]),
+    ]),
+  ];
+}
+
+/** A heading, and a row for each service with the worst of each incident. */
+export function matrixRows(incidents: readonly IncidentResult[]): readonly (readonly string[])[] {
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const rows = worstFiguresOf(incidents, "services").map((row) => [row.name, ...cellsOf(row, names, serviceCell)]);
+  return [["service", ...names], ...rows];
+}
+
+/** A cell for each incident; it is empty where the incident had no target. */
+function cellsOf<F>({ byIncident }: WorstFigures<F>, incidents: readonly string[], cellOf: (figures: F) => string) {
+  const figures = new Map(byIncident);
+  return incidents.map((incident) => (figures.has(incident) ? cellOf(figures.get(incident)!) : ""));
+}
+
+/** How it comes to that, for the worst target of each incident. */
+export function timelineLines(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
+  const worst = new Map<string, IncidentResult>();
+  for (const result of incidents) {
+    const known = worst.get(result.incident);
+    if (lossOf(result) > (known === undefined ? 0 : lossOf(known))) worst.set(result.incident, result);
+  }
+  return [...worst.values()].flatMap(({ incident, target, equalTargets, timeline }) => {
+    const equal = equalTargets.length === 0 ? "" : `, as for ${pluralize(equalTargets.length, "other")}`;
+    const moments = timeline.slice(1).map(({ atSeconds, what }) => `${atSeconds} s ${what}`);
+    const shownMoments = moments.length > MOMENTS_MAX ? [...moments.slice(0, MOMENTS_MAX), "…"] : moments;
+    return [
+      "",
+      `${paint.doubtful(incident)}: ${printable(target)}${equal}`,
+      hangingIndent(printable(shownMoments.join(" · "))),
+    ];
+  });
+}
+
+const MOMENTS_MAX = 8;
+
+/** Seconds with too few pods only count between incidents that do the same to services. */
+const lossOf = (result: IncidentResult) => totalDowntime(result, 1000);
+
+function blockedLines(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
+  const lines = incidents
+    .flatMap(blockedIn)
+    .map(({ what, by, reason }) =>
+      hangingIndent(`${paint.bad("blocked")}: ${printable(`${what}, by ${by}: ${reason}`)}`),
+    );
+  return lines.length === 0 ? [] : ["", ...new Set(lines)];
+}
+
+/** Figures that are worse than expected. Objects that do not start were printed before. */
+function failures(
+  problems: readonly CheckProblem[],
+  loaded: readonly LoadedObject[],
+  paint: Colors,
+): readonly string[] {
+  const known = new Set(loaded.filter(({ state }) => state !== "running").map(displayName));
+  const lines = problems
+    .filter(({ incident, subject }) => incident !== "" || !known.has(subject))
+    .map(({ incident, subject, text }) =>
+      hangingIndent(`${paint.bad(incident || "without any fault")}: ${printable(`${subject}: ${text}`)}`),
+    );
+  return lines.length === 0 ? [] : ["", "Not as expected:", ...lines];
+}
+
+/** The fields that decide how bad it is, each with its workloads. */
+function decidingFieldLines(incidents: readonly IncidentResult[]): readonly string[] {
+  const fields = new Map<string, Set<string>>();
+  for (const { workloads } of incidents)
+    for (const workload of workloads)
+      if (workload.decidedBy !== "")
+        fields.set(workload.decidedBy, (fields.get(workload.decidedBy) ?? new Set()).add(displayName(workload)));
+  if (fields.size === 0) return [];
+  return [
+    "",
+    "Deciding fields:",
+    ...[...fields].map(([field, names]) => hangingIndent(printable(`${field}: ${joinNames([...names], 8)}`))),
+  ];
+}
+
+/** A paragraph whose first line stands out. */
+export function hangingIndent(text: string): string {
+  return wrapText(text, WIDTH, "    ").slice(2);
+}
+
+/** Objects that are assumed to exist share one paragraph; each other finding has its own. */
+function findingLines(findings: readonly CheckFinding[]): readonly string[] {
+  const taken = findings.filter(({ id }) => id === "taken-to-exist");
+  const others = findings.filter(({ id }) => id !== "taken-to-exist");
+  const names = joinNames(taken.map(displayName), 12);
+  const are = taken.length === 1 ? "is not among the manifests: it is" : "are not among the manifests: they are";
+  return [
+    ...(taken.length === 0 ? [] : [hangingIndent(`${printable(names)} ${are} taken to exist`)]),
+    ...others.map((finding) => hangingIndent(`${printable(displayName(finding))} ${printable(finding.text)}`)),
+  ];
+}
+
+/** A paragraph for each object; those of one kind that are not simulated for the same reason share one. */
+function notReadyLines(objects: readonly LoadedObject[], paint: Colors): readonly string[] {
+  const groups = groupBy(objects, (one) =>
+    one.state === "not simulated" ? `${one.kind} ${one.reason}` : displayName(one),
+  );
+  return [...groups.values()].map((group) => {
+    const [{ kind, state, reason }] = group as readonly [LoadedObject];
+    const names = group.map(({ namespace, name }) => (namespace === "" ? name : `${namespace}/${name}`));
+    const painted = state === "not simulated" ? paint.doubtful(state) : paint.bad(state);
+    const verb = group.length === 1 ? "is" : "are";
+    return hangingIndent(`${printable(`${kind} ${joinNames(names, 4)}`)} ${verb} ${painted}: ${printable(reason)}`);
+  });
+}

@@ -1,0 +1,87 @@
+import { displayName } from "../../cluster/driver/names.ts";
+import type { CheckResult, Finding, LoadedObject, Severity, WorkloadFigures } from "../result.ts";
+
+export const NOT_SIMULATED = "pods-not-simulated";
+
+/** The rules of release 366bd7d, whose findings have no severity. */
+const RELEASED_RULES: Readonly<Record<string, Severity>> = {
+  "taken-to-exist": "note",
+  "field-not-simulated": "note",
+  "other-namespace": "warning",
+  "short-deadline": "warning",
+  "no-pods-behind": "warning",
+  "no-drain": "warning",
+  "no-backend": "warning",
+};
+
+export type RatedFinding = Finding & { readonly severity: Severity };
+
+/** The findings with their severity, and one for each object that has pods and was not simulated. */
+export function findingsOf({
+  loaded,
+  findings = [],
+}: Pick<CheckResult, "loaded"> & Partial<Pick<CheckResult, "findings">>): readonly RatedFinding[] {
+  const unsimulated = loaded.filter(hasUnsimulatedPods).map(
+    ({ kind, namespace, name, reason }): RatedFinding => ({
+      kind,
+      namespace,
+      name,
+      id: NOT_SIMULATED,
+      severity: "warning",
+      text: `has pods and was not simulated: ${reason}`,
+      fix: "add the workloads, Services and budgets that it creates in a cluster (kubectl get -o yaml) to the input",
+    }),
+  );
+  return [...findings.map(withSeverity), ...unsimulated];
+}
+
+export function withSeverity(finding: Finding): RatedFinding {
+  return { ...finding, severity: finding.severity ?? RELEASED_RULES[finding.id] ?? "warning" };
+}
+
+export function hasUnsimulatedPods({ state, hasPods }: LoadedObject): boolean {
+  return state === "not simulated" && hasPods === true;
+}
+
+export function isSilentService({ id }: Finding): boolean {
+  return id === "no-pods-behind";
+}
+
+/** Whether release 366bd7d wrote a result. It had few rules, and kept no values of the manifests. */
+export function isOfEarlierRelease({ risks }: CheckResult): boolean {
+  return risks === undefined;
+}
+
+const SEVERITIES: readonly Severity[] = ["note", "warning", "failure"];
+
+/** Whether the baseline has the same finding, and as severe. */
+export function isKnownTo(baseline: CheckResult, finding: Finding): boolean {
+  const name = displayName(finding);
+  // It is about this change, whatever the baseline said about the one before.
+  if (finding.id === "refused-change") return false;
+  if (finding.id === NOT_SIMULATED)
+    return baseline.loaded.some((one) => displayName(one) === name && one.state === "not simulated");
+  // One pod was on one node, too. A second pod makes nothing worse.
+  const wasAlone = (one: WorkloadFigures) => displayName(one) === name && one.wanted === 1;
+  if (
+    /^(may-share-|no-budget$)/.test(finding.id) &&
+    baseline.incidents.some(({ workloads }) => workloads.some(wasAlone))
+  )
+    return true;
+  const rankOf = (one: Finding) => SEVERITIES.indexOf(withSeverity(one).severity);
+  return baseline.findings.some(
+    (one) =>
+      one.id === finding.id &&
+      displayName(one) === name &&
+      (isOfEarlierRelease(baseline)
+        ? finding.id !== "no-backend" || one.text === finding.text
+        : one.key === finding.key && rankOf(one) >= rankOf(finding)),
+  );
+}
+
+/** `unknown`: the baseline has the object, but was written before the rule existed. */
+export function noveltyOf(finding: Finding, baseline: CheckResult): "known" | "new" | "unknown" {
+  if (isKnownTo(baseline, finding)) return "known";
+  if (!isOfEarlierRelease(baseline) || finding.id in RELEASED_RULES || finding.id === NOT_SIMULATED) return "new";
+  return baseline.loaded.some((one) => displayName(one) === displayName(finding)) ? "unknown" : "new";
+}

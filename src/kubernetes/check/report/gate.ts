@@ -1,0 +1,55 @@
+import { displayName } from "../../cluster/driver/names.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
+import type { CheckResult, Gate } from "../result.ts";
+import { findingsOf, isOfEarlierRelease, noveltyOf } from "./findings.ts";
+
+type Facts = Pick<CheckResult, "loaded" | "findings" | "incidents" | "skipped" | "problems">;
+
+/** These warn of what the figures rest on or leave out. Nothing is broken, so an old baseline that lacks them still decides. */
+const OF_THE_MODEL: readonly string[] = [
+  "may-share-a-node",
+  "may-share-a-zone",
+  "two-instances",
+  "agent-without-priority",
+  "webhook-guards-all-pods",
+  "version-in-selector",
+  "liveness-needs-others",
+  "probe-kills-busy-pod",
+  "no-budget",
+  "rollout-needs-spare-node",
+  "shutdown-beyond-grace",
+  "webhook-guards-evictions",
+];
+
+/**
+ * The verdict, and what it was compared with.
+ *
+ * @param hasWorkloads whether anything ran that a verdict could be about
+ */
+export function decideCheck(
+  facts: Facts,
+  given: { readonly limited: readonly string[]; readonly baseline: CheckResult | null; readonly hasWorkloads: boolean },
+): Pick<CheckResult, "verdict"> & { readonly gate: Gate } {
+  const { limited, baseline, hasWorkloads } = given;
+  const isOld = baseline !== null && isOfEarlierRelease(baseline);
+  const uncompared = isOld
+    ? findingsOf(facts).filter((one) => one.severity === "warning" && noveltyOf(one, baseline) === "unknown")
+    : [];
+  const names = [...new Set(uncompared.map(displayName))];
+  const unknownToBaseline = [
+    ...(names.length === 0 ? [] : [`whether the findings about ${joinNames(names, 3)} are new`]),
+    ...(isOld && facts.problems?.some(({ incident }) => incident !== "")
+      ? ["whether the figures differ only because the model is newer"]
+      : []),
+    ...(isOld ? ["whether the API accepts the change, because the baseline is of an earlier release"] : []),
+  ];
+  const gate = { limited, hasBaseline: baseline !== null, unknownToBaseline };
+  if ((facts.problems ?? []).length > 0) return { verdict: "violated", gate };
+  const undecided = (why: string) => ({ verdict: "unknown" as const, gate: { ...gate, undecided: why } });
+  if (!hasWorkloads) return undecided("Nothing that could be simulated has pods, so there is no verdict.");
+  if (facts.incidents.length === 0 && facts.skipped?.some(({ isAskedFor }) => isAskedFor))
+    return undecided("None of the incidents that you asked for could be run.");
+  if (uncompared.some(({ id }) => !OF_THE_MODEL.includes(id)))
+    return undecided("Write the baseline again with this release.");
+  return { verdict: "holds", gate };
+}

@@ -1,0 +1,154 @@
+import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
+import type { ServedWorkload } from "../fix/unit.ts";
+import type { CheckProblem, CheckResult, LoadedObject, Risk, Severity, SourceLocation } from "../result.ts";
+import { blockedRisks } from "./blocked.ts";
+import { downtimeRisks } from "./downtime.ts";
+import { parseDisplayName, type RiskDraft, WEIGHTS } from "./draft.ts";
+import { findingsOf, isSilentService, NOT_SIMULATED, type RatedFinding } from "./findings.ts";
+
+/** What a result does not say about the manifests. */
+export interface RiskContext {
+  readonly workloads: readonly ServedWorkload[];
+  readonly locate: (object: ObjectName, field?: string) => SourceLocation | undefined;
+}
+
+const NO_CONTEXT: RiskContext = { workloads: [], locate: () => undefined };
+
+const ORDER: readonly Severity[] = ["failure", "warning", "note"];
+
+/** One risk for each cause, the worst first. Each problem belongs to exactly one risk, and makes it a failure. */
+export function risksIn(
+  result: Pick<CheckResult, "loaded" | "findings" | "incidents" | "problems">,
+  { workloads, locate }: RiskContext = NO_CONTEXT,
+): readonly Risk[] {
+  const drafts = withoutConsequences(
+    [
+      ...result.loaded.flatMap(idleRisk),
+      ...findingsOf(result).map(findingRisk),
+      ...blockedRisks(result.incidents, workloads),
+      ...downtimeRisks(result.incidents, workloads),
+    ],
+    workloads,
+  );
+  const problemsOf = new Map(drafts.map((draft): [RiskDraft, CheckProblem[]] => [draft, []]));
+  for (const problem of result.problems ?? []) {
+    const scores = drafts.map((draft) => draft.explains(problem));
+    const best = Math.max(0, ...scores);
+    if (best === 0) problemsOf.set(problemRisk(problem), [problem]);
+    else problemsOf.get(drafts[scores.indexOf(best)]!)!.push(problem);
+  }
+  return [...problemsOf]
+    .map(([{ risk, weight }, problems]) => ({
+      weight,
+      risk: { ...locate(risk, risk.field), ...judged(risk, problems) },
+    }))
+    .sort((a, b) => ORDER.indexOf(a.risk.severity) - ORDER.indexOf(b.risk.severity) || b.weight - a.weight)
+    .map(({ risk }) => risk);
+}
+
+function judged(risk: Risk, problems: readonly CheckProblem[]): Risk {
+  // The baseline has accepted a failure that is no problem.
+  if (problems.length === 0) return risk.severity === "failure" ? { ...risk, severity: "warning" } : risk;
+  const violations = problems.flatMap(({ subject, incident, text }) => {
+    if (incident !== "") return `${incident}: ${subject}: ${text}`;
+    // Only what the risk does not say itself.
+    if (subject !== displayName(risk)) return `${subject} ${text}`;
+    return risk.text.includes(text) ? [] : text.replace(`${risk.text}; `, "");
+  });
+  return { ...risk, severity: "failure", ...(violations.length === 0 ? {} : { violations }) };
+}
+
+function isAbout(object: ObjectName, beginning: string): RiskDraft["explains"] {
+  return ({ subject, incident, text }) =>
+    Number(incident === "" && subject === displayName(object) && text.startsWith(beginning));
+}
+
+function idleRisk({ kind, namespace, name, state, reason, field }: LoadedObject): readonly RiskDraft[] {
+  if (state !== "refused" && state !== "not started") return [];
+  const object = { kind, namespace, name };
+  const needsNodes = reason.includes("nodes are available");
+  const risk: Risk = {
+    ...object,
+    id: state === "refused" ? "refused" : "not-started",
+    severity: "failure",
+    text: `is ${state}: ${reason}`,
+    ...(field === undefined ? {} : { field }),
+    ...(needsNodes ? { fix: "pass your own nodes with --nodes, or relax the placement that the pods demand" } : {}),
+  };
+  return [{ risk, weight: WEIGHTS.broken + 1, explains: isAbout(object, `${state}: `) }];
+}
+
+function findingRisk(finding: RatedFinding): RiskDraft {
+  const isBroken = finding.severity === "failure" || isSilentService(finding);
+  const weights: Readonly<Record<string, number>> = {
+    [NOT_SIMULATED]: WEIGHTS.unsimulated,
+    "no-drain": WEIGHTS.blocked,
+    "no-budget": WEIGHTS.restart,
+    "probe-kills-busy-pod": WEIGHTS.restart,
+    "shutdown-beyond-grace": WEIGHTS.restart,
+  };
+  const weight = isBroken ? WEIGHTS.broken : (weights[finding.id] ?? WEIGHTS.finding);
+  return { risk: finding, weight, explains: isAbout(finding, finding.text) };
+}
+
+function problemRisk({ subject, incident, text }: CheckProblem): RiskDraft {
+  const risk: Risk = { ...parseDisplayName(subject), id: "no-figures", severity: "failure", text: `is ${text}` };
+  return {
+    risk: incident === "" ? risk : { ...risk, text: "is not as expected" },
+    weight: WEIGHTS.broken,
+    explains: () => 0,
+  };
+}
+
+/** Findings that foretell a blocked drain. */
+const OF_BUDGETS: readonly string[] = ["no-drain", "two-budgets", "budget-without-scale"];
+
+/** One selector has such a finding for each workload and port. */
+const STRAY_PODS = "selects-other-pods";
+
+/** Joins the risks that only follow from another one with that one. */
+function withoutConsequences(drafts: readonly RiskDraft[], workloads: readonly ServedWorkload[]): readonly RiskDraft[] {
+  const find = (name: string, isIt: (risk: Risk) => boolean) =>
+    drafts.find(({ risk }) => displayName(risk) === name && isIt(risk));
+  const isIdle = ({ id }: Risk) => id === "not-started" || id === "refused";
+  const causeOf = ({ risk }: RiskDraft): RiskDraft | undefined => {
+    const name = displayName(risk);
+    if (OF_BUDGETS.includes(risk.id)) return find(name, ({ id }) => id === "blocked-drain");
+    if (risk.id === "rollout-needs-spare-node") return find(name, ({ id }) => id === "blocked-rollout");
+    if (risk.id === STRAY_PODS) {
+      const first = find(name, ({ id, severity }) => id === STRAY_PODS && severity === risk.severity);
+      return first?.risk === risk ? undefined : first;
+    }
+    if (risk.id === "no-budget") return find(name, ({ id, field }) => id === "downtime" && field === "spec.selector");
+    if (risk.id === "not-started") return find(name, (one) => one.severity === "failure" && !isIdle(one));
+    if (!isSilentService(risk)) return undefined;
+    const behind = workloads.filter(({ services }) => services.some((service) => displayNameOf(service) === name));
+    return behind.flatMap(({ object }) => find(displayNameOf(object), isIdle) ?? [])[0];
+  };
+  const rootOf = (draft: RiskDraft): RiskDraft => {
+    const cause = causeOf(draft);
+    return cause === undefined ? draft : rootOf(cause);
+  };
+  const roots = drafts.map(rootOf);
+  return drafts
+    .filter((draft, i) => roots[i] === draft)
+    .map((draft) => {
+      const joined = drafts.filter((_, i) => roots[i] === draft);
+      const silent = joined.filter((one) => one !== draft && isSilentService(one.risk));
+      const services = silent.map(({ risk }) => displayName(risk));
+      const text = `${draft.risk.text}; ${joinNames(services, 3)} ${services.length === 1 ? "answers" : "answer"} nothing`;
+      // The rule knows better than the drain what is wrong with a budget.
+      const { fix } = joined.find(({ risk }) => OF_BUDGETS.includes(risk.id) && risk.id !== "no-drain")?.risk ?? {};
+      return {
+        ...draft,
+        risk: {
+          ...draft.risk,
+          ...(silent.length === 0 ? {} : { services, text }),
+          ...(draft.risk.id === STRAY_PODS ? { text: joined.map(({ risk }) => risk.text).join("; it ") } : {}),
+          ...(fix === undefined ? {} : { fix }),
+        },
+        explains: (problem) => Math.max(...joined.map((one) => one.explains(problem))),
+      };
+    });
+}

@@ -1,0 +1,76 @@
+import { displayName } from "../../cluster/driver/names.ts";
+import { printable, printableLines } from "../../../engine/narration/text.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import { hashTexts } from "../../../engine/simulator/hash.ts";
+import type { CheckResult, Risk } from "../result.ts";
+import { detailsOf, gapsIn, headlineOf } from "./wording.ts";
+
+export interface SarifOptions {
+  readonly version: string;
+  /** The path of a risk's file from the root of the repository, with forward slashes; undefined: it has none. */
+  readonly pathOf: (file: string) => string | undefined;
+  /** The path for risks that are in no file. GitHub refuses a result without a location. */
+  readonly fallbackPath: string;
+}
+
+/** The failures and warnings as SARIF 2.1.0, for GitHub's code scanning. */
+export function checkAsSarif(result: CheckResult, options: SarifOptions): string {
+  const risks = (result.risks ?? []).filter(({ severity }) => severity !== "note");
+  const ids = [...new Set(risks.map(({ id }) => id))].sort();
+  const alike = groupBy(risks, identityOf);
+  const run = {
+    tool: { driver: { name: "seatrial", version: options.version, rules: ids.map(ruleOf) } },
+    invocations: [
+      {
+        executionSuccessful: true,
+        toolExecutionNotifications: [
+          ...new Set([result.gate?.undecided ?? [], gapsIn(result).map((gap) => `Not checked: ${gap}`)].flat()),
+        ].map((text) => ({ level: "warning", message: { text: messageOf(text) } })),
+      },
+    ],
+    results: risks.map((risk) => ({
+      ruleId: risk.id,
+      ruleIndex: ids.indexOf(risk.id),
+      level: risk.severity === "failure" ? "error" : "warning",
+      message: { text: [headlineOf(risk), ...detailsOf(risk)].map(messageOf).join("\n") },
+      locations: [locationOf(risk, options)],
+      // GitHub reads only this key. Lines and figures are left out, so an alert survives edits around it.
+      partialFingerprints: {
+        primaryLocationLineHash: `${hashTexts([identityOf(risk)])}:${alike.get(identityOf(risk))!.indexOf(risk) + 1}`,
+      },
+    })),
+  };
+  const log = { $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [run] };
+  return `${printableLines(JSON.stringify(log, null, 2))}\n`;
+}
+
+function identityOf(risk: Risk): string {
+  return JSON.stringify([risk.id, displayName(risk), risk.key ?? ""]);
+}
+
+/** In a message, brackets would begin a link (SARIF 3.11.6). */
+function messageOf(text: string): string {
+  return printable(text).replace(/[[\]]/g, "\\$&");
+}
+
+function ruleOf(id: string) {
+  const title = id.charAt(0).toUpperCase() + id.slice(1).replaceAll("-", " ");
+  return {
+    id,
+    shortDescription: { text: title },
+    fullDescription: { text: `${title}, found by applying the manifests to a simulated Kubernetes cluster.` },
+    help: {
+      text: "The message has the cause and the fix. `seatrial check --verbose` prints all figures and timelines.",
+    },
+    properties: { tags: ["reliability", "kubernetes"] },
+  };
+}
+
+function locationOf(risk: Risk, { pathOf, fallbackPath }: SarifOptions) {
+  const path = risk.file === undefined ? undefined : pathOf(risk.file);
+  const uri = (path ?? fallbackPath).split("/").map(encodeURIComponent).join("/");
+  return {
+    physicalLocation: { artifactLocation: { uri }, region: { startLine: path === undefined ? 1 : (risk.line ?? 1) } },
+    logicalLocations: [{ fullyQualifiedName: printable(displayName(risk)), kind: "resource" }],
+  };
+}

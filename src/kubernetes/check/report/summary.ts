@@ -1,0 +1,215 @@
+import { displayName } from "../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
+import { pluralize } from "../../../engine/narration/numbers.ts";
+import { joinNames, printable, truncate, truncateMiddle } from "../../../engine/narration/text.ts";
+import { wrapText } from "../../../engine/reporters/format.ts";
+import { type Colors, NO_COLORS } from "../../../engine/reporters/text.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import {
+  ASSUMPTIONS,
+  hangingIndent,
+  readyLine,
+  renderSteadyState,
+  serviceMatrix,
+  timelineLines,
+  WIDTH,
+} from "../render.ts";
+import type { CheckResult, Finding, Guess, Risk } from "../result.ts";
+import { worstFiguresOf } from "../worst.ts";
+import { NOT_SIMULATED } from "./findings.ts";
+import {
+  detailsOf,
+  durationInWords,
+  guessInWords,
+  headlineOf,
+  placeOf,
+  scopeInWords,
+  toneOfVerdict,
+  verdictInWords,
+} from "./wording.ts";
+
+/** The lines of a screen, without those of the verdict. */
+const SCREEN_LINES = 37;
+const RISKS_MAX = 5;
+/** Of the screen, what risks may take while there is anything else to say. */
+const RISK_LINES = 26;
+const TEXT_LENGTH_MAX = 3 * WIDTH;
+
+/** The worst risks and what the figures rest on. The table, notes and a timeline follow if the screen has room. */
+export function renderSummary(result: CheckResult, paint: Colors = NO_COLORS): string {
+  const { risks = [], incidents } = result;
+  const open = risks.filter(({ severity }) => severity !== "note");
+  const top = [readyLine(result.loaded), ...worstRiskLines(open, paint)];
+  const rows = worstFiguresOf(incidents, "services");
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const worst = open.find((risk) => risk.incidents !== undefined)?.incidents?.[0];
+  let room = SCREEN_LINES - heightOf(top) - 2;
+  const fitting = (...choices: readonly (readonly string[])[]) => {
+    const lines = choices.find((choice) => heightOf(choice) <= room) ?? [];
+    room -= heightOf(lines);
+    return lines;
+  };
+  const basis = fitting(...guessChoices(result.guesses ?? []).map((guessed) => basisLines(result, guessed)));
+  const table = fitting(rows.length === 0 ? [] : ["", ...serviceMatrix(names, rows)]);
+  const notes = noteLines(risks).flatMap((line) => fitting([line]));
+  const ofWorst = incidents.filter(({ incident }) => incident === worst);
+  const timeline = fitting(table.length === 0 ? [] : timelineLines(ofWorst, paint));
+  const more = paint.faint("--verbose or --html FILE shows all risks, notes, guesses, tables and timelines.");
+  return `${[...top, ...table, ...timeline, ...basis, ...notes, "", more].join("\n")}\n`;
+}
+
+/** The beginning of `--verbose`. The other findings come with the risks. */
+export function renderObjects({ loaded, findings }: Pick<CheckResult, "loaded" | "findings">, paint: Colors): string {
+  return renderSteadyState({ loaded, findings: findings.filter(isTakenToExist) }, paint);
+}
+
+/** The end of `--verbose`: all guesses, risks and notes. */
+export function renderRisks(
+  { risks = [], guesses = [], skipped = [] }: CheckResult,
+  paint: Colors = NO_COLORS,
+): string {
+  const section = (title: string, lines: readonly string[]) => (lines.length === 0 ? [] : ["", title, ...lines]);
+  const paragraphs = (texts: readonly string[]) => texts.map((text) => hangingIndent(printable(text)));
+  const told = risks.filter((risk) => !isTakenToExist(risk));
+  const lines = [
+    ...section("Guessed:", paragraphs(guesses.map(guessInWords))),
+    ...section("Not run:", paragraphs(skipped.map(({ incident, reason }) => `${incident}: ${reason}`))),
+    ...section(
+      "All risks and notes, the worst first:",
+      told.flatMap((risk) => riskLines(risk, paint, Number.POSITIVE_INFINITY)),
+    ),
+  ];
+  return lines.map((line) => `${line}\n`).join("");
+}
+
+/** The last line. It is never wrapped, so that the verdict and its gaps stay together in a log. */
+export function renderVerdict(result: CheckResult, paint: Colors = NO_COLORS): string {
+  const { risks = [] } = result;
+  const verdict = paint[toneOfVerdict(result, risks)](verdictInWords(result, risks));
+  return `${`${verdict}. ${printable(scopeInWords(result))}`.trimEnd()}\n`;
+}
+
+function heightOf(lines: readonly string[]): number {
+  return lines.reduce((sum, line) => sum + line.split("\n").length, 0);
+}
+
+/** The texts of these rules differ only in names and figures. */
+const OF_ONE_CAUSE: readonly string[] = [
+  "blocked-rollout",
+  NOT_SIMULATED,
+  "no-budget",
+  "may-share-a-node",
+  "rollout-needs-spare-node",
+  "probe-kills-start",
+];
+
+/** Objects with the same cause and fix share a paragraph. */
+function worstRiskLines(risks: readonly Risk[], paint: Colors): readonly string[] {
+  const groups = groupBy(risks, ({ severity, id, cause, fix, text }) =>
+    JSON.stringify([severity, id, fix?.split(":")[0], OF_ONE_CAUSE.includes(id) ? "" : (cause ?? text)]),
+  );
+  const lines: string[] = [];
+  const left: Risk[] = [];
+  let heading = "";
+  for (const [i, [first, ...alike]] of [...groups.values()].entries()) {
+    const title = first!.severity === "failure" ? "Not as expected:" : "Risks, the worst first:";
+    const same = alike.map(inShort);
+    const paragraph = [
+      ...(title === heading ? [] : ["", title]),
+      ...riskLines(first!, paint, 1),
+      ...(same.length === 0 ? [] : [indented(`also: ${joinNames(same, 2)}`)]),
+    ];
+    if (i > 0 && (left.length > 0 || i >= RISKS_MAX || heightOf([...lines, ...paragraph]) > RISK_LINES - 2))
+      left.push(first!, ...alike);
+    else {
+      lines.push(...paragraph);
+      heading = title;
+    }
+  }
+  const rules = [...groupBy(left, labelOf)].map(
+    ([id, group]) =>
+      `${id} (${joinNames(
+        group.map(({ name }) => name),
+        3,
+      )})`,
+  );
+  const rest = truncate(`… and ${left.length} more: ${rules.join(", ")}`, 2 * WIDTH - 40);
+  return left.length === 0 ? lines : [...lines, hangingIndent(printable(rest))];
+}
+
+/** `no-drain`, or `downtime from replicas` for a rule that has many causes. */
+function labelOf({ id, seconds, field }: Risk): string {
+  return seconds === undefined || field === undefined
+    ? id
+    : `${id} from ${field
+        .replace(/\.type$/, "")
+        .split(".")
+        .at(-1)!
+        .replace("selector", "no budget")}`;
+}
+
+/** `Deployment shop/web (351 s, k8s/web.yaml:7)` */
+function inShort(risk: Risk): string {
+  const time = risk.seconds === undefined ? "" : durationInWords(risk.seconds);
+  const facts = [time, placeOf(risk)].filter((text) => text !== "");
+  return facts.length === 0 ? displayName(risk) : `${displayName(risk)} (${facts.join(", ")})`;
+}
+
+function riskLines(risk: Risk, paint: Colors, violationsMax: number): readonly string[] {
+  const cut = (text: string) => (Number.isFinite(violationsMax) ? truncateMiddle(text, TEXT_LENGTH_MAX) : text);
+  const mark = { failure: paint.bad("✗"), warning: paint.doubtful("!"), note: paint.faint("·") }[risk.severity];
+  const place = placeOf(risk);
+  const headline = `${place === "" ? "" : `${cut(place)}: `}${cut(headlineOf(risk))}`;
+  return [
+    `  ${mark} ${indented(headline).trimStart()}`,
+    ...detailsOf(risk, violationsMax).map((text) => indented(cut(text))),
+  ];
+}
+
+function indented(text: string): string {
+  return wrapText(printable(text), WIDTH, "    ");
+}
+
+/** A few guesses with their evidence; or all of them, a clause for each object; or as many as fit. */
+function guessChoices(guesses: readonly Guess[]): readonly string[] {
+  const full = guesses.map((guess) => `${shortNameOf(guess)} ${guess.assumed} (${guess.evidence})`).join("; ");
+  const clauses = [...groupBy(guesses, displayName).values()].map((group) => {
+    const [name, namespace] = [shortNameOf(group[0]!), group[0]!.namespace];
+    const parts = group.map(({ assumed }) => assumed.replaceAll(`${namespace}/`, ""));
+    const needed = parts.flatMap((part) => /^needs Service (.*)/.exec(part)?.[1] ?? []);
+    const others = parts.filter((part) => !part.startsWith("needs Service "));
+    return `${name} ${[...others, ...(needed.length === 0 ? [] : [`needs ${joinNames(needed)}`])].join(", ")}`;
+  });
+  const first = (most: number) =>
+    [...clauses.slice(0, most), `more about ${pluralize(clauses.length - most, "object")}`].join("; ");
+  const cuts = [8, 5, 3, 1, 0].filter((most) => most < clauses.length).map(first);
+  return [...(guesses.length <= 3 ? [full] : []), clauses.join("; "), ...cuts];
+}
+
+function shortNameOf({ kind, name }: Guess): string {
+  return SERVING_KINDS.includes(kind) ? name : `${kind} ${name}`;
+}
+
+/** What the figures rest on: guesses about the programs, and objects that are taken to exist. */
+function basisLines({ findings, incidents }: CheckResult, guessed: string): readonly string[] {
+  const taken = findings.filter(isTakenToExist).map(displayName);
+  const lines = [
+    ...(guessed === "" ? [] : [`Guessed (seatrial.expect overrides it): ${guessed}.`]),
+    ...(taken.length === 0 ? [] : [`Not among the manifests, and taken to exist: ${joinNames(taken, 3)}.`]),
+    ...(incidents.length === 0 ? [] : [ASSUMPTIONS]),
+  ];
+  return lines.length === 0 ? [] : ["", ...lines.map((line) => wrapText(printable(line), WIDTH, "  ").trimStart())];
+}
+
+function noteLines(risks: readonly Risk[]): readonly string[] {
+  const notes = risks
+    .filter((risk) => risk.severity === "note" && !isTakenToExist(risk))
+    .filter(({ id, incidents }) => incidents === undefined || id === "downtime");
+  return notes.map((note) =>
+    wrapText(printable(`Note: ${truncateMiddle(headlineOf(note), TEXT_LENGTH_MAX)}`), WIDTH, "  ").trimStart(),
+  );
+}
+
+function isTakenToExist({ id }: Finding): boolean {
+  return id === "taken-to-exist";
+}

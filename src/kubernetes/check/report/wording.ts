@@ -1,0 +1,111 @@
+import { displayName } from "../../cluster/driver/names.ts";
+import { pluralize } from "../../../engine/narration/numbers.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
+import type { CheckResult, Guess, Risk, SourceLocation } from "../result.ts";
+import { subjectName } from "../worst.ts";
+import { hasUnsimulatedPods, isSilentService } from "./findings.ts";
+
+/** The sentences that all formats share. They are not escaped. */
+
+export function headlineOf(risk: Risk): string {
+  return `${displayName(risk)} ${risk.text}`;
+}
+
+/** `k8s/web.yaml:7`; empty if the object is in no file. */
+export function placeOf({ file, line }: Partial<SourceLocation>): string {
+  return file === undefined ? "" : line === undefined ? file : `${file}:${line}`;
+}
+
+/** @param seconds null or Infinity: forever */
+export function durationInWords(seconds: number | null): string {
+  if (seconds === null || !Number.isFinite(seconds)) return "forever";
+  return seconds < 1 ? "< 1 s" : `${Math.round(seconds)} s`;
+}
+
+/** What follows the headline of a risk, each with its label. */
+export function detailsOf({ violations = [], cause, fix }: Risk, violationsMax = Number.POSITIVE_INFINITY): string[] {
+  const more = violations.length - violationsMax;
+  return [
+    ...(violations.length === 0
+      ? []
+      : [violations.slice(0, violationsMax).join("; ") + (more > 0 ? `, and ${more} more` : "")]),
+    ...(cause === undefined ? [] : [`cause: ${cause}`]),
+    ...(fix === undefined ? [] : [`fix: ${fix}`]),
+  ];
+}
+
+export function guessInWords(guess: Guess): string {
+  return `${displayName(guess)} ${guess.assumed} (${guess.evidence}). To override: ${guess.override}`;
+}
+
+/** `2 failures and 3 risks (1 blocked drain)`; empty if there are none. */
+function countRisks(risks: readonly Risk[]): string {
+  const open = risks.filter(({ severity }) => severity !== "note");
+  const counted = (kinds: readonly (readonly [string, (risk: Risk) => boolean])[]) =>
+    kinds.flatMap(([noun, isIt]) => (open.some(isIt) ? [pluralize(open.filter(isIt).length, noun)] : []));
+  const total = counted([
+    ["failure", ({ severity }) => severity === "failure"],
+    ["risk", ({ severity }) => severity === "warning"],
+  ]);
+  const kinds = counted([
+    ["blocked rollout", ({ id }) => id === "blocked-rollout"],
+    ["blocked drain", ({ id }) => id === "blocked-drain" || id === "no-drain"],
+    ["silent Service", isSilentService],
+  ]);
+  return total.join(" and ") + (kinds.length === 0 ? "" : ` (${kinds.join(", ")})`);
+}
+
+/** What the verdict says nothing about, although a reader could think so. */
+export function gapsIn({ loaded, findings, skipped = [], gate }: CheckResult): readonly string[] {
+  const unsimulated = loaded.filter(hasUnsimulatedPods).map(displayName);
+  const unmeasured = findings.filter(({ id }) => id === "not-measured").map(displayName);
+  return [
+    ...(unmeasured.length === 0 ? [] : [`the downtime of ${joinNames(unmeasured, 2)}`]),
+    ...(unsimulated.length === 0 ? [] : [`the pods of ${joinNames(unsimulated, 3)}`]),
+    ...skipped.filter(({ isAskedFor }) => isAskedFor).map(({ incident, reason }) => `${incident} (${reason})`),
+    ...(gate?.unknownToBaseline ?? []),
+  ];
+}
+
+/** The verdict with its counts: `VIOLATED, with 1 failure`. Beside a risk, "holds" would promise too much. */
+export function verdictInWords({ verdict }: CheckResult, risks: readonly Risk[]): string {
+  const count = countRisks(risks);
+  const word = { holds: "HOLDS", violated: "VIOLATED", unknown: "UNDECIDED" }[verdict];
+  if (count === "") return word;
+  return verdict === "holds" ? `NO FAILURE, but ${count}` : `${word}, with ${count}`;
+}
+
+/** What the verdict covers, and what it does not. */
+export function scopeInWords(result: CheckResult): string {
+  const gaps = gapsIn(result);
+  const sentences = [
+    ...(result.gate?.undecided === undefined ? [] : [result.gate.undecided]),
+    ...(result.verdict === "holds" ? [whatHolds(result)] : []),
+    ...(gaps.length === 0 ? [] : [`Not checked: ${gaps.join("; ")}.`]),
+  ];
+  return sentences.join(" ");
+}
+
+function whatHolds({ incidents, gate }: CheckResult): string {
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const measured = new Set(incidents.flatMap(({ services }) => services.map(subjectName))).size;
+  const limited = gate?.limited.length ?? 0;
+  const where = names.length > 2 ? pluralize(names.length, "incident") : joinNames(names);
+  if (gate?.hasBaseline === true && names.length === 0)
+    return "Nothing is new since the baseline; no incident was run.";
+  if (gate?.hasBaseline === true)
+    return `Nothing is worse than the baseline${limited === 0 ? "" : " and its limit"} in ${where}.`;
+  if (names.length === 0) return "The simulated workloads start; no incident was run.";
+  if (measured === 0) return "The simulated workloads start; no Service was measured.";
+  if (limited === 0) return "The simulated workloads start; downtime has no limit (--max-outage).";
+  const rest =
+    measured === limited ? "" : `; ${measured - limited} more ${measured - limited === 1 ? "has" : "have"} none`;
+  return `${pluralize(limited, "Service")} ${limited === 1 ? "keeps its" : "keep their"} limits in ${where}${rest}.`;
+}
+
+/** Only a verdict without any risk, downtime or gap is shown as good. */
+export function toneOfVerdict(result: CheckResult, risks: readonly Risk[]): "good" | "doubtful" | "bad" {
+  if (result.verdict === "violated") return "bad";
+  const isWhole = result.verdict === "holds" && result.incidents.length > 0 && gapsIn(result).length === 0;
+  return isWhole && risks.every(({ id, severity }) => severity === "note" && id !== "downtime") ? "good" : "doubtful";
+}

@@ -1,0 +1,113 @@
+import { entryPointName } from "../cluster/driver/ingress.ts";
+import { displayName } from "../cluster/driver/names.ts";
+import { printable } from "../../engine/narration/text.ts";
+import { escapeXml } from "../../engine/reporters/junit.ts";
+import { markdownCell } from "../../engine/reporters/markdown.ts";
+import { fixAsMarkdown } from "./fix/report.ts";
+import { matrixRows, SERVICE_CELLS } from "./render.ts";
+import { risksIn } from "./report/risks.ts";
+import {
+  detailsOf,
+  gapsIn,
+  guessInWords,
+  headlineOf,
+  placeOf,
+  scopeInWords,
+  verdictInWords,
+} from "./report/wording.ts";
+import type { CheckProblem, CheckResult, Risk } from "./result.ts";
+
+/** Results of release 366bd7d have no list. */
+function risksOf(result: CheckResult, problems: readonly CheckProblem[]): readonly Risk[] {
+  return result.risks ?? risksIn({ ...result, problems });
+}
+
+/**
+ * JUnit XML with a test case for each object that should run, and for each service in each incident. A risk that does
+ * not fail the command is a skipped case, and so is what was not checked.
+ */
+export function checkAsJunit(result: CheckResult, problems: readonly CheckProblem[]): string {
+  const { loaded, incidents, gate } = result;
+  const risks = risksOf(result, problems);
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const services = [...new Set(incidents.flatMap((one) => one.services.map(entryPointName)))];
+  const all = [
+    ...loaded
+      .filter(({ state }) => state !== "not simulated")
+      .map((object) => ({ subject: displayName(object), incident: "" })),
+    ...services.flatMap((service) => names.map((incident) => ({ subject: service, incident }))),
+    ...problems,
+  ];
+  const cases = [...new Map(all.map((one) => [`${one.incident} ${one.subject}`, one])).values()];
+  const xml = (text: string) => escapeXml(printable(text));
+  const testCase = (group: string, name: string, content: string) =>
+    `    <testcase classname="${xml(group)}" name="${xml(name)}" time="0"${content === "" ? "/>" : `>${content}</testcase>`}`;
+  const explained = (risk: Risk) =>
+    [placeOf(risk), headlineOf(risk), ...detailsOf(risk)].filter(Boolean).map(xml).join("\n");
+  const judged = cases.map(({ subject, incident }) => {
+    const texts = problems
+      .filter((one) => one.subject === subject && one.incident === incident)
+      .map(({ text }) => text);
+    if (texts.length === 0) return testCase(incident || "calm", subject, "");
+    const causes = risks.filter(
+      (risk) => risk.severity === "failure" && [displayName(risk), ...(risk.services ?? [])].includes(subject),
+    );
+    return testCase(
+      incident || "calm",
+      subject,
+      `<failure message="${xml(texts.join("; "))}">${causes.map(explained).join("\n\n")}</failure>`,
+    );
+  });
+  const skipped = [
+    ...risks
+      .filter(({ severity }) => severity === "warning")
+      .map((risk) => {
+        const name = [displayName(risk), risk.key ?? []].flat().join(": ");
+        return testCase(risk.id, name, `<skipped message="${xml(headlineOf(risk))}">${explained(risk)}</skipped>`);
+      }),
+    ...gapsIn(result).map((gap) => testCase("not-checked", gap, `<skipped message="${xml(`Not checked: ${gap}`)}"/>`)),
+  ];
+  const undecided =
+    gate?.undecided === undefined
+      ? []
+      : [testCase("verdict", "undecided", `<error message="${xml(gate.undecided)}"/>`)];
+  const elements = [...judged, ...skipped, ...undecided];
+  const failed = new Set(problems.map(({ subject, incident }) => `${incident} ${subject}`)).size;
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    '<testsuites name="seatrial">',
+    `  <testsuite name="check" tests="${elements.length}" failures="${failed}" errors="${undecided.length}" skipped="${skipped.length}">`,
+    ...elements,
+    "  </testsuite>",
+    "</testsuites>",
+    "",
+  ].join("\n");
+}
+
+/** Markdown for the comment of a pull request. */
+export function checkAsMarkdown(result: CheckResult, problems: readonly CheckProblem[]): string {
+  const { incidents, guesses = [] } = result;
+  const risks = risksOf(result, problems);
+  const [head, ...rows] = matrixRows(incidents);
+  const line = (cells: readonly string[]) => `| ${cells.map(markdownCell).join(" | ")} |`;
+  const item = (risk: Risk) => [
+    `- **${markdownCell(displayName(risk))}** ${markdownCell(risk.text)}${risk.file === undefined ? "" : ` (${markdownCell(placeOf(risk))})`}`,
+    ...detailsOf(risk).map((text) => `  - ${markdownCell(text)}`),
+  ];
+  const listOf = (severity: Risk["severity"]) => risks.filter((risk) => risk.severity === severity).flatMap(item);
+  const section = (title: string, lines: readonly string[]) => (lines.length === 0 ? [] : ["", title, "", ...lines]);
+  const notes = [...guesses.map((guess) => `- Guessed: ${markdownCell(guessInWords(guess))}`), ...listOf("note")];
+  const table =
+    head === undefined || rows.length === 0 ? [] : [line(head), line(head.map(() => "---")), ...rows.map(line)];
+  const scope = scopeInWords(result);
+  return [
+    `### seatrial check: ${verdictInWords(result, risks)}`,
+    ...(scope === "" ? [] : ["", markdownCell(scope)]),
+    ...section("Not as expected:", listOf("failure")),
+    ...section("Risks, the worst first:", listOf("warning")),
+    ...section(SERVICE_CELLS, table),
+    ...section("<details><summary>Guesses and notes</summary>", notes.length === 0 ? [] : [...notes, "", "</details>"]),
+    ...(result.fix === undefined ? [] : [fixAsMarkdown(result.fix)]),
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,117 @@
+/** The incidents of nodes. */
+import type { Pod, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
+import { controllerOf, isDeleting } from "../../../../models/machinery/meta.ts";
+import { isPodTerminal } from "../../../../models/machinery/pods.ts";
+import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
+import { isNodeReady } from "../../cluster/driver/nodes.ts";
+import { podsByWorkload } from "../../cluster/driver/workloads.ts";
+import type { BlockedOperation } from "../result.ts";
+import type { Trial } from "../trial.ts";
+import { after, attempt, type IncidentScript, type IncidentTarget, SECOND_MS } from "./steps.ts";
+
+const MINUTE_MS = 60 * SECOND_MS;
+export const CUT_OFF_MS = 10 * MINUTE_MS;
+const NO_ANSWER = "the API gives no answer";
+
+export function* lose(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
+  for (const node of nodes) trial.losePower(node);
+  yield after(trial, SECOND_MS);
+}
+
+export function* restart(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
+  for (const node of nodes) trial.losePower(node);
+  yield after(trial, 2 * MINUTE_MS);
+  for (const node of nodes) trial.powerOn(node);
+}
+
+export function* cutOff(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
+  for (const node of nodes) trial.cutOff(node, CUT_OFF_MS);
+  yield after(trial, CUT_OFF_MS);
+  // A kubelet backs off for up to a minute before it asks for its pods again.
+  trial.waitsUntilMs += MINUTE_MS;
+}
+
+/** kubectl drain --ignore-daemonsets --delete-emptydir-data */
+export function* drain(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
+  for (const node of nodes) {
+    const block = (causes: readonly Cause[]) =>
+      blocked.push(...causes.map((cause) => ({ what: `drain of ${node}`, ...cause })));
+    // Without --force, kubectl refuses a pod without a controller, unless it has finished (pkg/drain/filters.go).
+    const bare = podsOn(trial, node).find((pod) => controllerOf(pod) === null && !isPodTerminal(pod));
+    if (bare !== undefined) {
+      trial.kubectl({ kind: "cordon", node });
+      const reason = "cannot delete Pods that declare no controller (use --force to override)";
+      block([{ by: displayNameOf(bare), reason }]);
+      continue;
+    }
+    const answer = trial.kubectl({ kind: "drain", node });
+    yield* attempt([() => answer() !== null], () => block(whyDrainStops(trial, node)));
+    const response = answer()!;
+    if (response.kind !== "done")
+      block(whyDrainStops(trial, node, response.kind === "failed" ? response.status.message : NO_ANSWER));
+  }
+}
+
+/** An upgrade stops at the first drain that fails. */
+export function* upgrade(trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
+  for (const node of target.nodes) {
+    const [one, before] = [{ ...target, nodes: [node] }, blocked.length];
+    yield* drain(trial, one, blocked);
+    if (blocked.length > before) return;
+    yield* restart(trial, one);
+    trial.kubectl({ kind: "uncordon", node });
+    const isBack = () => trial.nodes.some((other) => other.metadata.name === node && isNodeReady(other));
+    const stuck = { what: `upgrade of ${node}`, by: "the cluster", reason: "the node does not become ready again" };
+    yield* attempt([isBack], () => blocked.push(stuck));
+  }
+}
+
+type Cause = Omit<BlockedOperation, "what">;
+
+/** The pods that a drain has to remove. */
+function podsOn(trial: Trial, node: string): readonly Pod[] {
+  return trial.pods.filter((pod) => pod.spec.nodeName === node && controllerOf(pod)?.kind !== "DaemonSet");
+}
+
+function budgetsOf(trial: Trial, { metadata }: Pod): readonly PodDisruptionBudget[] {
+  return trial
+    .objects<PodDisruptionBudget>("poddisruptionbudgets")
+    .filter(
+      (one) =>
+        one.metadata.namespace === metadata.namespace && matchesLabels(selectorOf(one.spec.selector), metadata.labels),
+    );
+}
+
+/** @param failure the error with which kubectl has ended */
+function whyDrainStops(trial: Trial, node: string, failure?: string): readonly Cause[] {
+  const pods = podsOn(trial, node);
+  const causes = pods.map((pod): Cause => {
+    const { name, finalizers = [] } = pod.metadata;
+    const [budget, other] = isDeleting(pod) ? [] : budgetsOf(trial, pod);
+    if (other !== undefined) {
+      const reason = `${displayNameOf(budget!)} also selects pod ${name}, and the API evicts no pod with two budgets`;
+      return { by: displayNameOf(other), reason };
+    }
+    if (failure !== undefined) return { by: "the cluster", reason: failure };
+    if (budget === undefined) {
+      const why = finalizers.length > 0 ? `: nothing removes its finalizer ${finalizers[0]}` : "";
+      return { by: workloadOf(trial, pod), reason: `pod ${name} never goes away${why}` };
+    }
+    const { currentHealthy = 0, desiredHealthy = 0, conditions = [] } = budget.status ?? {};
+    const error = conditions.find(({ reason }) => reason === "SyncFailed")?.message;
+    const why =
+      error === undefined
+        ? `the budget needs ${desiredHealthy} healthy pods and has ${currentHealthy}`
+        : `the budget cannot be computed (${error})`;
+    return { by: displayNameOf(budget), reason: `${why}, so that pod ${name} is never evicted` };
+  });
+  if (causes.length === 0) return [{ by: "the cluster", reason: failure ?? NO_ANSWER }];
+  return causes.filter(({ by }, i) => causes.findIndex((other) => other.by === by) === i);
+}
+
+/** The outermost owner of a pod. Unlike the name of the pod, it is the same in every run. */
+function workloadOf(trial: Trial, pod: Pod): string {
+  const owners = [...podsByWorkload(trial, [pod]).keys()];
+  return owners.at(-1) ?? displayName(objectNameOf(pod));
+}

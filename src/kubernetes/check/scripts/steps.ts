@@ -1,0 +1,35 @@
+import type { ObjectName } from "../../cluster/driver/names.ts";
+import type { Trial } from "../trial.ts";
+
+/** The target of an incident: some nodes, or one workload. */
+export interface IncidentTarget {
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly workload: ObjectName | null;
+  /** Other targets for which everything is the same. */
+  readonly equal: readonly string[];
+  /** The targets of both incidents of a pair. */
+  readonly parts?: readonly IncidentTarget[];
+}
+
+/** The steps of an incident. It yields conditions, and continues when they hold. Whoever gives up calls `return`. */
+export type IncidentScript = Generator<() => boolean, void>;
+
+export const SECOND_MS = 1000;
+
+export function after(trial: Trial, ms: number): () => boolean {
+  const end = trial.nowMs + ms;
+  trial.waitsUntilMs = Math.max(trial.waitsUntilMs, end);
+  return () => trial.nowMs >= end;
+}
+
+/** Takes some steps, and calls `onStuck` if the run ends before they do. */
+export function* attempt(steps: Iterable<() => boolean>, onStuck: () => void): IncidentScript {
+  let isDone = false;
+  try {
+    yield* steps;
+    isDone = true;
+  } finally {
+    if (!isDone) onStuck();
+  }
+}

@@ -1,0 +1,116 @@
+/** The incidents of workloads. */
+import { findCondition } from "../../../../models/machinery/conditions.ts";
+import type { Deployment, KubeObject, Pod } from "../../../../models/machinery/kinds/index.ts";
+import { isDeleting } from "../../../../models/machinery/meta.ts";
+import { isPodReady } from "../../../../models/machinery/pods.ts";
+import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
+import { podsOf, whyNotRunning } from "../../cluster/driver/workloads.ts";
+import type { KubectlCommand } from "../../cluster/system/requests.ts";
+import { containersOf } from "../application/selection.ts";
+import { withBehaviourOf } from "../application/simulation.ts";
+import type { BlockedOperation } from "../result.ts";
+import type { Trial } from "../trial.ts";
+import { after, attempt, type IncidentScript, type IncidentTarget, SECOND_MS } from "./steps.ts";
+
+/** The fields of a Deployment, a StatefulSet or a DaemonSet that tell how far a rollout is. */
+interface Rolled extends KubeObject {
+  readonly spec: {
+    readonly replicas?: number;
+    readonly paused?: boolean;
+    readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
+  };
+  readonly status?: Readonly<Record<string, number | undefined>>;
+}
+
+/** How often people send a command that fails, as it may while a master is lost. */
+const ATTEMPTS = 120;
+
+export function* killPod(trial: Trial, { workload }: IncidentTarget): IncidentScript {
+  const [pod] = podsOf(trial, workload!);
+  if (pod !== undefined) yield* deletePod(trial, pod);
+}
+
+function* deletePod(trial: Trial, { metadata: { name, namespace = "default" } }: Pod): IncidentScript {
+  trial.kubectl({ kind: "delete", resource: "pods", namespace, name, wait: false });
+  yield after(trial, SECOND_MS);
+}
+
+export function rollOut(image: string) {
+  return function* (trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
+    const workload = target.workload!;
+    const by = displayName(workload);
+    const block = (reason: string) => blocked.push({ what: `rollout of ${by}`, by, reason });
+    let refusal = "";
+    function* steps(): IncidentScript {
+      const command = newImages(workload, current(trial, workload), image);
+      for (let attempts = 0; attempts < ATTEMPTS && (attempts === 0 || refusal !== ""); attempts++) {
+        const answer = trial.kubectl(command);
+        yield () => answer() !== null;
+        const response = answer()!;
+        refusal = response.kind === "failed" ? response.status.message : "";
+        yield after(trial, SECOND_MS);
+      }
+      if (refusal !== "") return;
+      if (current(trial, workload).spec.updateStrategy?.type === "OnDelete") yield* replaceInTurn(trial, workload);
+      yield () => hasArrived(current(trial, workload), image);
+    }
+    yield* attempt(steps(), () => block(whyRolloutWaits(trial, workload)));
+    if (refusal !== "") block(refusal);
+  };
+}
+
+/** With the strategy OnDelete, people delete one pod after the other, and wait until all are ready again. */
+function* replaceInTurn(trial: Trial, workload: ObjectName): IncidentScript {
+  const old = podsOf(trial, workload);
+  for (const pod of old.toReversed()) {
+    yield* deletePod(trial, pod);
+    yield () =>
+      podsOf(trial, workload).filter(
+        (one) => one.metadata.uid !== pod.metadata.uid && !isDeleting(one) && isPodReady(one),
+      ).length >= old.length;
+  }
+}
+
+function resourceOf({ kind }: ObjectName): string {
+  return `${kind.toLowerCase()}s`;
+}
+
+function current(trial: Trial, workload: ObjectName): Rolled {
+  const { namespace, name } = workload;
+  return trial
+    .objects<Rolled>(resourceOf(workload))
+    .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name)!;
+}
+
+/** Each container gets the new image, and starts and stops as before. */
+function newImages(workload: ObjectName, object: KubeObject, image: string): KubectlCommand {
+  const containers = containersOf(object).map((one) => ({ name: one.name, image: withBehaviourOf(one, image) }));
+  const { namespace, name } = workload;
+  const patch = { spec: { template: { spec: { containers } } } };
+  return { kind: "patch", type: "strategic", resource: resourceOf(workload), namespace, name, patch };
+}
+
+/** Whether all pods that a rollout replaces have this image, as far as API servers have heard. */
+function hasArrived(object: Rolled, image: string): boolean {
+  if (containersOf(object).some((container) => !container.image?.endsWith(image))) return false;
+  const { kind, spec, status = {}, metadata } = object;
+  const { observedGeneration = 0, updatedReplicas = 0, replicas = 0 } = status;
+  if (observedGeneration < (metadata.generation ?? 0)) return false;
+  if (kind === "DaemonSet") return (status["updatedNumberScheduled"] ?? 0) >= (status["desiredNumberScheduled"] ?? 0);
+  const kept = spec.updateStrategy?.rollingUpdate?.partition ?? 0;
+  return updatedReplicas + kept >= Math.max(replicas, spec.replicas ?? 1);
+}
+
+function whyRolloutWaits(trial: Trial, workload: ObjectName): string {
+  const object = current(trial, workload);
+  if (object.spec.paused === true) return "spec.paused is true";
+  return whyNotRunning(trial, object) ?? creationFailureOf(trial, workload) ?? "the new version never arrives";
+}
+
+/** Why the API refuses the pods of a Deployment. */
+export function creationFailureOf(trial: Trial, { kind, namespace, name }: ObjectName): string | null {
+  const found = trial
+    .objects<Deployment>("deployments")
+    .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+  return kind === "Deployment" ? (findCondition(found?.status?.conditions, "ReplicaFailure")?.message ?? null) : null;
+}

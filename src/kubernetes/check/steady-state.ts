@@ -1,0 +1,240 @@
+import type {
+  Deployment,
+  HorizontalPodAutoscaler,
+  Job,
+  KubeObject,
+  Node,
+  StatefulSet,
+} from "../../../models/machinery/kinds/index.ts";
+import { isPodReady } from "../../../models/machinery/pods.ts";
+import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../cluster/driver/names.ts";
+import { isNodeReady } from "../cluster/driver/nodes.ts";
+import { Reachability } from "../cluster/driver/reachability.ts";
+import { ORDINARY_PROGRAMS, type ProgramSetup, startClusterFor } from "../cluster/driver/sizing.ts";
+import { podsOf, servicesWithPods, whyNotRunning } from "../cluster/driver/workloads.ts";
+import { isRemovedAfterSuccess } from "../cluster/manifests/hooks.ts";
+import { podSpecOf, prerequisitesOf } from "../cluster/manifests/index.ts";
+import { podMetadataOf } from "../cluster/manifests/pod-specs.ts";
+import type { ManifestSpec } from "../cluster/scenario/schema.ts";
+import { inInstallOrder } from "../cluster/scenario/user-manifests.ts";
+import { ProgressDeadlines } from "./deadlines.ts";
+import type { Context } from "./findings/context.ts";
+import { findingsIn } from "./findings/index.ts";
+import { probeThatNeverPasses } from "./findings/ports.ts";
+import { misplaced, placePods, validPlacements } from "./input/placing.ts";
+import type { Placement } from "./input/types.ts";
+import { ASSUMED_TO_EXIST, externalReferences, missingReferenceIn } from "./references.ts";
+import type { Finding, LoadedObject } from "./result.ts";
+import { startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
+import { Trial } from "./trial.ts";
+
+/** A cluster in which the manifests have been applied, and everything that can run does. */
+export interface SteadyState {
+  readonly trial: Trial;
+  readonly loaded: readonly LoadedObject[];
+  readonly findings: readonly Finding[];
+  /** The workloads whose pods are where a dump has them. */
+  readonly placed: readonly ObjectName[];
+}
+
+/** What is known about manifests beyond the objects that are applied. */
+export interface Surroundings {
+  /** Objects that are taken to exist, besides namespaces and StorageClasses. */
+  readonly assumed?: readonly KubeObject[];
+  readonly placements?: readonly Placement[];
+  /** What the rules of findings look at. Left out: the objects that are applied. */
+  readonly context?: Context;
+}
+
+const STEP_MS = 2000;
+const NODES_MS = 60_000;
+const APPLY_MS = 120_000;
+const AFTERWARDS_MS = 5000;
+const START_MS = 3_600_000;
+/** When nothing has changed for this time, nothing will; probes may make it longer. */
+const QUIET_MS = 45_000;
+
+/**
+ * Applies the objects to a cluster without any fault, and waits until they run or nothing changes any more.
+ *
+ * @param invalid objects that are not among them, because the API refuses them
+ */
+export function reachSteadyState(
+  objects: readonly KubeObject[],
+  nodes: readonly Node[],
+  invalid: readonly ObjectName[] = [],
+  programs: ProgramSetup = ORDINARY_PROGRAMS,
+  { assumed = [], placements = [], context = contextOf(objects) }: Surroundings = {},
+): SteadyState {
+  const surroundings = [...prerequisitesOf([...objects, ...assumed]), ...assumed];
+  const trial = new Trial(startClusterFor(objects, nodes, programs));
+  trial.cluster.runUntil(() => trial.nodes.length > 0 && trial.nodes.every(isNodeReady), NODES_MS, 1000);
+  // An autoscaler would add pods while those of a dump are placed.
+  const late = placements.length === 0 ? [] : objects.filter(({ kind }) => kind === "HorizontalPodAutoscaler");
+  const others = objects.filter((object) => podSpecOf(object) === null && !late.includes(object));
+  const refusals = new Map(applyObjects(trial, [...surroundings, ...others]));
+  const refused = [...invalid, ...[...refusals.keys()].map(objectNameOf)];
+  // The kubelet here looks for no ConfigMaps, Secrets or ports, so workloads that lack one are not even applied.
+  const obstacles = new Map(
+    objects.map((object) => [
+      object,
+      missingReferenceIn(object, context.objects, refused) ?? probeThatNeverPasses(object),
+    ]),
+  );
+  const workloads = objects.filter((object) => podSpecOf(object) !== null && obstacles.get(object) === null);
+  const quietMs = QUIET_MS + 1000 * (programs.startSeconds + Math.max(0, ...workloads.map(startTimerSeconds)));
+  const placed = validPlacements(
+    placements,
+    workloads,
+    trial.nodes.map(({ metadata }) => metadata.name),
+  );
+  const isPlaced = new Set(placed.map(({ workload }) => displayName(workload)));
+  const withoutPods = workloads.filter((object) => isPlaced.has(displayNameOf(object)));
+  applyObjects(trial, withoutPods, (object) => withSpec(programs.prepare(object), { replicas: 0 }));
+  placePods(trial, placed, quietMs);
+  for (const { metadata, spec } of nodes)
+    if (spec?.unschedulable === true) trial.kubectl({ kind: "cordon", node: metadata.name });
+  const prepare = (object: KubeObject) =>
+    podSpecOf(object) === null ? object : keptAfterItsEnd(programs.prepare(object));
+  for (const [object, reason] of applyObjects(trial, [...workloads, ...late], prepare)) refusals.set(object, reason);
+  const deadlines = new ProgressDeadlines(trial.nowMs);
+  settle(
+    trial,
+    workloads.filter((object) => !refusals.has(object)),
+    quietMs,
+    deadlines,
+  );
+  const loaded = objects.map((object): LoadedObject => {
+    const name = objectNameOf(object);
+    const refusal = refusals.get(object);
+    if (refusal !== undefined) return { ...name, state: "refused", reason: refusal };
+    const obstacle = obstacles.get(object) ?? null;
+    if (obstacle !== null) return { ...name, state: "not started", ...obstacle };
+    const reason = podSpecOf(object) === null ? null : whyNotStarted(trial, object);
+    return { ...name, state: reason === null ? "running" : "not started", reason: reason ?? "" };
+  });
+  removeFinished(trial, workloads);
+  const findings: readonly Finding[] = [
+    ...surroundings.map(
+      (object): Finding => ({
+        ...objectNameOf(object),
+        id: "taken-to-exist",
+        severity: "note",
+        text: ASSUMED_TO_EXIST,
+      }),
+    ),
+    ...externalReferences(context.objects, refused),
+    ...misplaced(trial, placed),
+    ...deadlines.findings(trial),
+    ...findingsIn(context, trial),
+  ];
+  return { trial, loaded, findings, placed: placed.map(({ workload }) => workload) };
+}
+
+/** Only a ReplicaSet says in its status why the API refuses its pods. For the others, a dry run asks. */
+function whyNotStarted(trial: Trial, object: KubeObject): string | null {
+  const reason = whyNotRunning(trial, object);
+  if (reason === null || !/(was|were) created$/.test(reason)) return reason;
+  const { name, namespace } = object.metadata;
+  const { labels = {}, annotations = {} } = podMetadataOf(object);
+  const spec = podSpecOf(object)!;
+  const claims = ((object as StatefulSet).spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name);
+  const volumes = [
+    ...(spec.volumes ?? []).filter((volume) => !claims.includes(volume.name)),
+    ...claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
+  ];
+  const pod = {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, namespace, labels, annotations },
+    spec: { ...spec, volumes },
+  };
+  const answer = trial.kubectl({ kind: "create", objects: [pod], dryRun: true });
+  trial.cluster.runUntil(() => answer() !== null, APPLY_MS, 200);
+  const response = answer();
+  // The workload's own pods have other names.
+  if (response?.kind !== "failed" || response.status.reason === "AlreadyExists") return reason;
+  return `${reason}: ${response.status.message}`;
+}
+
+function contextOf(objects: readonly KubeObject[]): Context {
+  return { objects, workloads: objects.filter((object) => podSpecOf(object) !== null), unseen: [], isDump: false };
+}
+
+function withSpec(object: KubeObject, fields: object): KubeObject {
+  return { ...object, spec: { ...(object as Deployment).spec, ...fields } } as KubeObject;
+}
+
+/** A Job that deleted itself could not say whether it has succeeded. */
+function keptAfterItsEnd(object: KubeObject): KubeObject {
+  if (object.kind !== "Job") return object;
+  const { ttlSecondsAfterFinished: _, ...spec } = (object as Job).spec;
+  return { ...object, spec } as KubeObject;
+}
+
+/** Deletes the Jobs and pods that have succeeded, and that their own TTL or the installing tool would delete. */
+function removeFinished(trial: Trial, workloads: readonly KubeObject[]): void {
+  const finished = workloads
+    .filter(isRemovedAfterSuccess)
+    .map(objectNameOf)
+    .filter((name) => podsOf(trial, name).some(({ status }) => status?.phase === "Succeeded"));
+  for (const { kind, namespace, name } of finished)
+    trial.kubectl({ kind: "delete", resource: `${kind.toLowerCase()}s`, namespace, name, wait: false });
+  if (finished.length > 0) trial.run(AFTERWARDS_MS);
+}
+
+/**
+ * Applies the objects one by one. Returns those that were refused, with the message of the API.
+ *
+ * @param prepare gives what is sent in place of an object
+ */
+export function applyObjects(
+  trial: Trial,
+  objects: readonly KubeObject[],
+  prepare = (object: KubeObject) => object,
+): ReadonlyMap<KubeObject, string> {
+  const inOrder = inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
+  const answers = inOrder.map((object) => ({
+    object,
+    answer: trial.kubectl({ kind: "apply", objects: [prepare(object) as unknown as ManifestSpec] }),
+  }));
+  trial.cluster.runUntil(() => answers.every(({ answer }) => answer() !== null), APPLY_MS, 200);
+  const refused = new Map<KubeObject, string>();
+  for (const { object, answer } of answers) {
+    const response = answer();
+    if (response?.kind === "failed") refused.set(object, response.status.message);
+    else if (response?.kind !== "done") refused.set(object, "the API gives no answer");
+  }
+  return refused;
+}
+
+/** Waits until all pods are ready, or nothing has changed for a while. */
+function settle(trial: Trial, workloads: readonly KubeObject[], quietMs: number, deadlines: ProgressDeadlines): void {
+  const end = trial.nowMs + START_MS + quietMs;
+  let before = "";
+  let changedAt = trial.nowMs;
+  while (trial.nowMs < end && trial.nowMs - changedAt < quietMs) {
+    trial.run(STEP_MS);
+    deadlines.observe(trial);
+    const state = trial.pods.map((pod) => `${pod.metadata.uid} ${pod.status?.phase} ${isPodReady(pod)}`).join();
+    if (state !== before) changedAt = trial.nowMs;
+    before = state;
+    const isUp = workloads.every((object) => whyNotRunning(trial, object) === null);
+    if (isUp && isScaled(trial) && servicesAnswer(trial)) break;
+  }
+  // Proxies collect changes for a second, and a rollout counts pods that have been ready for a while.
+  const minReadySeconds = workloads.map((object) => (object as Deployment).spec?.minReadySeconds ?? 0);
+  trial.run(AFTERWARDS_MS + 1000 * Math.min(TIMER_SECONDS_MAX, Math.max(0, ...minReadySeconds)));
+}
+
+/** Whether the autoscalers have set the numbers of pods that they want. */
+function isScaled(trial: Trial): boolean {
+  return trial
+    .objects<HorizontalPodAutoscaler>("horizontalpodautoscalers")
+    .every(({ status }) => status !== undefined && status.currentReplicas === status.desiredReplicas);
+}
+
+function servicesAnswer(trial: Trial): boolean {
+  const reach = new Reachability(trial);
+  return servicesWithPods(trial).every((service) => reach.answeredShare(service) === 1);
+}

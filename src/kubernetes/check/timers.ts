@@ -1,0 +1,51 @@
+/** How long a cluster may stay quiet before a timer of the manifests ends. */
+import { sleepOf } from "../../../models/machinery/commands.ts";
+import type { Container, KubeObject, Pod, PodSpec, Probe } from "../../../models/machinery/kinds/index.ts";
+import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
+import { podSpecOf } from "../cluster/manifests/index.ts";
+
+/** A longer timer counts as one that never ends. */
+export const TIMER_SECONDS_MAX = 7200;
+/** The scheduler tries a pod again after five minutes at the latest. */
+const RESCHEDULING_SECONDS = 300;
+
+/** The longest time that the probes and hooks of a workload's pod take to make it ready. */
+export function startTimerSeconds(object: KubeObject): number {
+  const { containers = [], initContainers = [] } = podSpecOf(object) ?? {};
+  const sum = initContainers.reduce((seconds, container) => seconds + timerOf(container), 0);
+  return Math.min(TIMER_SECONDS_MAX, sum + Math.max(0, ...containers.map(timerOf)));
+}
+
+function timerOf({ startupProbe, readinessProbe, lifecycle }: Container): number {
+  const { sleep, exec } = lifecycle?.postStart ?? {};
+  return (
+    probeSeconds(startupProbe) + probeSeconds(readinessProbe) + (sleep?.seconds ?? sleepOf(exec?.command ?? []) / 1e6)
+  );
+}
+
+function probeSeconds(probe: Probe | undefined): number {
+  if (probe === undefined) return 0;
+  const { initialDelaySeconds = 0, periodSeconds = 10, successThreshold = 1 } = probe;
+  return initialDelaySeconds + (successThreshold + 1) * periodSeconds;
+}
+
+/**
+ * The longest timer that may be running for a pod.
+ *
+ * @param lost the nodes without power or network
+ * @param startSeconds how long programs take to start
+ */
+export function runningTimerSeconds(pod: Pod, lost: ReadonlySet<string>, startSeconds: number): number {
+  const { metadata, spec } = pod;
+  const isLeaving = metadata.deletionTimestamp !== undefined;
+  if (isPodTerminal(pod)) return 0;
+  if (lost.has(spec.nodeName ?? "")) return isLeaving ? 0 : longestToleration(spec);
+  if (isLeaving) return Math.min(TIMER_SECONDS_MAX, spec.terminationGracePeriodSeconds ?? 0);
+  if ((spec.nodeName ?? "") === "") return RESCHEDULING_SECONDS;
+  return startSeconds + (isPodReady(pod) ? 0 : startTimerSeconds(pod));
+}
+
+function longestToleration({ tolerations = [] }: PodSpec): number {
+  const seconds = tolerations.map(({ tolerationSeconds = 0 }) => tolerationSeconds);
+  return Math.max(0, ...seconds.filter((value) => value <= TIMER_SECONDS_MAX));
+}

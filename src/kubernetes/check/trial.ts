@@ -1,0 +1,82 @@
+import type { RequestId } from "../../../models/kernel/index.ts";
+import type { KubectlResponse } from "../../../models/kubectl/index.ts";
+import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { Cluster, InjectedFault } from "../cluster/driver/cluster.ts";
+import { msToUs } from "../../raft/etcd/raft-config.ts";
+import type { KubectlCommand } from "../cluster/system/requests.ts";
+
+/** A cluster as the scripts of incidents see it: they name hosts, and wait for answers of kubectl. */
+export class Trial {
+  readonly cluster: Cluster;
+  readonly world: Cluster["world"];
+  readonly proxies: ReadonlySet<string>;
+  /** The end of the longest pause that an incident has begun. */
+  waitsUntilMs = 0;
+  readonly #answers = new Map<RequestId, KubectlResponse>();
+  readonly #powerFailures: { readonly host: string; readonly fault: InjectedFault }[] = [];
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.proxies = cluster.proxies;
+    cluster.observe([]);
+    cluster.onAnswer.add((id, response) => this.#answers.set(id, response));
+  }
+
+  copy(): Trial {
+    return new Trial(this.cluster.copy());
+  }
+
+  get nowMs(): number {
+    return this.cluster.nowMs;
+  }
+
+  get changes(): number {
+    return this.cluster.changes;
+  }
+
+  get lost(): Set<string> {
+    return this.cluster.lost;
+  }
+
+  get pods(): readonly Pod[] {
+    return this.objects<Pod>("pods");
+  }
+
+  get nodes(): readonly Node[] {
+    return this.objects<Node>("nodes");
+  }
+
+  objects<O extends KubeObject>(resource: string): readonly O[] {
+    return this.cluster.objects<O>(resource);
+  }
+
+  run(ms: number): void {
+    this.cluster.run(ms);
+  }
+
+  runToChange(msMax: number): void {
+    this.cluster.runToChange(this.world.now + msToUs(msMax));
+  }
+
+  /** Returns a function that gives the answer of kubectl, or null before there is one. */
+  kubectl(command: KubectlCommand): () => KubectlResponse | null {
+    const id = this.cluster.kubectl(command);
+    return () => this.#answers.get(id) ?? null;
+  }
+
+  losePower(host: string): void {
+    this.#powerFailures.push({ host, fault: this.cluster.inject("nodeLost", { node: host }) });
+  }
+
+  powerOn(host: string): void {
+    for (const failure of this.#powerFailures) if (failure.host === host) this.cluster.heal(failure.fault);
+    // The power may have failed before this trial was copied.
+    for (const process of this.world.processes) if (process.host === host) this.world.boot(process.id);
+  }
+
+  cutOff(host: string, durationMs: number): void {
+    const fault = this.cluster.inject("nodeCutOff", { node: host });
+    this.world.schedule(this.world.now + msToUs(durationMs), () => this.cluster.heal(fault));
+  }
+}

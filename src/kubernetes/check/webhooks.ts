@@ -1,0 +1,189 @@
+/** Admission webhooks as dependencies of the cluster itself. */
+
+import type { Webhook, WebhookConfiguration } from "../../../models/apiserver/admission/dynamic/types.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
+import { displayName, displayNameOf, objectNameOf } from "../cluster/driver/names.ts";
+import { Reachability } from "../cluster/driver/reachability.ts";
+import { podsOf, servicesWithPods } from "../cluster/driver/workloads.ts";
+import type { ManifestSpec } from "../cluster/scenario/schema.ts";
+import type { Application } from "./application/index.ts";
+import { podLabelsOf, serviceKey } from "./application/selection.ts";
+import { failedWebhookIn } from "./deciding-fields.ts";
+import type { Finding } from "./result.ts";
+import { applyObjects, type SteadyState } from "./steady-state.ts";
+import type { Trial } from "./trial.ts";
+
+/** The groups of the objects that controllers, kubelets and incidents write. */
+const WRITTEN_GROUPS: readonly string[] = [
+  "*",
+  "",
+  "apps",
+  "batch",
+  "policy",
+  "discovery.k8s.io",
+  "coordination.k8s.io",
+];
+
+/** The namespace of an application that has nothing to do with a webhook. */
+const BYSTANDER = { apiVersion: "v1", kind: "Namespace", metadata: { name: "seatrial-bystander" } } as KubeObject;
+
+const ANSWER_MS = 2000;
+
+/** The configurations with only those webhooks that make the API refuse such objects while their Service is down. */
+export function failClosedWebhooksIn(objects: readonly KubeObject[]): readonly WebhookConfiguration[] {
+  return objects
+    .filter((object): object is WebhookConfiguration => /^(Validating|Mutating)WebhookConfiguration$/.test(object.kind))
+    .flatMap((configuration) => keeping(configuration, failsClosed));
+}
+
+/** Conditions need CEL, which this API server does not have. Nothing has validated the webhook. */
+function failsClosed({ failurePolicy = "Fail", clientConfig, matchConditions = [], rules = [] }: Webhook): boolean {
+  const isWritten = rules.some(({ apiGroups = [] }) => apiGroups.some((group) => WRITTEN_GROUPS.includes(group)));
+  return failurePolicy === "Fail" && clientConfig?.service !== undefined && matchConditions.length === 0 && isWritten;
+}
+
+function keeping(
+  configuration: WebhookConfiguration,
+  isKept: (webhook: Webhook) => boolean,
+): readonly WebhookConfiguration[] {
+  const webhooks = (configuration.webhooks ?? []).filter(isKept);
+  return webhooks.length === 0 ? [] : [{ ...configuration, webhooks }];
+}
+
+/** `shop/policy` */
+function serviceOf({ clientConfig: { service } }: Webhook): string {
+  return `${service?.namespace}/${service?.name}`;
+}
+
+/** This API server asks no webhook about bindings, so it refuses the pod instead: either way, the pod does not start. */
+function withBindingsAsPods(webhook: Webhook): Webhook {
+  const ofPods = rulesFor("pods/binding", webhook).map((rule) => ({
+    ...rule,
+    operations: ["CREATE"],
+    resources: ["pods"],
+  }));
+  return { ...webhook, rules: [...(webhook.rules ?? []), ...ofPods] };
+}
+
+/** A binding or an eviction has no labels for an object selector to match. */
+function rulesFor(subresource: "pods/binding" | "pods/eviction", { rules = [], objectSelector = {} }: Webhook) {
+  if (!matchesLabels(selectorOf(objectSelector), {})) return [];
+  return rules.filter(
+    ({ resources, operations }) =>
+      resources?.includes(subresource) && operations?.some((one) => one === "CREATE" || one === "*"),
+  );
+}
+
+/** Registers the webhooks whose Services answer, after all else as installers do. Returns those that are in effect. */
+export function registerWebhooks(trial: Trial, configurations: readonly WebhookConfiguration[]): readonly KubeObject[] {
+  if (configurations.length === 0) return [];
+  const reach = new Reachability(trial);
+  const answering = servicesWithPods(trial)
+    .filter((service) => reach.answeredShare(service) > 0)
+    .map(serviceKey);
+  const served = configurations
+    .flatMap((one) => keeping(one, (webhook) => answering.includes(serviceOf(webhook))))
+    .map((one) => ({ ...one, webhooks: one.webhooks!.map(withBindingsAsPods) }));
+  const refused = applyObjects(trial, served);
+  return served.filter((one) => !refused.has(one));
+}
+
+/** Takes away the Service of each webhook that is in effect, and tries what the cluster then needs to recover. */
+export function webhookFindings(
+  { trial: steady, loaded }: SteadyState,
+  objects: readonly KubeObject[],
+  { providers }: Application,
+): readonly Finding[] {
+  const running = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
+  const configurations = failClosedWebhooksIn(objects).filter((one) => running.has(displayNameOf(one)));
+  const keys = new Set(configurations.flatMap(({ webhooks = [] }) => webhooks.map(serviceOf)));
+  return [...keys].flatMap((key) => {
+    const { service, workloads = [] } = providers.get(key) ?? {};
+    if (service === undefined) return [];
+    const trial = steady.copy();
+    const { name, namespace = "default" } = service.metadata;
+    applyObjects(trial, [BYSTANDER]);
+    trial.kubectl({ kind: "delete", resource: "services", namespace, name, wait: false });
+    trial.run(ANSWER_MS);
+    const own = workloads.map((workload) => refuserOf(trial, podIn(namespace, podLabelsOf(workload)))).find(Boolean);
+    const ofSystem = own ?? refuserOf(trial, podIn("kube-system", {}));
+    const isAlone = workloads.flatMap((workload) => podsOf(steady, objectNameOf(workload))).length === 1;
+    const refuser = ofSystem ?? (isAlone ? refuserOf(trial, podIn(BYSTANDER.metadata.name, {})) : undefined);
+    const configuration = configurations.find(({ webhooks = [] }) =>
+      webhooks.some((one) => one.name === refuser && serviceOf(one) === key),
+    );
+    if (configuration === undefined) return isAlone ? evictionGuards(configurations, key, objects) : [];
+    const [id, what] =
+      ofSystem === undefined
+        ? ["webhook-guards-all-pods", "no pod of any other application can start; the Service has only one pod"]
+        : own === undefined
+          ? [
+              "webhook-guards-kube-system",
+              "no pod of kube-system, such as those of DNS and the network, can be created",
+            ]
+          : ["webhook-guards-itself", "its own pods cannot be created either, so it never comes back"];
+    const finding: Finding = {
+      ...objectNameOf(configuration),
+      id,
+      key: refuser!,
+      severity: "warning",
+      field: policyFieldOf(configuration, refuser!, objects),
+      text: `has failurePolicy: Fail for webhook ${refuser}: while Service ${key} has no ready pod, ${what}`,
+      fix:
+        ofSystem === undefined
+          ? "run two or more replicas, or limit the webhook with an objectSelector"
+          : `exempt ${[...new Set([namespace, "kube-system"])].join(" and ")} with a namespaceSelector`,
+    };
+    return [finding];
+  });
+}
+
+/** This API server asks no webhook about evictions, so no drain shows this. */
+function evictionGuards(
+  configurations: readonly WebhookConfiguration[],
+  service: string,
+  objects: readonly KubeObject[],
+): readonly Finding[] {
+  return configurations.flatMap((configuration) =>
+    (configuration.webhooks ?? [])
+      .filter((webhook) => serviceOf(webhook) === service && rulesFor("pods/eviction", webhook).length > 0)
+      .map(({ name }) => ({
+        ...objectNameOf(configuration),
+        id: "webhook-guards-evictions",
+        key: name,
+        severity: "warning",
+        field: policyFieldOf(configuration, name, objects),
+        text: `has failurePolicy: Fail for webhook ${name}: once a drain has evicted the only pod of Service ${service}, further evictions fail until it is back`,
+        fix: "run two or more replicas with a PodDisruptionBudget, or set failurePolicy: Ignore",
+      })),
+  );
+}
+
+/** The field in the configuration as it is written, with all its webhooks. */
+function policyFieldOf(configuration: KubeObject, webhook: string, objects: readonly KubeObject[]): string {
+  const written = objects.find((one) => displayNameOf(one) === displayNameOf(configuration)) as WebhookConfiguration;
+  return `webhooks[${written.webhooks!.findIndex(({ name }) => name === webhook)}].failurePolicy`;
+}
+
+function podIn(namespace: string, labels: Readonly<Record<string, string>>): KubeObject {
+  const spec = { containers: [{ name: "main", image: "example.com/successor:1" }] };
+  return { apiVersion: "v1", kind: "Pod", metadata: { name: "successor", namespace, labels }, spec } as KubeObject;
+}
+
+/** The name of the webhook because of which the API refuses an object. kubectl would try again for minutes. */
+function refuserOf(steady: Trial, object: KubeObject): string | undefined {
+  const trial = steady.copy();
+  let refuser: string | undefined;
+  trial.cluster.observe([
+    {
+      onSend(_from, _to, message) {
+        if (message.kind === "apiAnswer" && message.response.kind === "status")
+          refuser ??= failedWebhookIn(message.response.status.message);
+      },
+    },
+  ]);
+  trial.kubectl({ kind: "apply", objects: [object as unknown as ManifestSpec] });
+  trial.run(ANSWER_MS);
+  return refuser;
+}

@@ -1,0 +1,274 @@
+import type { ApiServerState, ApiServerTypes } from "../../../../models/apiserver/types.ts";
+import {
+  type ClockReading,
+  type Effect,
+  type Input,
+  type Machine,
+  type Micros,
+  mapGet,
+  type ProcessId,
+  type Step,
+} from "../../../../models/kernel/index.ts";
+import type { ApiMessage, ApiWatchRequest, WatchEvent, WatchId } from "../../../../models/machinery/api.ts";
+import { tooOldResourceVersion } from "../../../../models/machinery/status.ts";
+import type { ApiFault } from "./schema.ts";
+
+/** Tells an API server to begin a fault, or, without one, to end it. */
+export interface ApiFaultCommand {
+  readonly name: string;
+  readonly fault: ApiFault | null;
+  /** After how long it ends by itself. */
+  readonly lastsUs?: Micros;
+}
+
+/** How far a fault has got in one API server. */
+export interface ApiFaultProgress {
+  readonly phase: "waiting" | "active" | "over";
+  /** The object whose change has begun it. */
+  readonly object: {
+    readonly resource: string;
+    readonly name: string;
+    readonly uid: string;
+    readonly resourceVersion: string;
+  } | null;
+  /** The reads that got an older state, or the events that watches have missed. */
+  readonly affected: number;
+  /** The lists and watches that were not stale, because they asked for the latest state. */
+  readonly fresh: number;
+}
+
+type Message<Kind extends ApiMessage["kind"]> = Extract<ApiMessage, { readonly kind: Kind }>;
+
+interface Running extends ApiFaultProgress {
+  readonly name: string;
+  readonly fault: ApiFault;
+  /** The state of the stale server. States are immutable, so it is the one that this server had back then. */
+  readonly stale: ApiServerState | null;
+  /** The resources that clients have listed at the stale server, so that their watches go there as well. */
+  readonly listed: readonly string[];
+  /** The watches at the stale server. */
+  readonly held: readonly { readonly client: ProcessId; readonly message: Message<"apiWatch"> }[];
+  /** The watches that have missed events. */
+  readonly blind: readonly WatchId[];
+}
+
+/** A symbol, so that traces do not show a second state. */
+const FAULTS = Symbol("faults");
+type State = ApiServerState & { readonly [FAULTS]?: readonly Running[] };
+
+const TIMER = "api fault ";
+/** A gap that waits for the end of a state ends after this time, because that end may need the client to act. */
+const GAP_US_MAX = 10_000_000;
+/** Faults and Clocks stay visible. */
+const CONTROL_SUFFIX = ".seatrial.io";
+
+/** The progress of a fault. Null: the server does not know of it, perhaps because it has restarted. */
+export function progressOf(state: ApiServerState, name: string): ApiFaultProgress | null {
+  return (state as State)[FAULTS]?.find((one) => one.name === name) ?? null;
+}
+
+/**
+ * An API server that takes an {@link ApiFaultCommand} as a request. Without one, it is the same as `server`.
+ *
+ * @param isOutside whether faults affect this client
+ */
+export function withApiFaults(
+  server: Machine<ApiServerTypes>,
+  isOutside: (client: ProcessId) => boolean,
+): Machine<ApiServerTypes> {
+  return {
+    ...server,
+    step(state: State, input) {
+      if (state[FAULTS] === undefined && input.kind !== "request") return server.step(state, input);
+      return new FaultTurn(server, isOutside, state, input).take(input);
+    },
+  };
+}
+
+class FaultTurn {
+  #state: ApiServerState;
+  #faults: readonly Running[];
+  readonly #server: Machine<ApiServerTypes>;
+  readonly #isOutside: (client: ProcessId) => boolean;
+  readonly #clock: ClockReading;
+  readonly #effects: Effect<ApiServerTypes>[] = [];
+
+  constructor(
+    server: Machine<ApiServerTypes>,
+    isOutside: (client: ProcessId) => boolean,
+    state: State,
+    { now, wall }: ClockReading,
+  ) {
+    this.#server = server;
+    this.#isOutside = isOutside;
+    this.#state = state;
+    this.#faults = state[FAULTS] ?? [];
+    this.#clock = { now, wall };
+  }
+
+  take(input: Input<ApiServerTypes>): Step<ApiServerTypes> {
+    if (input.kind === "request") this.#command(input.body as ApiFaultCommand);
+    else if (input.kind === "timer" && input.name.startsWith(TIMER)) this.#end(input.name.slice(TIMER.length));
+    else if (input.kind !== "receive" || !this.#isOutside(input.from) || !this.#goesToStale(input)) this.#step(input);
+    const state = { ...this.#state, [FAULTS]: this.#faults.length === 0 ? undefined : this.#faults };
+    return { state, effects: this.#effects };
+  }
+
+  #command({ name, fault, lastsUs }: ApiFaultCommand): void {
+    this.#end(name);
+    this.#faults = this.#faults.filter((one) => one.name !== name);
+    if (fault === null) return;
+    const counts = { object: null, affected: 0, fresh: 0, stale: null, listed: [], held: [], blind: [] };
+    this.#faults = [...this.#faults, { name, fault, phase: "waiting", ...counts }];
+    if (fault.when === undefined) this.#begin(name, null);
+    if (lastsUs !== undefined) this.#endAfter(name, lastsUs);
+  }
+
+  #begin(name: string, object: Running["object"]): void {
+    const isStale = this.#named(name)!.fault.kind === "staleApiServer";
+    this.#change(name, { phase: "active", object, stale: isStale ? this.#state : null });
+    if (!isStale && object !== null) this.#endAfter(name, GAP_US_MAX, " gap");
+  }
+
+  #endAfter(name: string, us: Micros, suffix = ""): void {
+    this.#effects.push({ kind: "setTimer", name: TIMER + name + suffix, minUs: us, maxUs: us });
+  }
+
+  /** Stale watches catch up, and those that have missed events expire. */
+  #end(timer: string): void {
+    const running = this.#named(timer.replace(/ gap$/, ""));
+    if (running === undefined || running.phase === "over") return;
+    const { name, stale, held, blind } = running;
+    this.#change(name, { phase: "over", stale: null, held: [], blind: [] });
+    for (const suffix of ["", " gap"]) this.#effects.push({ kind: "cancelTimer", name: TIMER + name + suffix });
+    for (const { client, message } of held) {
+      const resourceVersion = String(stale!.reflector.revision);
+      this.#receive(client, { ...message, request: { ...message.request, resourceVersion, sendInitialEvents: false } });
+    }
+    for (const watchId of blind) {
+      const watcher = mapGet(this.#state.watchers, watchId);
+      if (watcher === undefined) continue;
+      const { client, sequence, fromRevision } = watcher;
+      const status = tooOldResourceVersion(fromRevision, this.#state.reflector.revision);
+      this.#receive(client, { kind: "apiWatchStop", watchId });
+      this.#effects.push({ kind: "send", to: client, message: { kind: "apiWatchEnd", watchId, sequence, status } });
+    }
+  }
+
+  // ---- The stale server
+
+  /** Hands a message of a client to a stale server. False: it is for the fresh one. */
+  #goesToStale(input: Extract<Input<ApiServerTypes>, { readonly kind: "receive" }>): boolean {
+    const { from, message } = input;
+    if (message.kind === "apiWatchStop")
+      for (const { name, held } of this.#faults)
+        this.#change(name, { held: held.filter((one) => one.message.watchId !== message.watchId) });
+    if (message.kind !== "apiCall" && message.kind !== "apiWatch") return false;
+    const { request } = message;
+    if (request.verb !== "get" && request.verb !== "list" && request.verb !== "watch") return false;
+    const running = this.#faults.find((one) => one.stale !== null && concerns(one, request.resource));
+    if (running === undefined) return false;
+    const { name, stale, listed, held, affected, fresh } = running;
+    const { resource, resourceVersion, verb } = request;
+    const { revision } = stale!.reflector;
+    // A watch that goes on from a later state was at the fresh server, and stays there.
+    const mayBeStale =
+      verb === "watch"
+        ? resourceVersion === "0" || (resourceVersion === String(revision) && listed.includes(resource))
+        : resourceVersion !== "" && Number(resourceVersion) <= revision;
+    // What the cache cannot answer at once needs the store, which is the same for both servers.
+    const answers = mayBeStale ? this.#server.step(stale!, input).effects.filter((one) => isSentTo(one, from)) : [];
+    const answer = answers.find(({ message }) => message.kind !== "apiReview");
+    if (answer === undefined) {
+      if (verb !== "get" && resourceVersion === "") this.#change(name, { fresh: fresh + 1 });
+      return false;
+    }
+    this.#effects.push(answer);
+    this.#change(name, {
+      affected: affected + 1,
+      listed: verb === "list" && !listed.includes(resource) ? [...listed, resource] : listed,
+      held:
+        message.kind === "apiWatch" && answer.message.kind === "apiWatchEvents"
+          ? [...held, { client: from, message }]
+          : held,
+    });
+    return true;
+  }
+
+  // ---- The fresh server
+
+  #receive(from: ProcessId, message: ApiMessage): void {
+    this.#step({ kind: "receive", from, message, ...this.#clock });
+  }
+
+  #step(input: Input<ApiServerTypes>): void {
+    const { state, effects } = this.#server.step(this.#state, input);
+    this.#state = state;
+    const ended = new Set<string>();
+    for (const effect of effects) {
+      const isWatched =
+        effect.kind === "send" && effect.message.kind === "apiWatchEvents" && this.#isOutside(effect.to);
+      const message = isWatched ? (effect.message as Message<"apiWatchEvents">) : null;
+      const request = message === null ? undefined : mapGet(state.watchers, message.watchId)?.request;
+      if (message === null || request === undefined || (message.sequence === 0 && beginsWithState(request))) {
+        this.#effects.push(effect);
+        continue;
+      }
+      const events = message.events.filter((event) => this.#passes(message.watchId, request.resource, event, ended));
+      if (events.length > 0 || message.sequence === 0)
+        this.#effects.push({ ...effect, message: { ...message, events } } as Effect<ApiServerTypes>);
+    }
+    for (const name of ended) this.#end(name);
+  }
+
+  /**
+   * Whether a watch gets an event. The event may begin a fault.
+   *
+   * @param ended gets the gaps that it ends
+   */
+  #passes(watchId: WatchId, resource: string, event: WatchEvent, ended: Set<string>): boolean {
+    const { name: objectName, uid = "", resourceVersion = "" } = event.object.metadata;
+    let passes = true;
+    for (const { name, phase, fault } of this.#faults) {
+      if (phase === "over" || !concerns(this.#named(name)!, resource)) continue;
+      if (phase === "waiting" && !triggers(fault, event)) continue;
+      if (phase === "waiting") this.#begin(name, { resource, name: objectName, uid, resourceVersion });
+      if (fault.kind !== "watchGap") continue;
+      const { object, affected, blind } = this.#named(name)!;
+      if (object !== null && object.resource !== resource) continue;
+      passes = false;
+      if (event.type === "BOOKMARK") continue;
+      this.#change(name, { affected: affected + 1, blind: blind.includes(watchId) ? blind : [...blind, watchId] });
+      const isLater = resourceVersion !== object?.resourceVersion;
+      if (object?.uid === uid && (event.type === "DELETED" || (fault.when === "modified" && isLater))) ended.add(name);
+    }
+    return passes;
+  }
+
+  #named(name: string): Running | undefined {
+    return this.#faults.find((one) => one.name === name);
+  }
+
+  #change(name: string, fields: Partial<Running>): void {
+    this.#faults = this.#faults.map((one) => (one.name === name ? { ...one, ...fields } : one));
+  }
+}
+
+function concerns({ fault }: Running, resource: string): boolean {
+  return fault.resource === undefined ? !resource.endsWith(CONTROL_SUFFIX) : fault.resource === resource;
+}
+
+function triggers({ when, name }: ApiFault, { type, object: { metadata } }: WatchEvent): boolean {
+  if (name !== undefined && name !== metadata.name) return false;
+  if (when === "added") return type === "ADDED";
+  return type === "MODIFIED" && (when === "modified" || metadata.deletionTimestamp !== undefined);
+}
+
+/** Whether the first events of a watch are the objects that exist, and not changes. */
+export function beginsWithState({ resourceVersion, sendInitialEvents }: ApiWatchRequest): boolean {
+  return resourceVersion === "" || resourceVersion === "0" || sendInitialEvents === true;
+}
+
+function isSentTo(effect: Effect<ApiServerTypes>, to: ProcessId): effect is Extract<typeof effect, { kind: "send" }> {
+  return effect.kind === "send" && effect.to === to;
+}

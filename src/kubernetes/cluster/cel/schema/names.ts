@@ -1,0 +1,24 @@
+/** How names of properties are written in CEL (apiserver cel/escaping.go). */
+import { RESERVED_WORDS } from "../../../../../models/apiserver/admission/dynamic/expressions.ts";
+
+const WORDS: ReadonlyMap<string, string> = new Map([
+  ["__", "underscores"],
+  [".", "dot"],
+  ["-", "dash"],
+  ["/", "slash"],
+]);
+const SYMBOLS: ReadonlyMap<string, string> = new Map([...WORDS].map(([symbol, word]) => [word, symbol]));
+
+/** `a-b` is `a__dash__b`, and `if` is `__if__`. Null: rules cannot name the property. */
+export function escapedName(property: string): string | null {
+  if (!/^(?!\d)[\w./-]+$/.test(property)) return null;
+  if (RESERVED_WORDS.has(property)) return `__${property}__`;
+  return property.replace(/__|[./-]/g, (symbol) => `__${WORDS.get(symbol)}__`);
+}
+
+/** The property that a field stands for. A reserved word may also stand for itself. */
+export function propertyNamed(field: string): string {
+  return field.replace(/__([^_]+)__/g, (whole, word: string) =>
+    whole === field && RESERVED_WORDS.has(word) ? word : (SYMBOLS.get(word) ?? whole),
+  );
+}

@@ -1,0 +1,56 @@
+import { deepEqual } from "../../../../models/machinery/equality.ts";
+import type { Target } from "../../../../models/proxy/index.ts";
+
+export type Address = Pick<Target, "ip" | "port" | "node">;
+
+/** The endpoints of a Service, from the time at which an ingress controller acts on them. */
+interface Update {
+  readonly fromMs: number;
+  readonly endpoints: readonly Address[];
+}
+
+/** How long a load balancer keeps using a useless node: a few health checks, some seconds apart. */
+const NOTICED_MS = 10_000;
+
+/**
+ * Remembers the nodes to which load balancers send requests from outside. A node is useful while it is up and, under
+ * the traffic policy Local, has a ready endpoint. It also remembers the endpoints that ingress controllers use.
+ */
+export class LoadBalancers {
+  /** When a load balancer or an ingress controller will next act, if nothing else changes. */
+  changesAtMs = Number.POSITIVE_INFINITY;
+  /** By Service and node: since when the node has been useless; null: it is useful. */
+  readonly #since = new Map<string, number | null>();
+  readonly #updates = new Map<string, Update[]>();
+  readonly #delayMsOf: (ingress: string) => number;
+
+  /** @param delayMsOf how late the controller of an Ingress or a route, by its display name, acts on a change */
+  constructor(delayMsOf: (ingress: string) => number = () => 0) {
+    this.#delayMsOf = delayMsOf;
+  }
+
+  /** The endpoints to which the controller of an Ingress sends the requests for a backend. */
+  knownEndpoints(ingress: string, backend: string, endpoints: readonly Address[], nowMs: number): readonly Address[] {
+    const key = `${ingress} ${backend}`;
+    const updates = this.#updates.get(key) ?? [{ fromMs: nowMs, endpoints }];
+    this.#updates.set(key, updates);
+    if (!deepEqual(updates.at(-1)!.endpoints, endpoints))
+      updates.push({ fromMs: nowMs + this.#delayMsOf(ingress), endpoints });
+    while (updates.length > 1 && updates[1]!.fromMs <= nowMs) updates.shift();
+    this.changesAtMs = Math.min(this.changesAtMs, updates[1]?.fromMs ?? Number.POSITIVE_INFINITY);
+    return updates[0]!.endpoints;
+  }
+
+  /** Whether the load balancer of a Service sends requests to a node. */
+  uses(service: string, node: string, isUseful: boolean, nowMs: number): boolean {
+    const key = `${service} ${node}`;
+    const known = this.#since.get(key);
+    if (isUseful) this.#since.set(key, null);
+    if (isUseful || known === undefined) return isUseful;
+    const since = known ?? nowMs;
+    this.#since.set(key, since);
+    const isUsed = nowMs - since < NOTICED_MS;
+    if (isUsed) this.changesAtMs = Math.min(this.changesAtMs, since + NOTICED_MS);
+    return isUsed;
+  }
+}

@@ -1,0 +1,34 @@
+import { ATTACHMENTS, NO_ATTACHER, type VolumeAttachment } from "../../../../models/machinery/attachments.ts";
+import { indexValues } from "../../../../models/machinery/client/indexers.ts";
+import type { PersistentVolume, Pod } from "../../../../models/machinery/kinds/index.ts";
+import type { ObjectSource } from "./reachability.ts";
+
+/** A disk that a node has. */
+export interface AttachedDisk {
+  /** `namespace/name` of its claim. */
+  readonly claim: string;
+  readonly node: string;
+}
+
+/** All disks that are attached to a node. Directories of a host and shares of a network are none. */
+export function attachedDisks(cluster: ObjectSource): readonly AttachedDisk[] {
+  const attachments = cluster
+    .objects<VolumeAttachment>(ATTACHMENTS)
+    .filter(({ spec, status }) => spec.attacher !== NO_ATTACHER && status?.attached === true);
+  if (attachments.length === 0) return [];
+  const volumes = new Map(
+    cluster.objects<PersistentVolume>("persistentvolumes").map((one) => [one.metadata.name, one]),
+  );
+  return attachments.map(({ spec }) => {
+    const { namespace, name } = volumes.get(spec.source.persistentVolumeName)?.spec.claimRef ?? {};
+    return { claim: `${namespace}/${name}`, node: spec.nodeName };
+  });
+}
+
+/** The disk that a pod needs and another node still has; null if there is none. */
+export function diskOnOtherNode(pod: Pod, disks: readonly AttachedDisk[]): AttachedDisk | null {
+  const { nodeName = "" } = pod.spec;
+  if (nodeName === "" || disks.length === 0) return null;
+  const claims = indexValues("byClaim", pod);
+  return disks.find(({ claim, node }) => claims.includes(claim) && node !== nodeName) ?? null;
+}

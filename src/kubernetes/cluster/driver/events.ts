@@ -1,0 +1,154 @@
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { MachineTypes, ProcessId, RequestId } from "../../../../models/kernel/index.ts";
+import { requestId } from "../../../engine/harness/run.ts";
+import { type ActiveFault, armFaultPoint, type Fault, FaultInjector } from "../../../engine/simulator/faults.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import type { ClusterOperation } from "../scenario/operations.ts";
+import { resolveLookups } from "../system/lookups.ts";
+import { KUBECTL } from "../system/process-ids.ts";
+import { commandOf, type KubectlCommand, performOperation } from "../system/requests.ts";
+
+/** An action on a cluster from outside. */
+export type ClusterEvent =
+  | { readonly kind: "command"; readonly operation: ClusterOperation }
+  | { readonly kind: "fault"; readonly name: string; readonly fault: Fault }
+  | { readonly kind: "heal"; readonly name: string };
+
+/** Carries out an event, live or in a replay. `index` is its place in the workload of the recording. */
+export function applyClusterEvent(world: World<ClusterTypes>, event: ClusterEvent, index: number): void {
+  if (event.kind === "command") performOperation(world, event.operation, index);
+  else if (event.kind === "fault") namedFaultsOf(world).begin(event.name, event.fault);
+  else namedFaultsOf(world).end(event.name);
+}
+
+/** The way by which events reach a cluster. */
+export interface InputChannel {
+  /** False if other clients can add nodes and resources, so that the scenario cannot tell what a command may name. */
+  readonly isOnlyClient: boolean;
+  /**
+   * Carries out an event. For a command, returns the id of the request.
+   *
+   * @param written the command without its defaults
+   */
+  send(world: World<ClusterTypes>, event: ClusterEvent, written?: KubectlCommand): RequestId;
+  copy(): InputChannel;
+}
+
+/** Carries out events at once, and records nothing. */
+export class DirectInput implements InputChannel {
+  readonly isOnlyClient = true;
+  commands = 0;
+
+  send(world: World<ClusterTypes>, event: ClusterEvent): RequestId {
+    if (event.kind !== "command") {
+      applyClusterEvent(world, event, 0);
+      return "";
+    }
+    const id = `command-${++this.commands}`;
+    const command = commandOf(resolveLookups(event.operation, world.processes));
+    world.request(KUBECTL, id, { session: event.operation.session, command });
+    return id;
+  }
+
+  copy(): DirectInput {
+    return Object.assign(new DirectInput(), this);
+  }
+}
+
+/** Carries out events so that a scenario can repeat them, and records that scenario. Each takes a microsecond. */
+export class ScenarioLog implements InputChannel {
+  readonly isOnlyClient = true;
+  readonly #initial: object;
+  #workload: readonly (KubectlCommand & { readonly atMs: number })[] = [];
+  /** `toMs` is null while the fault lasts. */
+  #faults = new Map<string, { readonly fault: Fault; readonly toMs: number | null }>();
+
+  /** @param initial the other fields of the scenario, such as `suite` and `system` */
+  constructor(initial: object) {
+    this.#initial = initial;
+  }
+
+  send(world: World<ClusterTypes>, event: ClusterEvent, written?: KubectlCommand): RequestId {
+    // A replay times the end of a fault from its beginning, and has no end for a fault that found no target.
+    if (event.kind === "fault" && (event.fault.on !== undefined || durationField(event.fault) === null))
+      throw new Error(`a recording cannot have a fault that waits for a point or has no duration: ${event.fault.kind}`);
+    if (event.kind === "heal" && namedFaultsOf(world).struck(event.name) === null) return "";
+    // At a microsecond at which nothing else is due, a replay has the event at the same place among all events.
+    while (world.runOne(world.now + 1));
+    const index = this.#workload.length;
+    const atMs = world.act(() => applyClusterEvent(world, event, index)) / 1000;
+    world.run(world.now);
+    if (event.kind === "command") this.#workload = [...this.#workload, { ...written!, atMs }];
+    else {
+      const fault = event.kind === "fault" ? { ...event.fault, atMs } : this.#faults.get(event.name)!.fault;
+      this.#faults.set(event.name, { fault, toMs: namedFaultsOf(world).struck(event.name) === null ? atMs : null });
+    }
+    return requestId(index, 0);
+  }
+
+  copy(): ScenarioLog {
+    const copy = new ScenarioLog(this.#initial);
+    copy.#workload = this.#workload;
+    copy.#faults = new Map(this.#faults);
+    return copy;
+  }
+
+  /** The scenario so far. Faults that are still active end when its chaos phase does. */
+  scenarioAt(nowMs: number) {
+    const faults = [...this.#faults.values()].map(({ fault, toMs }): Fault => {
+      // Rounding removes what floating point adds below a microsecond.
+      const ms = Math.round(((toMs ?? nowMs + 1) - fault.atMs) * 1000) / 1000;
+      return { ...fault, [durationField(fault)!]: ms };
+    });
+    return { ...this.#initial, phases: { chaosMs: nowMs, settleMs: 600_000 }, workload: this.#workload, faults };
+  }
+}
+
+function durationField(fault: Fault): "downMs" | "durationMs" | null {
+  return "downMs" in fault ? "downMs" : "durationMs" in fault ? "durationMs" : null;
+}
+
+/** The faults of a world by name. Each is injected at once or waits for its point, and lasts until it is ended. */
+export class NamedFault<T extends MachineTypes = MachineTypes> {
+  readonly #world: World<T>;
+  readonly #injector: FaultInjector<T>;
+  /** Null: it waits for its point, or has found no target. */
+  readonly #faults = new Map<string, ActiveFault | null>();
+
+  constructor(world: World<T>) {
+    this.#world = world;
+    this.#injector = new FaultInjector(world);
+  }
+
+  begin(name: string, fault: Fault): void {
+    this.end(name);
+    this.#faults.set(name, null);
+    const inject = (self: ProcessId | null) => {
+      // It may have been ended while it waited.
+      if (this.#faults.get(name) === null) this.#faults.set(name, this.#injector.strike(fault, self));
+    };
+    if (fault.on === undefined) inject(null);
+    else armFaultPoint(this.#world, fault.on, inject);
+  }
+
+  end(name: string): void {
+    this.#faults.get(name)?.end();
+    this.#faults.delete(name);
+  }
+
+  has(name: string): boolean {
+    return this.#faults.has(name);
+  }
+
+  /** The targets of a fault. Null: it has none so far. */
+  struck(name: string): ActiveFault | null {
+    return this.#faults.get(name) ?? null;
+  }
+}
+
+const NAMED_FAULTS = new WeakMap<object, unknown>();
+
+export function namedFaultsOf<T extends MachineTypes>(world: World<T>): NamedFault<T> {
+  if (!NAMED_FAULTS.has(world)) NAMED_FAULTS.set(world, new NamedFault(world));
+  return NAMED_FAULTS.get(world) as NamedFault<T>;
+}

@@ -1,0 +1,150 @@
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { Deployment, KubeObject, Node, Pod } from "../../../../models/machinery/kinds/index.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
+import { nodeCells } from "../http/tables/nodes.ts";
+import { podCells } from "../http/tables/pods.ts";
+import type { LoadBalancers } from "./balancers.ts";
+import { isControlPlane, zoneOf } from "./nodes.ts";
+import { type ObjectSource, Reachability, type RoutedCluster } from "./reachability.ts";
+import type { Tone } from "./status.ts";
+import { servicesWithPods } from "./workloads.ts";
+
+const withoutAge = () => "";
+
+/** The worst first. */
+const TONES: readonly Tone[] = ["bad", "part", "leaving", "good"];
+
+/** The state of nodes, pods and services at one moment. */
+export interface ObservedStatus {
+  readonly nodes: readonly NodeSummary[];
+  /** Pods on no node. */
+  readonly waiting: readonly PodSummary[];
+  /** Services with pods, and Ingresses. `share` is the fraction of requests that get an answer, from 0 to 1. */
+  readonly services: readonly { readonly namespace: string; readonly name: string; readonly share: number }[];
+}
+
+/** The health of a cluster at one moment. */
+export interface ClusterHealth extends ObservedStatus {
+  /** Deployments, StatefulSets and DaemonSets, as their status says. */
+  readonly workloads: readonly WorkloadSummary[];
+  readonly masters: readonly ProcessSummary[];
+}
+
+/** @param balancers what load balancers remember */
+export function summarizeCluster(cluster: RoutedCluster, balancers: LoadBalancers): ObservedStatus {
+  const { lost } = cluster;
+  const reach = new Reachability(cluster);
+  const running = new Set(
+    cluster.world.processes
+      .filter(({ config, status }) => config.kind === "runtime" && status === "up")
+      .map(({ host }) => host),
+  );
+  const truthOf = (pod: Pod) => {
+    const { nodeName = "" } = pod.spec;
+    if (reach.isWorking(pod)) return null;
+    return lost.has(nodeName) && running.has(nodeName) ? "out of reach" : "dead";
+  };
+  const pods = cluster.objects<Pod>("pods").map((pod) => ({ pod, summary: summarizePod(pod, truthOf(pod)) }));
+  const nodes = cluster.objects<Node>("nodes").map((node): NodeSummary => {
+    const { name } = node.metadata;
+    const status = String(nodeCells(node, withoutAge)[1]).split(",")[0]!;
+    const own = pods
+      .filter(({ pod }) => pod.spec.nodeName === name)
+      .map(({ summary }) => summary)
+      .toSorted((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone));
+    const isCordoned = node.spec?.unschedulable === true;
+    return { name, zone: zoneOf(node), status, tone: status === "Ready" ? "good" : "bad", isCordoned, pods: own };
+  });
+  const known = new Set(nodes.map(({ name }) => name));
+  return {
+    nodes,
+    waiting: pods.filter(({ pod }) => !known.has(pod.spec.nodeName ?? "")).map(({ summary }) => summary),
+    services: [...servicesWithPods(cluster), ...cluster.objects(INGRESSES)].map((entryPoint) => {
+      const { namespace = "default", name } = entryPoint.metadata;
+      const share = reach.answeredShare(entryPoint, balancers);
+      return { namespace, name: entryPoint.kind === "Ingress" ? `${name} (Ingress)` : name, share };
+    }),
+  };
+}
+
+/** @param truth why it does not work, whatever the API says; null: it works */
+function summarizePod(pod: Pod, truth: "dead" | "out of reach" | null): PodSummary {
+  const { uid = "", namespace = "default", name, deletionTimestamp } = pod.metadata;
+  const [, ready, status] = podCells(pod, withoutAge).map(String) as [string, string, string];
+  const [some, all] = ready.split("/");
+  const isReady = some === all;
+  const isLeaving = deletionTimestamp !== undefined || status === "Completed";
+  const isBad = isReady ? truth !== null : /Err|BackOff|OOM|Evicted|Failed/.test(status);
+  const tone = isLeaving ? "leaving" : isBad ? "bad" : isReady ? "good" : "part";
+  const isUnnoticed = isReady && tone === "bad";
+  return { uid, namespace, name, ready, status: isUnnoticed ? truth! : status, tone, isUnnoticed };
+}
+
+const INGRESSES = "ingresses.networking.k8s.io";
+
+const WORKLOADS = ["deployments", "statefulsets", "daemonsets"];
+
+export function workloadsOf(cluster: ObjectSource): readonly WorkloadSummary[] {
+  return WORKLOADS.flatMap((resource) =>
+    cluster.objects<Deployment & KubeObject>(resource).map(({ kind, metadata, spec, status }): WorkloadSummary => {
+      const { numberReady, desiredNumberScheduled } = (status ?? {}) as Readonly<Record<string, number>>;
+      const images = spec.template.spec.containers.map(({ image }) => image ?? "");
+      const { namespace = "default", name } = metadata;
+      const ready = numberReady ?? status?.readyReplicas ?? 0;
+      return { kind, resource, namespace, name, ready, wanted: desiredNumberScheduled ?? spec.replicas ?? 0, images };
+    }),
+  );
+}
+
+/** The processes of the control plane. */
+export function controlPlaneSummary(processes: readonly ProcessView<ClusterTypes>[]): readonly ProcessSummary[] {
+  return processes.filter(isControlPlane).map(({ id, host, status, state }) => {
+    const isUp = status === "up";
+    return { id, host, isUp, isLeader: isUp && leads(state) };
+  });
+}
+
+function leads(state: ClusterTypes["state"]): boolean {
+  if (state.kind === "member") return state.raft.role === "leader";
+  return (state.kind === "controllerManager" || state.kind === "scheduler") && state.election.leading;
+}
+
+export interface PodSummary {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** `1/1` */
+  readonly ready: string;
+  /** The column `STATUS` of kubectl, unless that is wrong. */
+  readonly status: string;
+  readonly tone: Tone;
+  /** Whether kubectl still says that all its containers are ready, although they are not. */
+  readonly isUnnoticed: boolean;
+}
+
+export interface NodeSummary {
+  readonly name: string;
+  readonly zone: string;
+  readonly status: string;
+  readonly tone: Tone;
+  readonly isCordoned: boolean;
+  readonly pods: readonly PodSummary[];
+}
+
+export interface WorkloadSummary {
+  readonly kind: string;
+  readonly resource: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly ready: number;
+  readonly wanted: number;
+  readonly images: readonly string[];
+}
+
+/** A process of the control plane. */
+export interface ProcessSummary {
+  readonly id: string;
+  readonly host: string;
+  readonly isUp: boolean;
+  readonly isLeader: boolean;
+}

@@ -1,0 +1,133 @@
+import { isObject } from "../../../../models/machinery/apply/values.ts";
+import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import type { CheckFinding } from "./names.ts";
+import { displayName, type ObjectName, objectNameOf } from "./names.ts";
+
+/** A port of a Service to which an Ingress or a route sends requests, by its name or number. */
+export interface Backend {
+  readonly service: string;
+  readonly port: string | number;
+  /** Left out: that of the Ingress or the route. */
+  readonly namespace?: string;
+}
+
+interface Reference {
+  readonly service?: { readonly name: string; readonly port?: { readonly name?: string; readonly number?: number } };
+}
+
+/** The parts of networking.k8s.io/v1 that decide where requests go. */
+export interface Ingress extends KubeObject {
+  readonly spec?: {
+    readonly defaultBackend?: Reference;
+    readonly rules?: readonly { readonly http?: { readonly paths?: readonly { readonly backend?: Reference }[] } }[];
+  };
+}
+
+export function isIngress({ apiVersion, kind }: KubeObject): boolean {
+  return kind === "Ingress" && apiVersion === "networking.k8s.io/v1";
+}
+
+/** The routes of the Gateway API. */
+export const ROUTE_KINDS = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"] as const;
+
+function isRoute({ apiVersion, kind }: KubeObject): boolean {
+  return apiVersion.startsWith("gateway.networking.k8s.io/") && ROUTE_KINDS.some((known) => known === kind);
+}
+
+/** Whether an object passes requests on to Services: an Ingress, or a route of the Gateway API. */
+export function hasBackends(object: KubeObject): boolean {
+  return isIngress(object) || isRoute(object);
+}
+
+/** The backends of all rules, and the default one. */
+export function backendsOf(entry: KubeObject): readonly Backend[] {
+  return backendFieldsOf(entry).map(({ backend }) => backend);
+}
+
+interface BackendField {
+  readonly backend: Backend;
+  readonly field: string;
+}
+
+/** Each backend once, with the first field that names it. */
+function backendFieldsOf(entry: KubeObject): readonly BackendField[] {
+  const found = new Map<string, BackendField>();
+  for (const one of isRoute(entry) ? ofRoute(entry) : ofIngress(entry)) {
+    const key = `${one.backend.namespace}/${one.backend.service}:${one.backend.port}`;
+    if (!found.has(key)) found.set(key, one);
+  }
+  return [...found.values()];
+}
+
+function ofIngress({ spec = {} }: Ingress): readonly BackendField[] {
+  const named = (reference: Reference | undefined, field: string): readonly BackendField[] => {
+    if (reference?.service === undefined) return [];
+    const { name, port } = reference.service;
+    return [{ backend: { service: name, port: port?.name ?? port?.number ?? 0 }, field: `${field}.service` }];
+  };
+  return [
+    ...(spec.rules ?? []).flatMap(({ http }, i) =>
+      (http?.paths ?? []).flatMap(({ backend }, j) => named(backend, `spec.rules[${i}].http.paths[${j}].backend`)),
+    ),
+    ...named(spec.defaultBackend, "spec.defaultBackend"),
+  ];
+}
+
+/** No schema has checked a route. A backend without weight gets no requests (gateway-api BackendRef). */
+function ofRoute(route: KubeObject): readonly BackendField[] {
+  const listAt = (value: unknown, name: string): readonly unknown[] =>
+    isObject(value) && Array.isArray(value[name]) ? value[name] : [];
+  return listAt((route as Ingress).spec, "rules").flatMap((rule, i) =>
+    listAt(rule, "backendRefs").flatMap((reference, j) => {
+      const { group = "", kind = "Service", name, namespace, port, weight } = isObject(reference) ? reference : {};
+      if (group !== "" || kind !== "Service" || typeof name !== "string" || weight === 0) return [];
+      const backend = {
+        service: name,
+        port: typeof port === "number" ? port : 0,
+        ...(typeof namespace === "string" ? { namespace } : {}),
+      };
+      return [{ backend, field: `spec.rules[${i}].backendRefs[${j}]` }];
+    }),
+  );
+}
+
+export function backendService(
+  { metadata }: KubeObject,
+  { service, namespace = metadata.namespace ?? "default" }: Backend,
+  services: readonly Service[],
+): Service | undefined {
+  return services.find((one) => one.metadata.name === service && one.metadata.namespace === namespace);
+}
+
+/** The AWS Load Balancer Controller takes such a backend from an annotation. */
+const ACTION_PORT = "use-annotation";
+
+/** Finds the backends that do not exist. An ingress controller answers their requests with an error. */
+export function ingressFindings(
+  entry: KubeObject,
+  services: readonly Service[],
+): readonly (CheckFinding & { readonly field: string; readonly key: string })[] {
+  return backendFieldsOf(entry).flatMap(({ backend, field }) => {
+    const { service: name, port } = backend;
+    const service = backendService(entry, backend, services);
+    if (port === ACTION_PORT) return [];
+    if (service !== undefined && (service.spec.type === "ExternalName" || portOf(service, port) !== undefined))
+      return [];
+    const target =
+      service === undefined
+        ? `Service ${name}, which does not exist`
+        : `port ${port} of Service ${name}, which has no such port`;
+    return [
+      { ...objectNameOf(entry), id: "no-backend", text: `sends requests to ${target}`, field, key: `${name}:${port}` },
+    ];
+  });
+}
+
+export function portOf({ spec: { ports = [] } }: Service, wanted: Backend["port"]) {
+  return ports.find(({ name, port }) => wanted === name || wanted === port);
+}
+
+/** The name of a Service or an Ingress in results, which leave out the kind of a Service. */
+export function entryPointName(name: Omit<ObjectName, "kind"> & { readonly kind?: string }): string {
+  return displayName({ kind: "Service", ...name });
+}

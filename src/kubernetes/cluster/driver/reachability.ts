@@ -1,0 +1,249 @@
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import { type Micros, mapGet } from "../../../../models/kernel/index.ts";
+import { ATTACHMENTS } from "../../../../models/machinery/attachments.ts";
+import type { EndpointSlice, KubeObject, Pod, Service } from "../../../../models/machinery/kinds/index.ts";
+import { isPodReady } from "../../../../models/machinery/pods.ts";
+import { SERVICE_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
+import type { PortRule } from "../../../../models/proxy/index.ts";
+import { behaviourOf } from "../../../../models/runtime/behaviours.ts";
+import { listenerAt } from "../../../../models/runtime/packets.ts";
+import type { RuntimeConfig, RuntimeState } from "../../../../models/runtime/types.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
+import { type Address, LoadBalancers } from "./balancers.ts";
+import { type Backend, backendService, backendsOf, hasBackends, portOf } from "./ingress.ts";
+import { displayNameOf } from "./names.ts";
+
+type View = ProcessView<ClusterTypes>;
+type Runtime = { readonly state: RuntimeState; readonly config: RuntimeConfig };
+
+/** A cluster to which clients send requests. */
+export interface RoutedCluster {
+  readonly world: { readonly processes: readonly View[]; readonly now: Micros };
+  /** Nodes without power or network. */
+  readonly lost: ReadonlySet<string>;
+  /** The proxies whose rules are looked at. */
+  readonly proxies: ReadonlySet<string>;
+  objects<O extends KubeObject>(resource: string): readonly O[];
+}
+
+export type ObjectSource = Pick<RoutedCluster, "objects">;
+
+/** A Service, an Ingress or a route: where clients send requests. */
+export type EntryPoint = KubeObject;
+
+/** The outcome of requests at one moment, from the rules of proxies and the programs that run. */
+export class Reachability {
+  readonly #cluster: RoutedCluster;
+  readonly #lost: ReadonlySet<string>;
+  readonly #runtimes = new Map<string, Runtime>();
+  readonly #proxies: readonly View[];
+  /** Whether a program answers, by node, address and port. */
+  readonly #known = new Map<string, boolean>();
+  #pods: ReadonlyMap<string | undefined, Pod> | undefined;
+  /** Whether the same programs run as at the earlier look. */
+  readonly hasSamePrograms: boolean;
+  /** Rules of which all targets answer. They go on to do so until the programs on some node change. */
+  readonly #healthyRules: WeakSet<PortRule>;
+
+  /** @param before an earlier look at the same cluster: this one then costs less */
+  constructor(cluster: RoutedCluster, before: Reachability | null = null) {
+    this.#cluster = cluster;
+    this.#lost = cluster.lost;
+    const { processes } = cluster.world;
+    for (const process of processes)
+      if (process.state?.kind === "runtime" && process.config.kind === "runtime" && this.#isUp(process))
+        this.#runtimes.set(process.host, { state: process.state, config: process.config });
+    this.#proxies = processes.filter((process) => cluster.proxies.has(process.id) && this.#isUp(process));
+    this.hasSamePrograms = before !== null && this.#hasProgramsOf(before);
+    this.#healthyRules = before !== null && this.hasSamePrograms ? before.#healthyRules : new WeakSet();
+  }
+
+  #hasProgramsOf(before: Reachability): boolean {
+    if (before.#runtimes.size !== this.#runtimes.size) return false;
+    for (const [node, { state }] of this.#runtimes) {
+      const old = before.#runtimes.get(node)?.state;
+      const isSame =
+        old?.containers === state.containers &&
+        old.sandboxes === state.sandboxes &&
+        old.operations === state.operations;
+      if (!isSame) return false;
+    }
+    return true;
+  }
+
+  /** Whether a pod is ready, and its programs run on a node that can be reached. */
+  isWorking(pod: Pod): boolean {
+    const runtime = this.#runtimes.get(pod.spec.nodeName ?? "");
+    if (runtime === undefined || pod.metadata.deletionTimestamp !== undefined || !isPodReady(pod)) return false;
+    return runtime.state.containers.some(({ podUid, state }) => podUid === pod.metadata.uid && state === "running");
+  }
+
+  /** Whether a program of a pod takes connections, ready or not. */
+  isListening({ spec, status }: Pod): boolean {
+    const port = spec.containers[0]?.ports?.[0]?.containerPort ?? 0;
+    return this.#answers({ ip: status?.podIP ?? "", port, node: spec.nodeName ?? "" });
+  }
+
+  /** When the next program that is starting begins to listen, in milliseconds. No step of the cluster marks that. */
+  get nextListensAtMs(): number {
+    const { now } = this.#cluster.world;
+    let next = Number.POSITIVE_INFINITY;
+    for (const { state, config } of this.#runtimes.values())
+      for (const container of state.containers) {
+        if (container.state !== "running") continue;
+        const at = container.startedNow + behaviourOf(config, container.image).startsAfterUs;
+        if (at > now && at < next) next = at;
+      }
+    return next / 1000;
+  }
+
+  /**
+   * The share of requests that get an answer. For a Service, the worse of inside and outside; for an Ingress, that of
+   * its worst backend.
+   *
+   * @param balancers what load balancers remember; left out: they know everything at once
+   */
+  answeredShare(entryPoint: EntryPoint, balancers = new LoadBalancers()): number {
+    if (hasBackends(entryPoint)) {
+      const shares = backendsOf(entryPoint)
+        .map((backend) => this.#throughIngress(entryPoint, backend, balancers))
+        .filter((share) => share !== null);
+      return shares.length === 0 ? 0 : Math.min(...shares);
+    }
+    const service = entryPoint as Service;
+    // In a cluster without proxies, requests go straight to the endpoints.
+    if (this.#cluster.proxies.size === 0) return this.#shareOf(this.#namedBy(service));
+    return Math.min(this.#fromInside(service), this.#fromOutside(service, balancers));
+  }
+
+  /** An ingress controller sends each request to a ready pod, without a proxy. Null: the backend does not exist. */
+  #throughIngress(ingress: KubeObject, backend: Backend, balancers: LoadBalancers): number | null {
+    const service = backendService(ingress, backend, this.#cluster.objects<Service>("services"));
+    const named = service === undefined ? undefined : portOf(service, backend.port);
+    if (service === undefined || named === undefined) return null;
+    // What is outside the cluster is not simulated.
+    if (Object.keys(service.spec.selector ?? {}).length === 0) return 1;
+    const endpoints = this.#namedBy(service, named.name ?? "");
+    const key = `${service.metadata.uid} ${named.port}`;
+    return this.#shareOf(
+      balancers.knownEndpoints(displayNameOf(ingress), key, endpoints, this.#cluster.world.now / 1000),
+    );
+  }
+
+  /** The share over all nodes to which a load balancer sends requests, or clients of node ports. */
+  #fromOutside(service: Service, balancers: LoadBalancers): number {
+    const { type, externalTrafficPolicy } = service.spec;
+    if (type !== "LoadBalancer" && type !== "NodePort") return 1;
+    const { name, namespace = "", uid = "" } = service.metadata;
+    const isLocal = externalTrafficPolicy === "Local";
+    const near = new Set(isLocal ? this.#namedBy(service).map(({ node }) => node) : []);
+    const shares: number[] = [];
+    for (const proxy of this.#cluster.world.processes) {
+      if (proxy.config.kind !== "proxy" || (!isLocal && !this.#cluster.proxies.has(proxy.id))) continue;
+      const isUp = this.#isUp(proxy);
+      const isUseful = isUp && (!isLocal || near.has(proxy.config.node));
+      if (!balancers.uses(uid, proxy.host, isUseful, this.#cluster.world.now / 1000)) continue;
+      const [rule] =
+        isUp && proxy.state.kind === "proxy" ? (mapGet(proxy.state.kernel.rules, `${namespace}/${name}`) ?? []) : [];
+      shares.push(rule === undefined ? 0 : this.#shareOf(isLocal ? rule.local : rule.cluster));
+    }
+    return shares.length === 0 ? 0 : shares.reduce((sum, share) => sum + share, 0) / shares.length;
+  }
+
+  /** The share over all nodes that are up. */
+  #fromInside(service: Service): number {
+    const { name, namespace = "" } = service.metadata;
+    if (service.spec.clusterIP === "None") return this.#shareOf(this.#namedBy(service));
+    const key = `${namespace}/${name}`;
+    let sum = 0;
+    for (const { state } of this.#proxies) {
+      if (state.kind !== "proxy") continue;
+      const [rule] = mapGet(state.kernel.rules, key) ?? [];
+      if (rule !== undefined) sum += this.#shareBehind(rule);
+    }
+    return this.#proxies.length === 0 ? 0 : sum / this.#proxies.length;
+  }
+
+  #shareBehind(rule: PortRule): number {
+    if (this.#healthyRules.has(rule)) return 1;
+    const share = this.#shareOf(rule.internalLocal ? rule.local : rule.cluster);
+    if (share === 1) this.#healthyRules.add(rule);
+    return share;
+  }
+
+  #isUp({ status, host }: View): boolean {
+    return status === "up" && !this.#lost.has(host);
+  }
+
+  #shareOf(targets: readonly Address[]): number {
+    const answering = targets.filter((target) => this.#answers(target)).length;
+    return targets.length === 0 ? 0 : answering / targets.length;
+  }
+
+  #answers({ ip, port, node }: Address): boolean {
+    const key = `${node} ${ip}:${port}`;
+    const known = this.#known.get(key);
+    if (known !== undefined) return known;
+    const runtime = this.#runtimes.get(node);
+    const answers = runtime !== undefined && this.#listensOn(runtime, ip, port);
+    this.#known.set(key, answers);
+    return answers;
+  }
+
+  /** If a container declares the port, no other container of its pod answers for it. */
+  #listensOn({ state, config }: Runtime, ip: string, port: number): boolean {
+    const { now } = this.#cluster.world;
+    const { container } = listenerAt({ state, config, now }, ip, port, "open") ?? {};
+    if (container === undefined || container === null) return false;
+    this.#pods ??= new Map(this.#cluster.objects<Pod>("pods").map((pod) => [pod.metadata.uid, pod]));
+    const declared = this.#pods
+      .get(container.podUid)
+      ?.spec.containers.find(({ ports }) => ports?.some(({ containerPort }) => containerPort === port));
+    if (declared === undefined || declared.name === container.container) return true;
+    const containers = state.containers.filter((one) => one.container === declared.name);
+    return listenerAt({ state: { ...state, containers }, config, now }, ip, port, "open")?.container != null;
+  }
+
+  /** The ready endpoints of a service, as DNS has them if it is headless. Without a port name, of its first port. */
+  #namedBy(service: Service, portName?: string): readonly Address[] {
+    return slicesOf(service, this.#cluster.objects<EndpointSlice>("endpointslices")).flatMap(({ endpoints, ports }) =>
+      (endpoints ?? [])
+        .filter(({ conditions }) => conditions?.ready !== false)
+        .map(({ addresses, nodeName = "" }) => ({
+          ip: addresses[0] ?? "",
+          port: (portName === undefined ? ports?.[0] : ports?.find(({ name = "" }) => name === portName))?.port ?? 0,
+          node: nodeName,
+        })),
+    );
+  }
+}
+
+export function slicesOf({ metadata }: KubeObject, slices: readonly EndpointSlice[]): readonly EndpointSlice[] {
+  const { namespace = "default", name } = metadata;
+  return slices.filter(
+    (slice) => slice.metadata.namespace === namespace && slice.metadata.labels?.[SERVICE_NAME_LABEL] === name,
+  );
+}
+
+const PROXIES_MAX = 8;
+
+/** All proxies of a small cluster, some in each part of a large one. */
+export function sampleProxies(
+  processes: readonly Pick<ProcessView<ClusterTypes>, "id" | "config">[],
+): ReadonlySet<string> {
+  const all = processes.filter(({ config }) => config.kind === "proxy").map(({ id }) => id);
+  const step = Math.ceil(all.length / PROXIES_MAX);
+  // Nodes are often in three zones in turn, and all three should have some.
+  const apart = step % 3 === 0 ? step + 1 : step;
+  return new Set(all.filter((_, i) => i % apart === 0));
+}
+
+const WATCHED: readonly string[] = ["pods", "nodes", "endpointslices", ATTACHMENTS];
+
+/** Whether a step changes what requests meet, or what the API says of pods and nodes. */
+export function affectsAvailability(before: ClusterTypes["state"], after: ClusterTypes["state"]): boolean {
+  if (after.kind !== "apiServer" || before.kind !== "apiServer") return true;
+  return after.caches.some(
+    ({ resource, objects }, i) => WATCHED.includes(resource) && objects !== before.caches[i]?.objects,
+  );
+}

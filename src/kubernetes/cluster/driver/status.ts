@@ -1,0 +1,15 @@
+import type { Pod } from "../../../../models/machinery/kinds/index.ts";
+import { isPodReady } from "../../../../models/machinery/pods.ts";
+
+/** A level of health. `part`: degraded; `leaving`: being deleted, or finished. */
+export type Tone = "good" | "part" | "bad" | "leaving";
+
+export function toneOfShare(share: number): Tone {
+  return share >= 1 ? "good" : share > 0 ? "part" : "bad";
+}
+
+/** The one rule for the health of a pod. A pod that has succeeded is not ready, and yet nothing is wrong with it. */
+export function podHealth(pod: Pod): "ready" | "unready" | "succeeded" | "failed" {
+  const phase = pod.status?.phase;
+  return phase === "Succeeded" ? "succeeded" : phase === "Failed" ? "failed" : isPodReady(pod) ? "ready" : "unready";
+}

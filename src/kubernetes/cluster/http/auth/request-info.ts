@@ -1,0 +1,39 @@
+import type { Access } from "../../../../../models/apiserver/authorization/rules.ts";
+import { parseFieldSelector } from "../../../../../models/machinery/selectors.ts";
+
+const VERBS: Readonly<Record<string, string>> = {
+  POST: "create",
+  GET: "get",
+  HEAD: "get",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
+
+/**
+ * What a request needs the permission for, whether or not the server has such a resource (apiserver
+ * pkg/endpoints/request/requestinfo.go).
+ *
+ * @param parts the parts of its path, decoded
+ */
+export function accessOf(method: string, parts: readonly string[], query: URLSearchParams, isWatch: boolean): Access {
+  const start = parts[0] === "api" ? 2 : parts[0] === "apis" ? 3 : parts.length;
+  if (parts.length <= start) return { verb: method.toLowerCase(), path: `/${parts.join("/")}` };
+  const rest = parts.slice(start);
+  // A namespace is in itself, so a Role can allow to read it.
+  const namespace = rest[0] === "namespaces" ? (rest[1] ?? "") : "";
+  const isInside = namespace !== "" && rest.length > 2 && rest[2] !== "status" && rest[2] !== "finalize";
+  const [resource = "", name = "", subresource = ""] = isInside ? rest.slice(2) : rest;
+  const at = { group: start === 2 ? "" : parts[1]!, resource, subresource, namespace };
+  const verb = VERBS[method] ?? "";
+  if (verb === "get" && isWatch) return { verb: "watch", ...at, name: name || selectedName(query) };
+  if (name !== "") return { verb, ...at, name };
+  if (verb === "get") return { verb: "list", ...at, name: selectedName(query) };
+  return { verb: verb === "delete" ? "deletecollection" : verb, ...at, name };
+}
+
+/** A rule with `resourceNames` allows a list or a watch that selects one of them. */
+function selectedName(query: URLSearchParams): string {
+  const selector = parseFieldSelector(query.get("fieldSelector") ?? "") ?? [];
+  return selector.find(({ field, equal }) => field === "metadata.name" && equal)?.value ?? "";
+}

@@ -1,0 +1,51 @@
+import type { Json } from "../../../../models/machinery/kinds/index.ts";
+import type { HttpRequest } from "./http.ts";
+import { headerOf } from "./http.ts";
+import { PROTOBUF } from "./protobuf-encoding.ts";
+
+/** How a client wants to see objects. */
+export type ResponseFormat =
+  | { readonly kind: "objects" }
+  /** The same, as protobuf. */
+  | { readonly kind: "protobuf" }
+  /** Only their metadata. */
+  | { readonly kind: "metadata" }
+  /** As `kubectl get` prints them. */
+  | { readonly kind: "table"; readonly includeObject: "None" | "Metadata" | "Object" }
+  /** The log of a container of a pod; empty: of its only one. */
+  | { readonly kind: "log"; readonly container: string }
+  /** The resource usage of these pods, or of their nodes. `name` empty: all of them. */
+  | { readonly kind: "usage"; readonly of: string; readonly name: string }
+  /** A token of a service account, for this TokenRequest. */
+  | { readonly kind: "token"; readonly request: Json };
+
+const OBJECTS: ResponseFormat = { kind: "objects" };
+
+const TYPES = ["", "*/*", "application/*", "application/json"];
+
+/**
+ * The first supported format in the header `Accept` (apiserver endpoints/handlers/negotiation). Null: there is none.
+ * Protobuf, which costs us more than JSON, is chosen last.
+ *
+ * @param hasProtobuf whether the resource is a built-in one
+ */
+export function parseAccept(http: HttpRequest, query: URLSearchParams, hasProtobuf = false): ResponseFormat | null {
+  const clauses = headerOf(http, "accept").split(",");
+  for (const clause of clauses) {
+    const [type = "", ...parameters] = clause.split(";").map((part) => part.trim());
+    if (!TYPES.includes(type)) continue;
+    const values = new Map(parameters.map((parameter) => parameter.split("=") as [string, string]));
+    const as = values.get("as");
+    if (as === undefined) return OBJECTS;
+    if (values.get("g") !== "meta.k8s.io" || values.get("v") !== "v1") continue;
+    if (as === "PartialObjectMetadata" || as === "PartialObjectMetadataList") return { kind: "metadata" };
+    if (as === "Table") return { kind: "table", includeObject: includedBy(query) };
+  }
+  const isProtobuf = (clause: string) => clause.trim().startsWith(PROTOBUF) && !clause.includes("as=");
+  return hasProtobuf && clauses.some(isProtobuf) ? { kind: "protobuf" } : null;
+}
+
+function includedBy(query: URLSearchParams): "None" | "Metadata" | "Object" {
+  const wanted = query.get("includeObject");
+  return wanted === "None" || wanted === "Object" ? wanted : "Metadata";
+}

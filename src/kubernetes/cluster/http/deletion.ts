@@ -1,0 +1,45 @@
+import type { DeleteOptions } from "../../../../models/machinery/kinds/index.ts";
+import { badRequest } from "../../../../models/machinery/status.ts";
+import { integerParameter, invalidOption, isDryRun, isObject, notSupported, StatusError } from "./status-errors.ts";
+
+export interface DeleteRequest {
+  readonly options: DeleteOptions;
+  readonly isDry: boolean;
+  /** Whether it has the older option `orphanDependents: false`. */
+  readonly cascades: boolean;
+}
+
+/** Options are in the body or in the query; the body counts (apiserver endpoints/handlers/delete.go). */
+export function parseDeleteOptions(body: unknown, query: URLSearchParams): DeleteRequest {
+  if (!isObject(body)) throw new StatusError(badRequest("the body of a deletion has to be DeleteOptions"));
+  const { gracePeriodSeconds, propagationPolicy, preconditions, orphanDependents, dryRun } = body;
+  const seconds = gracePeriodSeconds ?? query.get("gracePeriodSeconds");
+  const orphans = orphanDependents ?? query.get("orphanDependents");
+  const isTwice = [orphanDependents, propagationPolicy].every((option) => option !== undefined && option !== null);
+  if (isTwice || (query.has("orphanDependents") && query.has("propagationPolicy"))) {
+    const given = JSON.stringify(propagationPolicy ?? query.get("propagationPolicy"));
+    const message = `Invalid value: ${given}: orphanDependents and deletionPropagation cannot be both set`;
+    throw invalidOption("DeleteOptions", "propagationPolicy", "FieldValueInvalid", message);
+  }
+  const policy = propagationPolicy ?? query.get("propagationPolicy") ?? (orphans === null ? null : policyOf(orphans));
+  return {
+    options: {
+      ...(seconds === null ? {} : { gracePeriodSeconds: integerParameter(String(seconds)) }),
+      ...(policy === null ? {} : { propagationPolicy: propagation(policy) }),
+      ...(isObject(preconditions) ? { preconditions } : {}),
+    },
+    isDry: Array.isArray(dryRun) && isDryRun(dryRun.map(String)),
+    cascades: String(orphans) === "false",
+  };
+}
+
+type Propagation = NonNullable<DeleteOptions["propagationPolicy"]>;
+
+function policyOf(orphans: unknown): Propagation {
+  return String(orphans) === "true" ? "Orphan" : "Background";
+}
+
+function propagation(policy: unknown): Propagation {
+  if (policy === "Orphan" || policy === "Background" || policy === "Foreground") return policy;
+  throw notSupported("DeleteOptions", "propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]);
+}

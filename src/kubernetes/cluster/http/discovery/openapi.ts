@@ -1,0 +1,173 @@
+import { type Definition, type Schema, versionOf } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { structNamed, structOfKind } from "../../../../../models/machinery/types/index.ts";
+import { type HttpResponse, jsonResponse } from "../http.ts";
+import { publishedSchema } from "./openapi-custom.ts";
+import { OPENAPI_PROTOBUF, openapiProtobuf } from "./openapi-protobuf.ts";
+import { type JsonSchema, SchemaCollector } from "./openapi-schemas.ts";
+import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
+
+/**
+ * The documents below `/openapi`: version 3 has one for each version of a group, version 2 one for everything. Of
+ * built-in fields, only metadata has descriptions. Null: the path names none.
+ *
+ * @param parts the parts of the path after `openapi`
+ * @param accept the header of that name
+ */
+export function openapiDocument(
+  parts: readonly string[],
+  custom: readonly ServedResource[],
+  accept = "",
+): HttpResponse | null {
+  const [version, ...rest] = parts;
+  const all = [...BUILT_IN_RESOURCES, ...custom];
+  if (version === "v2" && rest.length === 0) return version2(custom, /^[^,]*proto-openapi/.test(accept));
+  if (version !== "v3") return null;
+  if (rest.length === 0) return jsonResponse(200, { paths: pathsOf(all) });
+  const apiVersion = rest[0] === "api" ? rest.slice(1).join("/") : rest[0] === "apis" ? rest.slice(1).join("/") : "";
+  const own = all.filter((resource) => resource.apiVersion === apiVersion);
+  return own.length === 0 ? null : jsonResponse(200, version3(own));
+}
+
+/** Clients keep a document as long as its address stays the same. */
+function pathsOf(all: readonly ServedResource[]): object {
+  const paths: Record<string, object> = {};
+  for (const apiVersion of new Set(all.map((resource) => resource.apiVersion))) {
+    const own = all.filter((resource) => resource.apiVersion === apiVersion);
+    const revisions = own.map(({ defined }) => defined?.revision ?? "1.36.3");
+    const path = `${own[0]!.group === "" ? "api" : "apis"}/${apiVersion}`;
+    const hash = encodeURIComponent([...new Set(revisions)].join(","));
+    paths[path] = { serverRelativeURL: `/openapi/v3/${path}?hash=${hash}` };
+  }
+  return paths;
+}
+
+const INFO = { title: "Kubernetes", version: "v1.36.3" };
+
+function version3(resources: readonly ServedResource[]): object {
+  const schemas = schemasOf(resources, "#/components/schemas/");
+  return { openapi: "3.0.0", info: INFO, paths: operationsOf(resources, false), components: { schemas } };
+}
+
+/** The document is large, and clients ask for it again and again. */
+const VERSION_2 = new WeakMap<readonly ServedResource[], Map<boolean, HttpResponse>>();
+
+function version2(custom: readonly ServedResource[], isProtobuf: boolean): HttpResponse {
+  const known = VERSION_2.get(custom) ?? new Map<boolean, HttpResponse>();
+  VERSION_2.set(custom, known);
+  if (!known.has(isProtobuf)) {
+    const all = [...BUILT_IN_RESOURCES, ...custom];
+    const document = {
+      swagger: "2.0",
+      info: INFO,
+      paths: operationsOf(all, true),
+      definitions: schemasOf(all, "#/definitions/"),
+    };
+    const headers = { "content-type": OPENAPI_PROTOBUF };
+    known.set(
+      isProtobuf,
+      isProtobuf ? { status: 200, headers, body: openapiProtobuf(document) } : jsonResponse(200, document),
+    );
+  }
+  return known.get(isProtobuf)!;
+}
+
+// ---- Schemas
+
+function schemasOf(resources: readonly ServedResource[], prefix: string): Readonly<Record<string, JsonSchema>> {
+  const schemas = new SchemaCollector(prefix);
+  schemas.reference(structNamed("meta.v1.DeleteOptions"));
+  schemas.reference(structNamed("meta.v1.Status"), kindsIn("", "v1", "Status"));
+  for (const resource of resources) {
+    const { group, version, kind, apiVersion, defined } = resource;
+    if (defined === undefined) {
+      const struct = structOfKind(apiVersion, kind);
+      if (struct === undefined) continue;
+      const item = schemas.reference(struct, kindsIn(group, version, kind));
+      schemas.all[`${struct.model}List`] = listSchema(schemas, item, group, version, `${kind}List`);
+      for (const { kind: part } of resource.subresources) {
+        const own = structOfKind(part.group === "" ? part.version : `${part.group}/${part.version}`, part.kind);
+        if (own !== undefined) schemas.reference(own, kindsIn(part.group, part.version, part.kind));
+      }
+      continue;
+    }
+    const models = `${group.split(".").toReversed().join(".")}.${version}`;
+    const paths = versionOf(defined.definition as Definition, apiVersion)?.selectableFields ?? [];
+    const fields = paths.map(({ jsonPath = "" }) => ({ fieldPath: jsonPath.slice(1) }));
+    const selectable = fields.length === 0 ? {} : { "x-kubernetes-selectable-fields": fields };
+    const schema = publishedSchema(schemas, defined.schema as Schema | undefined);
+    schemas.all[`${models}.${kind}`] = { ...schema, ...kindsIn(group, version, kind), ...selectable };
+    const list = listSchema(schemas, { $ref: `${prefix}${models}.${kind}` }, group, version, defined.listKind);
+    schemas.all[`${models}.${defined.listKind}`] = { ...list, ...selectable };
+  }
+  return schemas.all;
+}
+
+function kindsIn(group: string, version: string, kind: string): JsonSchema {
+  return { "x-kubernetes-group-version-kind": [{ group, version, kind }] };
+}
+
+function listSchema(
+  schemas: SchemaCollector,
+  item: JsonSchema,
+  group: string,
+  version: string,
+  kind: string,
+): JsonSchema {
+  const items = { type: "array", description: "The objects in the list.", items: item };
+  return {
+    type: "object",
+    description: `${kind} is a list of objects of one kind.`,
+    properties: { ...schemas.metaFields("ListMeta"), items },
+    required: ["items"],
+    ...kindsIn(group, version, kind),
+  };
+}
+
+// ---- Operations
+
+const QUERY = { string: ["fieldManager", "dryRun", "fieldValidation"], boolean: ["force"] };
+
+const ACTIONS: Readonly<Record<string, readonly [method: string, action: string]>> = {
+  create: ["post", "post"],
+  get: ["get", "get"],
+  update: ["put", "put"],
+  patch: ["patch", "patch"],
+  delete: ["delete", "delete"],
+};
+
+/** The operations on the resources. Clients look up which kind a path has, and which parameters it takes. */
+function operationsOf(resources: readonly ServedResource[], isVersion2: boolean): object {
+  const parameters = Object.entries(QUERY).flatMap(([type, names]) =>
+    names.map((name) => ({ name, in: "query", ...(isVersion2 ? { type } : { schema: { type } }) })),
+  );
+  const paths: Record<string, object> = {};
+  for (const { group, version, kind, apiVersion, namespaced, plural, verbs, subresources } of resources) {
+    const root = `/${group === "" ? "api" : "apis"}/${apiVersion}`;
+    const own = { group, version, kind };
+    const operation = (action: string, of: object) => ({
+      "x-kubernetes-action": action,
+      "x-kubernetes-group-version-kind": of,
+      parameters,
+      responses: { 200: { description: "OK" } },
+    });
+    const onObject = (allowed: readonly string[], of: object) =>
+      Object.fromEntries(
+        allowed
+          .filter((verb) => ACTIONS[verb] !== undefined)
+          .map((verb) => [ACTIONS[verb]![0], operation(ACTIONS[verb]![1], of)]),
+      );
+    const collection = `${root}${namespaced ? "/namespaces/{namespace}" : ""}/${plural}`;
+    paths[collection] = {
+      ...(verbs.includes("list") ? { get: operation("list", own) } : {}),
+      ...(verbs.includes("create") ? { post: operation("post", own) } : {}),
+    };
+    if (namespaced && verbs.includes("list")) paths[`${root}/${plural}`] = { get: operation("list", own) };
+    if (verbs.includes("get"))
+      paths[`${collection}/{name}`] = onObject(
+        verbs.filter((verb) => verb !== "create"),
+        own,
+      );
+    for (const part of subresources) paths[`${collection}/{name}/${part.name}`] = onObject(part.verbs, part.kind);
+  }
+  return paths;
+}

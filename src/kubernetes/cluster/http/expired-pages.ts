@@ -1,0 +1,16 @@
+import { decodeContinue, encodeContinue, LATEST } from "../../../../models/apiserver/rest/continue.ts";
+import type { ApiRequest, Status } from "../../../../models/machinery/api.ts";
+import { type HttpResponse, jsonResponse, statusObject } from "./http.ts";
+
+/**
+ * The answer to a list whose token has expired. It has a token that goes on at the same key, in the latest state
+ * (etcd3/errors.go, handleCompactedErrorForPaging). Null for any other failure.
+ */
+export function expiredPageResponse(request: ApiRequest, status: Status): HttpResponse | null {
+  const token = request.verb === "list" && status.reason === "Expired" ? decodeContinue(request.continue) : null;
+  if (token === null) return null;
+  return jsonResponse(status.code, {
+    ...statusObject(status),
+    metadata: { continue: encodeContinue(LATEST, token.start) },
+  });
+}

@@ -1,0 +1,98 @@
+/** Questions about users and their rights. They are sent like objects, and answered at once; nothing is stored. */
+import { canonical } from "../../../../models/apiserver/kinds/stored/forms.ts";
+import type { Micros } from "../../../../models/kernel/index.ts";
+import type { UserName } from "../../../../models/machinery/api.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { badRequest } from "../../../../models/machinery/status.ts";
+import { timeOf } from "../../../../models/machinery/time.ts";
+import { accessReviewStatus, rulesReviewStatus } from "./auth/access-reviews.ts";
+import { type AuthContext, type Caller, uncheckedCaller } from "./auth/context.ts";
+import { issueToken } from "./auth/token-requests.ts";
+import { API_AUDIENCE, authenticateToken } from "./auth/tokens.ts";
+import type { ResponseFormat } from "./content-types.ts";
+import { type HttpResponse, jsonResponse, toStatusResponse } from "./http.ts";
+import { StatusError } from "./status-errors.ts";
+
+interface Review extends KubeObject {
+  readonly spec?: { readonly namespace?: string; readonly token?: string; readonly audiences?: readonly string[] };
+  readonly status?: object;
+}
+
+/** The server clears these before it looks at a new object (apiserver registry/rest/meta.go). */
+const SYSTEM_FIELDS = ["uid", "creationTimestamp", "selfLink", "deletionTimestamp", "deletionGracePeriodSeconds"];
+
+/**
+ * The answer to a review, or null if the kind is not one.
+ *
+ * @param from whoever asks
+ * @param namespace the one in the path
+ * @throws StatusError if the review is not valid
+ */
+export function answerAuthReview(
+  kind: string,
+  object: KubeObject,
+  from: UserName | Caller,
+  namespace = "",
+): HttpResponse | null {
+  const caller = typeof from === "string" ? uncheckedCaller(from) : from;
+  const review: Review = canonical(object).object;
+  const { name = "", namespace: given, ...stated } = review.metadata;
+  const others = Object.fromEntries(Object.entries(stated).filter(([key]) => !SYSTEM_FIELDS.includes(key)));
+  if (namespace !== "" && given && given !== namespace)
+    throw new StatusError(
+      badRequest("the namespace of the provided object does not match the namespace sent on the request"),
+    );
+  const metadata = { ...(name === "" ? {} : { name }), ...(namespace === "" ? {} : { namespace }), ...others };
+  const asked = { ...review, metadata };
+  const { apiVersion } = review;
+  switch (kind) {
+    case "SelfSubjectAccessReview":
+    case "SubjectAccessReview":
+    case "LocalSubjectAccessReview":
+      return jsonResponse(201, { ...asked, status: accessReviewStatus(caller, asked as KubeObject) });
+    case "SelfSubjectRulesReview": {
+      const status = rulesReviewStatus(caller, review.spec?.namespace ?? "");
+      return jsonResponse(201, { kind, apiVersion, metadata: {}, spec: {}, status });
+    }
+    case "SelfSubjectReview": {
+      const creationTimestamp = timeOf(caller.auth.wallUs);
+      return jsonResponse(201, {
+        kind,
+        apiVersion,
+        metadata: { creationTimestamp },
+        status: { userInfo: caller.user },
+      });
+    }
+    case "TokenReview":
+      return jsonResponse(201, { ...asked, status: { ...review.status, ...tokenReviewStatus(caller.auth, review) } });
+    default:
+      return null;
+  }
+}
+
+/** kubernetes pkg/registry/authentication/tokenreview. */
+function tokenReviewStatus(auth: AuthContext, { spec: { token = "", audiences = [] } = {} }: Review): object {
+  if (token === "") throw new StatusError(badRequest("token is required for TokenReview in authentication"));
+  const found = authenticateToken(auth, token, audiences.length > 0 ? audiences : [API_AUDIENCE]);
+  if (found.kind === "accepted") return { authenticated: true, user: found.user, audiences: found.audiences };
+  // A status that the client has sent must not authenticate it.
+  return {
+    authenticated: undefined,
+    user: {},
+    error: found.error === "" ? "invalid bearer token" : `[invalid bearer token, ${found.error}]`,
+  };
+}
+
+/** A TokenRequest that waits for its service account to be read, and the server that signs the token. */
+export type TokenFormat = Extract<ResponseFormat, { readonly kind: "token" }> & { readonly auth?: AuthContext };
+
+/** The answer to a TokenRequest for a service account. */
+export function answerTokenRequest(account: KubeObject, form: TokenFormat, wallUs: Micros): HttpResponse {
+  const { request, auth = uncheckedCaller("", wallUs).auth } = form;
+  try {
+    return jsonResponse(201, issueToken(auth, account, canonical(request as unknown as KubeObject).object));
+  } catch (error) {
+    if (error instanceof StatusError) return toStatusResponse(error.status);
+    throw error;
+  }
+}

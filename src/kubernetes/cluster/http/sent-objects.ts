@@ -1,0 +1,44 @@
+/** What a client gets of a stored object. */
+import { encoded } from "../../../../models/apiserver/kinds/stored/forms.ts";
+import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { noEffectWarnings } from "../manifests/not-simulated.ts";
+import { toRequestedVersion } from "./conversions.ts";
+import type { ServedResource } from "./discovery/resources.ts";
+
+/** Every watch and list of an object needs the same form. */
+const ENCODED = new WeakMap<KubeObject, KubeObject>();
+
+/** An object as Go writes it, in the version for which the client has asked. */
+export function asSent(resource: ServedResource, object: KubeObject): KubeObject {
+  const asked = toRequestedVersion(resource, object);
+  let sent = ENCODED.get(asked);
+  if (sent === undefined) {
+    sent = encoded(asked);
+    ENCODED.set(asked, sent);
+  }
+  return sent;
+}
+
+const DEPRECATED: Readonly<Record<string, string>> = {
+  endpoints: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
+  componentstatuses: "v1 ComponentStatus is deprecated in v1.19+",
+};
+
+/** registry/batch/job/storage, deleteOptionWarnings. */
+const PODS_STAY =
+  "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning";
+
+/** The warnings about a resource, and about what a request has stored although nothing in the simulation acts on it. */
+export function warningsAboutStored(
+  resource: ServedResource,
+  request: ApiRequest,
+  response: ApiResponse,
+): readonly string[] {
+  if (resource.defined !== undefined) return [];
+  if (request.verb === "delete" && resource.name === "jobs" && request.options.propagationPolicy === undefined)
+    return [PODS_STAY];
+  const isWrite = request.verb === "create" || request.verb === "update" || request.verb === "patch";
+  const isStored = isWrite && request.subresource === "" && response.kind === "object";
+  return [DEPRECATED[resource.name] ?? [], isStored ? noEffectWarnings(response.object) : []].flat();
+}

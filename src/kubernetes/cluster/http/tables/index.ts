@@ -1,0 +1,153 @@
+/** The tables of `kubectl get`, with the columns and cells that the API server of Kubernetes gives. */
+
+import type { Micros } from "../../../../../models/kernel/index.ts";
+import type { KubeObject, Scale } from "../../../../../models/machinery/kinds/index.ts";
+import { parseApiVersion, resourceOfKind } from "../../../../../models/machinery/resources.ts";
+import { toStoredVersion } from "../conversions.ts";
+import { agesAt } from "./age.ts";
+import { COLUMNS, DEFAULT_COLUMNS } from "./columns.ts";
+import { customTable } from "./custom.ts";
+import * as network from "./network.ts";
+import * as nodes from "./nodes.ts";
+import { podCells, podConditions } from "./pods.ts";
+import * as small from "./small-kinds.ts";
+import type { Age, Cell, Table, TableColumn, TableMeta } from "./table.ts";
+import * as workloads from "./workloads.ts";
+
+export { agesAt, humanDuration } from "./age.ts";
+export { compileJsonPath } from "./custom.ts";
+export type { Cell, Table, TableColumn, TableMeta, TableRow } from "./table.ts";
+export { labelsText, quantityText, selectorText } from "./text.ts";
+
+type Cells = (object: never, age: Age) => readonly Cell[];
+
+const CELLS: Readonly<Record<string, Cells>> = {
+  APIService: small.apiServiceCells,
+  CSIDriver: small.csiDriverCells,
+  CSINode: small.csiNodeCells,
+  ClusterRoleBinding: small.roleBindingCells,
+  ConfigMap: small.configMapCells,
+  ControllerRevision: workloads.revisionCells,
+  CronJob: workloads.cronJobCells,
+  DaemonSet: workloads.daemonSetCells,
+  Deployment: workloads.deploymentCells,
+  EndpointSlice: network.endpointSliceCells,
+  Endpoints: network.endpointsCells,
+  Event: nodes.eventCells,
+  HorizontalPodAutoscaler: workloads.autoscalerCells,
+  IPAddress: network.ipAddressCells,
+  Ingress: network.ingressCells,
+  IngressClass: network.ingressClassCells,
+  Job: workloads.jobCells,
+  Lease: nodes.leaseCells,
+  MutatingAdmissionPolicy: small.admissionPolicyCells,
+  MutatingAdmissionPolicyBinding: small.admissionPolicyBindingCells,
+  MutatingWebhookConfiguration: small.webhookCells,
+  Namespace: small.namespaceCells,
+  NetworkPolicy: network.networkPolicyCells,
+  Node: nodes.nodeCells,
+  PersistentVolume: nodes.volumeCells,
+  PersistentVolumeClaim: nodes.claimCells,
+  Pod: podCells,
+  PodDisruptionBudget: workloads.budgetCells,
+  PodTemplate: small.podTemplateCells,
+  PriorityClass: small.priorityClassCells,
+  ReplicaSet: workloads.replicaSetCells,
+  ReplicationController: small.replicationControllerCells,
+  ResourceQuota: nodes.quotaCells,
+  RoleBinding: small.roleBindingCells,
+  Secret: small.secretCells,
+  Service: network.serviceCells,
+  ServiceAccount: small.nameAndAge,
+  ServiceCIDR: network.serviceCidrCells,
+  StatefulSet: workloads.statefulSetCells,
+  StorageClass: nodes.storageClassCells,
+  ValidatingAdmissionPolicy: small.admissionPolicyCells,
+  ValidatingAdmissionPolicyBinding: small.admissionPolicyBindingCells,
+  ValidatingWebhookConfiguration: small.webhookCells,
+  VolumeAttachment: small.volumeAttachmentCells,
+  VolumeAttributesClass: small.volumeAttributesClassCells,
+};
+
+/** The subresource `scale` has one table for all kinds. */
+const SCALE = {
+  columns: ["Name", "Desired", "Available", "Age"].map((name, i) => {
+    return { name, type: i === 1 || i === 2 ? "integer" : "string", format: "", description: "", priority: 0 };
+  }) as readonly TableColumn[],
+  cells: ((scale: Scale, age) => {
+    const [name, since] = small.nameAndAge(scale, age);
+    return [name, scale.spec?.replicas ?? 0, scale.status?.replicas ?? 0, since];
+  }) as Cells,
+};
+
+export interface TableRequest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** The calendar time at the server, in microseconds since 2026 began: all ages end there. */
+  readonly wallUs: Micros;
+  /** The part of its object that a row has [Metadata]. */
+  readonly includeObject?: "None" | "Metadata" | "Object";
+  /** Whether to leave out the columns: the request says so, or an earlier event of the same watch had them. */
+  readonly noHeaders?: boolean;
+  /** The metadata of the list. */
+  readonly list?: TableMeta;
+  /** The CustomResourceDefinition of a custom resource. */
+  readonly definition?: KubeObject;
+}
+
+/** The table for objects of one kind. It always has the columns for `-o wide`, at priority 1. */
+export function tableOf(objects: readonly KubeObject[], request: TableRequest): Table {
+  const { wallUs, includeObject = "Metadata", noHeaders = false, list = {} } = request;
+  const isScale = objects[0]?.kind === "Scale" && objects[0].apiVersion === "autoscaling/v1";
+  const { columns, cells } = isScale ? SCALE : printerOf(request);
+  const age = agesAt(wallUs);
+  return {
+    kind: "Table",
+    apiVersion: "meta.k8s.io/v1",
+    metadata: list,
+    columnDefinitions: noHeaders ? null : columns,
+    rows: objects.map((object) => {
+      const conditions = request.kind === "Pod" ? podConditions(object as never) : undefined;
+      return {
+        cells: isBookmark(object)
+          ? columns.map(({ type }) => (type === "string" ? "" : 0))
+          : cells(inStoredVersion(request, object) as never, age),
+        ...(conditions === undefined ? {} : { conditions }),
+        object: objectIn(object, includeObject),
+      };
+    }),
+  };
+}
+
+function printerOf({ apiVersion, kind, definition }: TableRequest): {
+  readonly columns: readonly TableColumn[];
+  readonly cells: Cells;
+} {
+  const { group, version } = parseApiVersion(apiVersion);
+  // Groups of Kubernetes have no dot, or end in `.k8s.io`.
+  if (definition === undefined && (!group.includes(".") || group.endsWith(".k8s.io"))) {
+    const cells = CELLS[kind];
+    return cells === undefined ? { columns: DEFAULT_COLUMNS, cells: plainCells } : { columns: COLUMNS[kind]!, cells };
+  }
+  return customTable(definition, version);
+}
+
+/** The cells of a built-in kind are computed from the version in which it is stored. */
+function inStoredVersion({ apiVersion, kind, definition }: TableRequest, object: KubeObject): KubeObject {
+  return definition === undefined ? toStoredVersion(resourceOfKind(apiVersion, kind), object) : object;
+}
+
+/** A bookmark of a watch has the kind of its objects, but nothing else of them. */
+function isBookmark({ metadata }: KubeObject): boolean {
+  return metadata.name === undefined;
+}
+
+function plainCells({ metadata }: KubeObject): readonly Cell[] {
+  return [metadata.name, metadata.creationTimestamp ?? null];
+}
+
+function objectIn(object: KubeObject, include: "None" | "Metadata" | "Object"): object | null {
+  if (include === "None") return null;
+  if (include === "Object") return object;
+  return { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: object.metadata };
+}

@@ -1,0 +1,150 @@
+import { findCondition } from "../../../../../models/machinery/conditions.ts";
+import type {
+  Event,
+  Lease,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  ResourceQuota,
+  StorageClass,
+} from "../../../../../models/machinery/kinds/index.ts";
+import { annotationOf, isDeleting } from "../../../../../models/machinery/meta.ts";
+import {
+  BETA_DEFAULT_STORAGE_CLASS_ANNOTATION,
+  BETA_STORAGE_CLASS_ANNOTATION,
+  DEFAULT_STORAGE_CLASS_ANNOTATION,
+  LEGACY_ROLE_LABEL,
+  NODE_ROLE_PREFIX,
+} from "../../../../../models/machinery/well-known.ts";
+import type { Age, Cell } from "./table.ts";
+import { quantityText } from "./text.ts";
+
+export function nodeCells(node: Node, age: Age): readonly Cell[] {
+  const { metadata, spec, status = {} } = node;
+  const ready = findCondition(status.conditions, "Ready");
+  const state = ready === null ? "Unknown" : ready.status === "True" ? "Ready" : "NotReady";
+  const info = status.nodeInfo ?? {};
+  const { kernelVersion, architecture } = info;
+  const address = (type: string) => status.addresses?.find((one) => one.type === type)?.address ?? "<none>";
+  return [
+    metadata.name,
+    spec?.unschedulable === true ? `${state},SchedulingDisabled` : state,
+    rolesOf(node).join(",") || "<none>",
+    age(metadata.creationTimestamp),
+    info.kubeletVersion ?? "",
+    address("InternalIP"),
+    address("ExternalIP"),
+    info.osImage || "<unknown>",
+    `${kernelVersion || "<unknown>"}${architecture ? ` (${architecture})` : ""}`,
+    info.containerRuntimeVersion || "<unknown>",
+  ];
+}
+
+export function rolesOf({ metadata: { labels = {} } }: Node): readonly string[] {
+  const roles = Object.entries(labels).flatMap(([key, value]) => {
+    if (key.startsWith(NODE_ROLE_PREFIX)) return [key.slice(NODE_ROLE_PREFIX.length)];
+    return key === LEGACY_ROLE_LABEL ? [value] : [];
+  });
+  return [...new Set(roles)].filter(Boolean).toSorted();
+}
+
+export function volumeCells(volume: PersistentVolume, age: Age): readonly Cell[] {
+  const { metadata, spec, status } = volume;
+  const { volumeAttributesClassName } = spec as { readonly volumeAttributesClassName?: string };
+  return [
+    metadata.name,
+    quantityText(spec.capacity?.storage),
+    modesText(spec.accessModes),
+    spec.persistentVolumeReclaimPolicy ?? "",
+    isDeleting(volume) ? "Terminating" : (status?.phase ?? ""),
+    spec.claimRef === undefined ? "" : `${spec.claimRef.namespace ?? ""}/${spec.claimRef.name ?? ""}`,
+    annotationOf(volume, BETA_STORAGE_CLASS_ANNOTATION) ?? spec.storageClassName ?? "",
+    volumeAttributesClassName ?? "<unset>",
+    status?.reason ?? "",
+    age(metadata.creationTimestamp),
+    spec.volumeMode ?? "<unset>",
+  ];
+}
+
+export function claimCells(claim: PersistentVolumeClaim, age: Age): readonly Cell[] {
+  const { metadata, spec, status } = claim;
+  const { volumeAttributesClassName } = spec as { readonly volumeAttributesClassName?: string };
+  const isBound = (spec.volumeName ?? "") !== "";
+  return [
+    metadata.name,
+    isDeleting(claim) ? "Terminating" : (status?.phase ?? ""),
+    spec.volumeName ?? "",
+    isBound ? quantityText(status?.capacity?.storage) : "",
+    isBound ? modesText(status?.accessModes) : "",
+    annotationOf(claim, BETA_STORAGE_CLASS_ANNOTATION) ?? spec.storageClassName ?? "",
+    volumeAttributesClassName ?? "<unset>",
+    age(metadata.creationTimestamp),
+    spec.volumeMode ?? "<unset>",
+  ];
+}
+
+const MODES = { ReadWriteOnce: "RWO", ReadOnlyMany: "ROX", ReadWriteMany: "RWX", ReadWriteOncePod: "RWOP" };
+
+export function modesText(modes: readonly string[] = []): string {
+  return Object.entries(MODES)
+    .flatMap(([mode, short]) => (modes.includes(mode) ? [short] : []))
+    .join(",");
+}
+
+export function storageClassCells(storageClass: StorageClass, age: Age): readonly Cell[] {
+  const { metadata, provisioner, reclaimPolicy, volumeBindingMode, allowVolumeExpansion } = storageClass;
+  const isDefault = IS_DEFAULT.some((name) => annotationOf(storageClass, name) === "true");
+  return [
+    `${metadata.name}${isDefault ? " (default)" : ""}`,
+    provisioner,
+    reclaimPolicy ?? "Delete",
+    volumeBindingMode ?? "Immediate",
+    allowVolumeExpansion ?? false,
+    age(metadata.creationTimestamp),
+  ];
+}
+
+const IS_DEFAULT = [DEFAULT_STORAGE_CLASS_ANNOTATION, BETA_DEFAULT_STORAGE_CLASS_ANNOTATION];
+
+export function quotaCells({ metadata, status }: ResourceQuota, age: Age): readonly Cell[] {
+  const { hard = {}, used = {} } = status ?? {};
+  const names = Object.keys(hard).toSorted();
+  const textOf = (isLimit: boolean) =>
+    names
+      .filter((name) => name.startsWith("limits.") === isLimit)
+      .map((name) => `${name}: ${quantityText(used[name])}/${quantityText(hard[name])}`)
+      .join(", ");
+  return [metadata.name, textOf(false), textOf(true), age(metadata.creationTimestamp)];
+}
+
+export function leaseCells({ metadata, spec }: Lease, age: Age): readonly Cell[] {
+  return [metadata.name, spec?.holderIdentity ?? "", age(metadata.creationTimestamp)];
+}
+
+/** The fields of events that controllers of other makers write. */
+interface NewEvent extends Event {
+  readonly eventTime?: string | null;
+  readonly series?: { readonly count: number; readonly lastObservedTime?: string };
+  readonly reportingComponent?: string;
+  readonly reportingInstance?: string;
+}
+
+export function eventCells(event: NewEvent, age: Age): readonly Cell[] {
+  const { involvedObject, series, source } = event;
+  const kind = (involvedObject.kind ?? "").toLowerCase();
+  const first = age(event.firstTimestamp ?? event.eventTime ?? undefined);
+  const last = event.lastTimestamp === undefined ? first : age(event.lastTimestamp);
+  const parts = [source?.component || event.reportingComponent, source?.host || event.reportingInstance];
+  return [
+    series === undefined ? last : age(series.lastObservedTime),
+    event.type ?? "",
+    event.reason ?? "",
+    involvedObject.name ? `${kind}/${involvedObject.name}` : kind,
+    involvedObject.fieldPath ?? "",
+    parts[1] ? parts.map((part) => part ?? "").join(", ") : (parts[0] ?? ""),
+    (event.message ?? "").trim(),
+    first,
+    series?.count ?? (event.count || 1),
+    event.metadata.name,
+  ];
+}

@@ -1,0 +1,57 @@
+import { pruned } from "../../../../models/apiserver/kinds/custom/complete.ts";
+import type { Schema } from "../../../../models/apiserver/kinds/custom/schema.ts";
+import type { Json } from "../../../../models/machinery/kinds/index.ts";
+import { type FieldType, structOfKind } from "../../../../models/machinery/types/index.ts";
+import type { KindName } from "./discovery/resources.ts";
+
+type JsonObject = { readonly [key: string]: Json };
+
+export interface PrunedObject {
+  /** The object without the fields that its kind does not have. */
+  readonly value: Json;
+  /** The paths of those fields. */
+  readonly unknown: readonly string[];
+}
+
+/**
+ * Removes the fields that a kind does not have, as the API server does with a request. The value may be a patch.
+ *
+ * @param schema the schema of a custom resource
+ */
+export function pruneUnknownFields(
+  { group, version, kind }: KindName,
+  schema: Schema | undefined,
+  value: Json,
+): PrunedObject {
+  const unknown: string[] = [];
+  if (schema !== undefined) return { value: pruned(schema, value, true, unknown), unknown };
+  const struct = structOfKind(group === "" ? version : `${group}/${version}`, kind);
+  if (struct === undefined) return { value, unknown };
+  return { value: knownIn({ kind: "struct", of: struct }, value, "", unknown), unknown };
+}
+
+function knownIn(type: FieldType, value: Json, path: string, unknown: string[]): Json {
+  if (type.kind === "list" && Array.isArray(value))
+    return shared(
+      value,
+      value.map((item, i) => knownIn(type.of, item, `${path}[${i}]`, unknown)),
+    );
+  if (type.kind === "basic" || typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  const result: Record<string, Json> = {};
+  for (const [name, inner] of Object.entries(value as JsonObject)) {
+    const at = path === "" ? name : `${path}.${name}`;
+    const field = type.kind === "map" ? type.of : type.kind === "struct" ? type.of.fields.get(name)?.type : undefined;
+    // Directives of a strategic merge patch.
+    if (name.startsWith("$") && field === undefined) result[name] = inner;
+    else if (field === undefined) unknown.push(at);
+    else result[name] = knownIn(field, inner, at, unknown);
+  }
+  return shared(value as JsonObject, result);
+}
+
+/** The value as it was, if it has not changed. */
+function shared<T extends object>(before: T, after: T): T {
+  const names = Object.keys(before) as (keyof T)[];
+  const isSame = names.length === Object.keys(after).length && names.every((name) => before[name] === after[name]);
+  return isSame ? before : after;
+}

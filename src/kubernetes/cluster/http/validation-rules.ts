@@ -1,0 +1,10 @@
+import { API_RULES, type ApiRules } from "../../../../models/apiserver/index.ts";
+import { withSchemaLibraries } from "../../../../models/apiserver/kinds/custom/strategy.ts";
+import { checkRules, validateByRules } from "../cel/index.ts";
+import { compileRe2 } from "../re2.ts";
+
+/** The strategies of all kinds. Those of custom resources and definitions know Go's patterns, and rules in CEL. */
+export const strategyWithRules: ApiRules["strategyFor"] = withSchemaLibraries(API_RULES.strategyFor, {
+  compilePattern: compileRe2,
+  rules: { validate: validateByRules, check: checkRules },
+});

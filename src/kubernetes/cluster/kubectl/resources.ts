@@ -1,0 +1,120 @@
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { ResourceInfo } from "../../../../models/machinery/resources.ts";
+import { matchesLabels, parseLabelSelector } from "../../../../models/machinery/selectors.ts";
+import { nearestName } from "../../../engine/narration/nearest.ts";
+import { BUILT_IN_RESOURCES, customResources, type ServedResource } from "../http/discovery/resources.ts";
+import { type Flags, KUBECTL_FLAGS } from "./flags.ts";
+import { CommandError, type KubectlContext, type ObjectName, type ParsedCommand } from "./types.ts";
+
+export const CRD_RESOURCE = "customresourcedefinitions.apiextensions.k8s.io";
+
+/** All resources that a cluster can list, in the order of its API. */
+export function resourcesOf(view: Pick<KubectlContext, "objects">): readonly ServedResource[] {
+  const all = [...BUILT_IN_RESOURCES, ...customResources(view.objects(CRD_RESOURCE))];
+  const names = new Set<string>();
+  return all.filter(({ name, verbs }) => verbs.includes("list") && names.size < names.add(name).size);
+}
+
+/** The resource that a word names: its plural, singular or short name, with or without its group. */
+export function resolveResource(view: Pick<KubectlContext, "objects">, word: string): ServedResource {
+  const all = resourcesOf(view);
+  const [name = "", ...group] = word.toLowerCase().split(".");
+  const found = all.find(
+    (one) =>
+      [one.plural, one.singular, ...one.shortNames].includes(name) &&
+      (group.length === 0 || `${one.version}.${one.group}`.endsWith(group.join("."))),
+  );
+  if (found !== undefined) return found;
+  const meant = nearestName(
+    name,
+    all.flatMap(({ plural, shortNames }) => [plural, ...shortNames]),
+  );
+  const hint = meant === null ? "" : `\nDid you mean ${meant}?`;
+  throw new CommandError(`error: the server doesn't have a resource type "${word}"${hint}`);
+}
+
+/** Objects that a command names: some of a resource, or all. */
+export interface ResourceSelection {
+  readonly resource: ServedResource;
+  readonly names: readonly string[] | null;
+}
+
+/** Reads `pods`, `pods,svc`, `pod web db`, `pod/web svc/db`, `all`. */
+export function parseResourceArgs(view: KubectlContext, words: readonly string[]): readonly ResourceSelection[] {
+  const [first = "", ...names] = words;
+  if (first.includes("/"))
+    return words.map((word) => {
+      const [type = "", name = ""] = word.split("/");
+      if (type === "" || name === "" || word.split("/").length > 2)
+        throw new CommandError(
+          `error: arguments in resource/name form must have a single resource and name, not ${word}`,
+        );
+      return { resource: resolveResource(view, type), names: [name] };
+    });
+  const inAll = () => resourcesOf(view).filter(({ categories }) => categories.includes("all"));
+  const resources = first.split(",").flatMap((type) => (type === "all" ? inAll() : [resolveResource(view, type)]));
+  if (names.some((name) => name.includes("/")))
+    throw new CommandError(
+      "error: there is no need to specify a resource type as a separate argument when passing arguments in resource/name form",
+    );
+  return resources.map((resource) => ({ resource, names: names.length === 0 ? null : names }));
+}
+
+/** The namespace of a command; empty for objects without one. */
+export function namespaceFor({ namespaced }: ResourceInfo, flags: Flags): string {
+  return namespaced ? (flags.text(KUBECTL_FLAGS.namespace) ?? "default") : "";
+}
+
+/** `deployment.apps`, as messages name a kind. */
+export function kindName({ kind, group }: Pick<ResourceInfo, "kind" | "group">): string {
+  return `${kind.toLowerCase()}${group === "" ? "" : `.${group}`}`;
+}
+
+/** `deployments.apps "web" not found`, as the API says it. */
+export function notFound({ plural, group }: ServedResource, name: string): string {
+  return `Error from server (NotFound): ${plural}${group === "" ? "" : `.${group}`} "${name}" not found`;
+}
+
+/** The objects that a command means, and messages about those that do not exist. */
+export function selectObjects(
+  { view, flags }: ParsedCommand,
+  { resource, names }: ResourceSelection,
+): { readonly objects: readonly KubeObject[]; readonly missing: readonly string[] } {
+  const everywhere = !resource.namespaced || flags.isOn(KUBECTL_FLAGS.allNamespaces);
+  const namespace = namespaceFor(resource, flags);
+  const there = view.objects(resource.name).filter(({ metadata }) => everywhere || metadata.namespace === namespace);
+  if (names !== null) {
+    if (resource.namespaced && everywhere)
+      throw new CommandError("error: a resource cannot be retrieved by name across all namespaces");
+    const found = names.map((name) => there.find(({ metadata }) => metadata.name === name) ?? name);
+    return {
+      objects: found.filter((one) => typeof one !== "string"),
+      missing: found.flatMap((one) => (typeof one === "string" ? [notFound(resource, one)] : [])),
+    };
+  }
+  const text = flags.text(KUBECTL_FLAGS.selector);
+  if (text === null) return { objects: there, missing: [] };
+  const selector = parseLabelSelector(text);
+  if (selector === null) throw new CommandError(`error: unable to parse requirement: ${text}`);
+  return { objects: there.filter(({ metadata }) => matchesLabels(selector, metadata.labels)), missing: [] };
+}
+
+/** One object that must exist. */
+export function selectObject<O extends KubeObject>(
+  given: ParsedCommand,
+  words: readonly string[],
+): { resource: ServedResource; object: O } {
+  const [picked] = parseResourceArgs(given.view, words);
+  if (picked === undefined || picked.names === null) throw new CommandError("error: resource name must be specified");
+  const { objects, missing } = selectObjects(given, picked);
+  if (missing.length > 0) throw new CommandError(missing.join("\n"));
+  return { resource: picked.resource, object: objects[0] as O };
+}
+
+export function nameOf(resource: ResourceInfo, { metadata }: KubeObject): ObjectName {
+  return {
+    resource: resource.name,
+    namespace: resource.namespaced ? (metadata.namespace ?? "default") : "",
+    name: metadata.name,
+  };
+}

@@ -1,0 +1,178 @@
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { readManifests } from "./read.ts";
+import { CHART_FILE, isChart, isLibraryChart } from "./rendering/charts.ts";
+import { type ChartOptions, renderChart } from "./rendering/helm.ts";
+import {
+  inputsOf,
+  KUSTOMIZATION_FILES,
+  type KustomizeOptions,
+  kustomizationIn,
+  renderKustomization,
+} from "./rendering/kustomize.ts";
+import { displayPath } from "../../../os/files.ts";
+import type { ManifestFile } from "./types.ts";
+
+export { displayPath };
+
+export type RenderOptions = ChartOptions & KustomizeOptions;
+
+/** The user's own files: manifests, and how messages name them. */
+
+const MANIFEST = /\.(ya?ml|json)$/;
+const OTHERS = /(?:^|[\\/])(?:\.[^\\/]+|node_modules)[\\/]/;
+const OVERLAYS_SHOWN = 5;
+
+/** The error of the file system, in words. */
+export function describeFsError(error: unknown): string {
+  const { code, message } = error as NodeJS.ErrnoException;
+  const known: Record<string, string> = {
+    ENOENT: "there is no such file",
+    EISDIR: "it is a directory",
+    ENOTDIR: "part of its path is a file, not a directory",
+    EEXIST: "there is already a file with the name of the directory",
+    EACCES: "permission denied",
+    EROFS: "the file system is read-only",
+    ENOSPC: "the disk is full",
+  };
+  return known[code ?? ""] ?? message;
+}
+
+/**
+ * The file at a path, or all manifests below a directory by name, without hidden folders and installed packages.
+ *
+ * @throws Error for the folder of a chart, whose files are templates
+ */
+export function readManifestTree(path: string): readonly string[] {
+  if (!isDirectory(path)) return [path];
+  const files = filesIn(path);
+  const [chart] = chartsAmong(files).map(displayPath);
+  if (chart !== undefined)
+    throw new Error(`${chart}: is a Helm chart: expected manifests, as "helm template ${chart}" writes them`);
+  return files.filter((file) => MANIFEST.test(file));
+}
+
+/**
+ * The content of a file with manifests; `-` is standard input.
+ *
+ * @throws Error when it cannot be read, or has more than `bytesMax`
+ */
+export function readManifestFile(path: string, bytesMax: number): ManifestFile {
+  const isInput = path === "-";
+  const shown = isInput ? "standard input" : displayPath(resolve(path));
+  const read = <T>(what: () => T): T => {
+    try {
+      return what();
+    } catch (error) {
+      throw new Error(`${shown}: cannot be read: ${describeFsError(error)}`);
+    }
+  };
+  const { size } = isInput ? { size: 0 } : read(() => statSync(path));
+  if (size > bytesMax) throw new Error(`${shown}: the file has more than ${bytesMax / 2e6} MB`);
+  return { path: shown, text: decodeFileText(read(() => readFileSync(isInput ? 0 : path))) };
+}
+
+/**
+ * All manifests at some paths: files, `-`, directories with manifests, charts and kustomizations.
+ *
+ * @throws Error when one cannot be read or rendered
+ */
+export function readManifestPaths(
+  names: readonly (string | URL)[],
+  bytesMax: number,
+  options: RenderOptions = {},
+): readonly ManifestFile[] {
+  return names.flatMap((name) => {
+    const path = typeof name === "string" ? name : fileURLToPath(name);
+    const files = readManifestPath(path, bytesMax, options);
+    if (files.length === 0)
+      throw new Error(`${displayPath(path)}: expected a directory with .yaml, .yml or .json files in it`);
+    return files;
+  });
+}
+
+/** As {@link readManifestPaths}, for one path, which may be a directory without manifests. */
+export function readManifestPath(path: string, bytesMax: number, options: RenderOptions = {}): readonly ManifestFile[] {
+  if (isChart(path)) return [renderChart(path, options)];
+  if (!isDirectory(path)) return [readManifestFile(path, bytesMax)];
+  const kustomization = kustomizationIn(path);
+  const built = kustomization === null ? null : renderKustomization(kustomization, options);
+  if (built !== null) return [built];
+  const all = filesIn(path);
+  const charts = chartsAmong(all);
+  const others = outsideCharts(all);
+  const files = others.filter((file) => MANIFEST.test(file)).map((file) => readManifestFile(file, bytesMax));
+  const kustomizations = others.filter((file) => KUSTOMIZATION_FILES.includes(basename(file)));
+  if (needsKustomize(kustomizations, files)) throw new Error(whyNotBuilt(path, kustomizations));
+  return [...files, ...charts.filter((chart) => !isLibraryChart(chart)).map((chart) => renderChart(chart, options))];
+}
+
+/** The file at a path, or the manifests below a directory that belong to no chart. */
+export function listManifestFiles(path: string): readonly string[] {
+  return isDirectory(path) ? outsideCharts(filesIn(path)).filter((file) => MANIFEST.test(file)) : [path];
+}
+
+/** Whether a path is a chart, or a directory with one. */
+export function hasChart(path: string): boolean {
+  return (
+    isChart(path) || (isDirectory(path) && kustomizationIn(path) === null && chartsAmong(filesIn(path)).length > 0)
+  );
+}
+
+function isDirectory(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
+function isBelow(folder: string, path: string): boolean {
+  return resolve(path).startsWith(resolve(folder) + sep);
+}
+
+/** Everything below a directory by name, without hidden folders and installed packages. */
+function filesIn(folder: string): readonly string[] {
+  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => !OTHERS.test(name))
+    .sort()
+    .map((name) => join(folder, name));
+}
+
+/** The folders of charts, without their subcharts. */
+function chartsAmong(files: readonly string[]): readonly string[] {
+  const charts = files.filter((file) => basename(file) === CHART_FILE).map(dirname);
+  return charts.filter((chart) => !charts.some((other) => isBelow(other, chart)));
+}
+
+function outsideCharts(files: readonly string[]): readonly string[] {
+  const charts = chartsAmong(files);
+  return files.filter((file) => !charts.some((chart) => isBelow(chart, file)));
+}
+
+/** Whether the files mean nothing without their kustomizations: there is no object, or one that is only a patch. */
+function needsKustomize(kustomizations: readonly string[], files: readonly ManifestFile[]): boolean {
+  if (kustomizations.length === 0) return false;
+  const { objects, flaws } = readManifests(files);
+  const patches = kustomizations.flatMap((file) => inputsOf(file)).filter(({ role }) => role === "patch");
+  const isPatch = (path: string) => patches.some(({ file }) => file === resolve(path));
+  return objects.length + flaws.length === 0 || flaws.some(({ file }) => isPatch(file));
+}
+
+function whyNotBuilt(folder: string, kustomizations: readonly string[]): string {
+  const shown = displayPath(folder);
+  if (kustomizationIn(folder) !== null)
+    return `${shown}: is a kustomization, and neither kubectl nor kustomize is on the PATH: install one`;
+  const bases = new Set(kustomizations.flatMap((file) => inputsOf(file).slice(1)).map(({ file }) => file));
+  const overlays = kustomizations
+    .filter((file) => !bases.has(resolve(file)) && kustomizationIn(dirname(file)) !== null)
+    .map((file) => displayPath(dirname(file)));
+  return overlays.length === 0
+    ? `${shown}: has only components of kustomize: name a kustomization that uses them`
+    : `${shown}: has kustomizations: name one of them, such as ${overlays.slice(0, OVERLAYS_SHOWN).join(", ")}`;
+}
+
+/** Windows PowerShell writes UTF-16, with a mark in front. */
+export function decodeFileText(bytes: Buffer): string {
+  const [first, second] = bytes;
+  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
+  if (first === 0xfe && second === 0xff) return new TextDecoder("utf-16be").decode(bytes);
+  return new TextDecoder().decode(bytes);
+}

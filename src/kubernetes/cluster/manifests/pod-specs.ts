@@ -1,0 +1,52 @@
+import type { KubeObject, PodSpec, PodTemplateSpec } from "../../../../models/machinery/kinds/index.ts";
+
+type Path = readonly string[];
+type Fields = Readonly<Record<string, unknown>>;
+
+const TEMPLATE: Path = ["spec", "template", "spec"];
+
+/** The path of the pod spec in each kind. */
+export const POD_SPEC_PATHS: Readonly<Record<string, Path>> = {
+  Pod: ["spec"],
+  ReplicaSet: TEMPLATE,
+  Deployment: TEMPLATE,
+  StatefulSet: TEMPLATE,
+  DaemonSet: TEMPLATE,
+  Job: TEMPLATE,
+  CronJob: ["spec", "jobTemplate", "spec", "template", "spec"],
+};
+
+/** The spec of the pods that an object is, or that it asks for; null if it has none. */
+export function podSpecOf(object: KubeObject): PodSpec | null {
+  let at: unknown = POD_SPEC_PATHS[object.kind] === undefined ? null : object;
+  for (const name of POD_SPEC_PATHS[object.kind] ?? [])
+    at = (at as Readonly<Record<string, unknown>> | undefined)?.[name];
+  return (at as PodSpec | null | undefined) ?? null;
+}
+
+/** How many pods an object asks for; of a DaemonSet, one. */
+export function desiredPodCount(object: KubeObject): number {
+  const { replicas, parallelism } =
+    (object as unknown as { readonly spec?: Readonly<Record<string, number>> }).spec ?? {};
+  return replicas ?? parallelism ?? 1;
+}
+
+/** The path of the pod spec as a field: `spec.template.spec`. */
+export function podSpecFieldOf({ kind }: KubeObject): string {
+  return POD_SPEC_PATHS[kind]?.join(".") ?? "";
+}
+
+/** The labels and annotations of the pods that an object is, or asks for. */
+export function podMetadataOf(object: KubeObject): NonNullable<PodTemplateSpec["metadata"]> {
+  const template = (POD_SPEC_PATHS[object.kind] ?? [])
+    .slice(0, -1)
+    .reduce((at: unknown, name) => (at as Fields | undefined)?.[name], object);
+  return (template as PodTemplateSpec | undefined)?.metadata ?? {};
+}
+
+/** The object with another pod spec. */
+export function withPodSpec(object: KubeObject, spec: PodSpec): KubeObject {
+  const replaced = (at: unknown, [name, ...rest]: Path): unknown =>
+    name === undefined ? spec : { ...(at as Fields), [name]: replaced((at as Fields)[name], rest) };
+  return replaced(object, POD_SPEC_PATHS[object.kind]!) as KubeObject;
+}

@@ -1,0 +1,134 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { STORED_RESOURCES } from "../../../../../models/machinery/resources.ts";
+import type { FieldPath } from "../documents.ts";
+import { KUBERNETES_VERSION } from "../kinds.ts";
+import type { ManifestFile, SourceLine, SourceOf } from "../types.ts";
+import { CHART_FILE, copyWithDependencies, folderOfSubchart, MISSING_DEPENDENCY, nameOfChart } from "./charts.ts";
+import { displayPath } from "../../../../os/files.ts";
+import { lineInTemplate } from "./template-lines.ts";
+import { runTool, type ToolResult } from "./tool.ts";
+
+/** How charts are rendered. The names are those of Helm's options. */
+export interface ChartOptions {
+  /** Files with values. Later ones win. */
+  readonly values?: readonly string[] | undefined;
+  /** `key=value` */
+  readonly set?: readonly string[] | undefined;
+  /** Left out: the name of the chart. */
+  readonly release?: string | undefined;
+  readonly namespace?: string | undefined;
+}
+
+const RELEASE_LENGTH_MAX = 53;
+
+/**
+ * What `helm install` would create, from the user's `helm template`.
+ *
+ * @throws Error if helm is missing or fails
+ */
+export function renderChart(path: string, options: ChartOptions): ManifestFile {
+  const shown = displayPath(path);
+  const first = runHelm(path, options);
+  const lacksDependencies =
+    first.kind === "failed" && first.message.includes(MISSING_DEPENDENCY) && !path.endsWith(".tgz");
+  const result = lacksDependencies ? runHelmOnCopy(path, options, first) : first;
+  if (result.kind === "missing")
+    throw new Error(
+      `${shown}: is a Helm chart, and helm is not on the PATH: install it (https://helm.sh/docs/intro/install)`,
+    );
+  if (result.kind === "failed") throw new Error(`${shown}: helm template fails: ${result.message}`);
+  let upgrade: ToolResult | undefined;
+  const redraw = (template: string) => {
+    if (!drawsAtEachUpgrade(template)) return null;
+    const again = { ...options, isUpgrade: true };
+    upgrade ??= lacksDependencies ? runHelmOnCopy(path, again, first) : runHelm(path, again);
+    return upgrade.kind === "rendered" ? upgrade.text : null;
+  };
+  return { path: shown, text: result.text, sourceOf: templateFinder(path, result.text), redraw };
+}
+
+/** Without a cluster, `lookup` finds nothing. So two renderings also differ for a chart that keeps its values. */
+function drawsAtEachUpgrade(template: string): boolean {
+  const [folder] = /^(.*[\\/])?templates(?=[\\/])/.exec(template) ?? [];
+  if (folder === undefined || !existsSync(template)) return false;
+  const helpers = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".tpl"));
+  const text = [template, ...helpers.map((name) => join(folder, name))]
+    .map((file) => readFileSync(file, "utf8"))
+    .join();
+  // Bitnami's library looks values up.
+  return /\brand(Alpha|Ascii|Numeric|Bytes)|\buuidv4/.test(text) && !/\blookup\s|"common\.secrets\./.test(text);
+}
+
+function runHelm(path: string, options: ChartOptions & { readonly isUpgrade?: boolean }): ToolResult {
+  return runTool("helm", [
+    ...["template", "--include-crds", "--skip-tests", `--kube-version=${KUBERNETES_VERSION}`],
+    // Without a cluster, Helm knows no kinds, and charts that ask for one fall back to versions that are gone.
+    `--api-versions=${STORED_RESOURCES.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`).join()}`,
+    `--namespace=${options.namespace ?? "default"}`,
+    ...(options.isUpgrade ? ["--is-upgrade"] : []),
+    ...(options.values ?? []).map((file) => `--values=${file}`),
+    ...(options.set ?? []).map((value) => `--set=${value}`),
+    ...["--", options.release ?? releaseNameOf(path), resolve(path)],
+  ]);
+}
+
+/**
+ * `helm dependency build` would write into the user's folder, and download charts that the values may turn off.
+ *
+ * @param failure the result if a dependency is needed after all
+ */
+function runHelmOnCopy(path: string, options: ChartOptions, failure: ToolResult): ToolResult {
+  const folder = mkdtempSync(join(tmpdir(), "seatrial-chart-"));
+  try {
+    copyWithDependencies(path, join(folder, "chart"));
+    const result = runHelm(join(folder, "chart"), options);
+    // A library that is missing shows as a template that is not defined, or as values that are not there.
+    const isOfValues =
+      result.kind === "failed" &&
+      result.message.startsWith("execution error") &&
+      !result.message.includes(MISSING_DEPENDENCY);
+    return result.kind === "rendered" || isOfValues ? result : failure;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Most charts name their objects after the chart alone if the release has its name. */
+function releaseNameOf(path: string): string {
+  const name = nameOfChart(path)
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-");
+  return name.slice(0, RELEASE_LENGTH_MAX).replace(/^-|-$/g, "") || "release";
+}
+
+/** Helm writes `# Source: shop/templates/web.yaml` before each document. */
+function templateFinder(chart: string, rendered: string): SourceOf {
+  const sources = rendered.split("\n").flatMap((text, index) => {
+    const [, name] = /^# Source: [^/]+\/(.+?)\s*$/.exec(text) ?? [];
+    return name === undefined ? [] : [{ line: index + 1, name }];
+  });
+  return (object, path, line) =>
+    sourceIn(chart, sources.findLast((source) => source.line <= line)?.name ?? CHART_FILE, object, path);
+}
+
+/** @param name `templates/web.yaml`, or `charts/db/templates/db.yaml` */
+function sourceIn(chart: string, name: string, object: unknown, path: FieldPath): SourceLine {
+  if (chart.endsWith(".tgz")) return { file: displayPath(chart), line: 1 };
+  const [, subchart, rest] = /^charts\/([^/]+)\/(.+)$/.exec(name) ?? [];
+  if (subchart === undefined || rest === undefined) {
+    const file = join(chart, name);
+    return {
+      file: displayPath(file),
+      line: existsSync(file) ? lineInTemplate(readFileSync(file, "utf8"), object, path) : 1,
+    };
+  }
+  const folder = folderOfSubchart(chart, subchart);
+  if (folder !== null) return sourceIn(folder, rest, object, path);
+  // The template is in an archive.
+  const file = join(chart, CHART_FILE);
+  const lines = readFileSync(file, "utf8").split("\n");
+  const at = lines.findIndex((text) => /^[ -]+(?:name|alias): *["']?([\w.-]+)/.exec(text)?.[1] === subchart);
+  return { file: displayPath(file), line: Math.max(1, at + 1) };
+}

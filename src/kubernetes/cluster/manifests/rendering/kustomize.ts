@@ -1,0 +1,136 @@
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { isObject } from "../../../../../models/machinery/apply/values.ts";
+import { type FieldPath, type ManifestDocument, parseDocuments } from "../documents.ts";
+import type { ManifestFile, SourceOf } from "../types.ts";
+import { displayPath } from "../../../../os/files.ts";
+import { runTool } from "./tool.ts";
+
+export interface KustomizeOptions {
+  /** Whether a kustomization may read files outside its own folder, which kustomize refuses by default. */
+  readonly readsOutside?: boolean;
+}
+
+export const KUSTOMIZATION_FILES: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+
+/** The file that makes a folder a kustomization, or null. A component cannot be built by itself. */
+export function kustomizationIn(folder: string): string | null {
+  const file = fileOfKustomize(folder);
+  return file === null || fieldsOf(file)["kind"] === "Component" ? null : file;
+}
+
+function fileOfKustomize(folder: string): string | null {
+  return KUSTOMIZATION_FILES.map((name) => join(folder, name)).find((file) => existsSync(file)) ?? null;
+}
+
+function documentsIn(file: string): readonly ManifestDocument[] {
+  return parseDocuments(readFileSync(file, "utf8")).documents;
+}
+
+function fieldsOf(file: string): Readonly<Record<string, unknown>> {
+  const value = documentsIn(file)[0]?.value;
+  return isObject(value) ? value : {};
+}
+
+/**
+ * Builds a kustomization with the user's `kustomize`, or else with `kubectl`. Null: neither is installed.
+ *
+ * @throws Error if the build fails
+ */
+export function renderKustomization(file: string, options: KustomizeOptions): ManifestFile | null {
+  const folder = resolve(dirname(file));
+  const shown = displayPath(folder);
+  const flags = options.readsOutside === true ? ["--load-restrictor=LoadRestrictionsNone"] : [];
+  for (const [program, command] of [
+    ["kustomize", "build"],
+    ["kubectl", "kustomize"],
+  ] as const) {
+    const result = runTool(program, [command, ...flags, folder]);
+    if (result.kind === "rendered") return { path: shown, text: result.text, sourceOf: sourceFinder(file) };
+    if (result.kind === "failed") throw new Error(`${shown}: ${program} ${command} fails: ${result.message}`);
+  }
+  return null;
+}
+
+/** A local file that a kustomization reads, directly or through its bases. */
+export interface KustomizeInput {
+  readonly file: string;
+  readonly role: "resource" | "patch" | "kustomization";
+}
+
+/** The local files of a kustomization. What is applied later comes first, so the patches of an overlay lead. */
+export function inputsOf(file: string, seen = new Set<string>()): readonly KustomizeInput[] {
+  if (seen.has(realpathSync(file))) return [];
+  seen.add(realpathSync(file));
+  const fields = fieldsOf(file);
+  const pathsIn = (...names: readonly string[]) =>
+    names
+      .flatMap((name): unknown => fields[name])
+      .map((entry) => (isObject(entry) ? entry["path"] : entry))
+      .flatMap((path) => (typeof path === "string" ? resolve(dirname(file), path) : []))
+      .filter((path) => existsSync(path));
+  const patches = pathsIn("patchesStrategicMerge", "patches").filter((path) => statSync(path).isFile());
+  return [
+    { file: resolve(file), role: "kustomization" },
+    ...patches.toReversed().map((path): KustomizeInput => ({ file: path, role: "patch" })),
+    ...pathsIn("components", "resources", "bases").flatMap((path): readonly KustomizeInput[] => {
+      if (statSync(path).isFile()) return [{ file: path, role: "resource" }];
+      const base = fileOfKustomize(path);
+      return base === null ? [] : inputsOf(base, seen);
+    }),
+  ];
+}
+
+interface Source extends KustomizeInput {
+  readonly document: ManifestDocument;
+}
+
+/** Finds the patch that sets a field, or else the resource. Generated and remote objects lead to the kustomization. */
+function sourceFinder(kustomization: string): SourceOf {
+  let all: readonly Source[] | undefined;
+  return (object, path) => {
+    all ??= inputsOf(kustomization).flatMap((input) =>
+      documentsIn(input.file).map((document) => ({ ...input, document })),
+    );
+    const sources = sourcesOf(object, all);
+    const patch = sources.find(
+      ({ role, document }) =>
+        role === "patch" && path.length > 0 && pathIn(document.value, object, path).length === path.length,
+    );
+    const source = patch ?? sources.find(({ role }) => role === "resource");
+    if (source === undefined) return { file: displayPath(kustomization), line: 1 };
+    const { document, file } = source;
+    return { file: displayPath(file), line: document.placeOf(pathIn(document.value, object, path)).line };
+  };
+}
+
+function valueAt(value: unknown, ...path: FieldPath): unknown {
+  return path.reduce(
+    (at, step) => (at as Readonly<Record<string | number, unknown>> | null | undefined)?.[step],
+    value,
+  );
+}
+
+/** The documents about an object. Its name may have got a prefix and a suffix, so the longest name within it counts. */
+function sourcesOf(object: unknown, all: readonly Source[]): readonly Source[] {
+  const nameOf = (value: unknown) => String(valueAt(value, "metadata", "name"));
+  const similar = all.filter(
+    ({ document: { value } }) =>
+      valueAt(value, "kind") === valueAt(object, "kind") && nameOf(object).includes(nameOf(value)),
+  );
+  const longest = Math.max(...similar.map(({ document }) => nameOf(document.value).length));
+  const named = similar.filter(({ document }) => nameOf(document.value).length === longest);
+  const isElsewhere = ({ document }: Source) =>
+    ![undefined, valueAt(object, "metadata", "namespace")].includes(valueAt(document.value, "metadata", "namespace"));
+  return named.toSorted((a, b) => Number(isElsewhere(a)) - Number(isElsewhere(b)));
+}
+
+/** As much of a path in the rendered object as a source has. Items of lists are matched by name. */
+function pathIn(source: unknown, rendered: unknown, [step, ...rest]: FieldPath): FieldPath {
+  if (step === undefined) return [];
+  const name = typeof step === "number" ? valueAt(rendered, step, "name") : undefined;
+  const own =
+    name !== undefined && Array.isArray(source) ? source.findIndex((item) => valueAt(item, "name") === name) : step;
+  const value = valueAt(source, own);
+  return value === undefined ? [] : [own, ...pathIn(value, valueAt(rendered, step), rest)];
+}

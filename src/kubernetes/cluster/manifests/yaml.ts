@@ -1,0 +1,210 @@
+/** The one reader and writer of Kubernetes objects in YAML. It reads what kubectl reads, and nothing else. */
+import { type EventType, FAILSAFE_SCHEMA, type LoadOptions, loadAll, type State, Type } from "js-yaml";
+import { type ScalarTag, Schema, stringify } from "yaml";
+import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import { formatFloatKey, resolveScalar } from "./yaml-scalars.ts";
+
+/** How deep mappings and lists may be nested. The deepest manifests in use have fewer than 100 levels. */
+export const DEPTH_MAX = 500;
+export const TOO_DEEP_MESSAGE = `nested more than ${DEPTH_MAX} levels deep`;
+
+const TAG = "tag:yaml.org,2002:";
+
+function scalarType(name: string, resolve: (text: string) => boolean, construct = (text: string): unknown => text) {
+  // js-yaml has null for an empty scalar.
+  return new Type(TAG + name, {
+    kind: "scalar",
+    resolve: (text) => resolve(text ?? ""),
+    construct: (text) => construct(text ?? ""),
+  });
+}
+
+function plainType(name: string, ...alsoAccepted: readonly string[]): Type {
+  const tags: readonly unknown[] = [name, ...alsoAccepted];
+  return scalarType(
+    name,
+    (text) => tags.includes(resolveScalar(text)?.tag),
+    (text) => resolveScalar(text)!.value,
+  );
+}
+
+const decodeBase64 = (text: string) =>
+  new TextDecoder("utf-8", { ignoreBOM: true }).decode(Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0)));
+
+const SCHEMA = FAILSAFE_SCHEMA.extend({
+  implicit: [
+    ...["null", "bool", "int"].map((name) => plainType(name)),
+    plainType("float", "int"),
+    scalarType("merge", (text) => text === "<<"),
+  ],
+  explicit: [
+    scalarType("binary", (text) => base64Flaw(text) < 0, decodeBase64),
+    scalarType("timestamp", (text) => /^\d{4}-\d\d?-\d\d?/.test(text)),
+    // All other tags are ignored.
+    ...(["scalar", "sequence", "mapping"] as const).map(
+      (kind) => new Type("", { kind, multi: true, construct: (data) => data ?? "" }),
+    ),
+  ],
+});
+
+// The types of js-yaml do not have `maxDepth` yet.
+const OPTIONS: LoadOptions & { readonly maxDepth: number } = { schema: SCHEMA, maxDepth: DEPTH_MAX };
+
+export interface YamlProblem {
+  /** The offset in the text. */
+  readonly at: number;
+  readonly message: string;
+}
+
+/** A part of a document: where it begins, and its own parts. The parts of a mapping are its keys and values in turn. */
+export interface YamlNode {
+  readonly start: number;
+  readonly value: unknown;
+  readonly parts: readonly YamlNode[];
+}
+
+export interface ParsedYaml {
+  readonly values: readonly unknown[];
+  /** The syntax error, after which nothing more was read. */
+  readonly problem: YamlProblem | null;
+  /** Keys that a mapping has more than once. */
+  readonly repeated: readonly RepeatedKey[];
+}
+
+interface RepeatedKey extends YamlProblem {
+  readonly path: readonly (string | number)[];
+}
+
+/** Parses documents as kubectl does: the last value of a key counts, and quoted text may go on at any indentation. */
+export function parseYaml(text: string): ParsedYaml {
+  // Only the nodes show the order of merges and keys.
+  const keepsNodes = text.includes("<<");
+  const { values, problem } = load(text, { keepsNodes, allowsRepeats: false });
+  if (problem?.message !== "duplicated mapping key") return { values, problem, repeated: [] };
+  const { nodes, ...lenient } = load(text, { keepsNodes: true, allowsRepeats: true });
+  return { ...lenient, repeated: nodes.flatMap((node) => repeatedKeys(node, [])) };
+}
+
+/** The parts of the documents, to find out where something is. This takes longer than {@link parseYaml}. */
+export function parseYamlNodes(text: string): readonly YamlNode[] {
+  return load(text, { keepsNodes: true, allowsRepeats: true }).nodes;
+}
+
+/** Strings that one of these matches get quotes. The first covers kubectl's additions to YAML 1.1, such as `0o644`. */
+const NOT_STRINGS = [
+  { tag: "!", default: true, test: { test: resolveScalar } } as unknown as ScalarTag,
+  ...new Schema({ schema: "yaml-1.1" }).tags,
+];
+
+/** Writes a value so that kubectl, and any reader of YAML 1.1 or 1.2, reads the same value. */
+export function stringifyYaml(value: unknown, style: { sortMapEntries?: boolean; indentSeq?: boolean } = {}): string {
+  return stringify(value, { compat: NOT_STRINGS, lineWidth: 0, aliasDuplicateObjects: false, ...style });
+}
+
+/** A node, with its role in the mapping around it. */
+interface LoadedNode extends YamlNode {
+  readonly role: "key" | "merge" | "value";
+}
+
+function load(text: string, { keepsNodes, allowsRepeats }: { keepsNodes: boolean; allowsRepeats: boolean }) {
+  const values: unknown[] = [];
+  const open: { start: number; parts: LoadedNode[] }[] = [{ start: 0, parts: [] }];
+  const listener = (event: EventType, state: State) => {
+    if (event === "open") {
+      skipToBlockHeader(state);
+      if (keepsNodes) open.push({ start: state.position, parts: [] });
+      return;
+    }
+    if (typeof state.result !== "string") convertForJson(state);
+    if (!keepsNodes) return;
+    const { start, parts } = open.pop()!;
+    const [first] = parts;
+    const { result } = state;
+    // A node that might have been the key of a mapping is read as a part of itself.
+    const isItself = parts.length === 1 && (typeof result !== "object" || result === first!.value);
+    if (parts.some(({ role }) => role === "merge")) mergeInOrder(state, parts);
+    const role = !isKey(state) ? "value" : tagOf(state) === `${TAG}merge` ? "merge" : "key";
+    open
+      .at(-1)!
+      .parts.push({ start: beginning(text, start), value: result, parts: isItself ? first!.parts : parts, role });
+  };
+  let problem: YamlProblem | null = null;
+  try {
+    loadAll(text, (value) => values.push(value), { ...OPTIONS, listener, json: allowsRepeats });
+  } catch (error) {
+    const { reason, mark } = error as { readonly reason?: string; readonly mark?: { readonly position: number } };
+    if (reason === undefined) throw error;
+    problem = { at: mark?.position ?? 0, message: reason.includes("maxDepth") ? TOO_DEEP_MESSAGE : reason };
+  }
+  return { values, problem, nodes: open[0]!.parts as readonly YamlNode[] };
+}
+
+const BLOCK_HEADER = /(?:[ \t]*(?:#.*)?\r?\n)+( *)(?=[|>])/y;
+
+/** go-yaml takes a `|` or `>` right below its key, where `toYaml | indent` puts it. js-yaml wants it indented. */
+function skipToBlockHeader(state: State): void {
+  const { input, position, lineStart } = state;
+  if (input[position - 1] !== ":") return;
+  BLOCK_HEADER.lastIndex = position;
+  const indent = BLOCK_HEADER.exec(input)?.[1];
+  if (indent !== undefined && indent.length === /^ *(?:- +)*/.exec(input.slice(lineStart, position))![0].length)
+    state.position = BLOCK_HEADER.lastIndex;
+}
+
+const tagOf = (state: State) => (state as State & { readonly tag: string | null }).tag;
+
+/** Whether a colon follows the node that has just been read. */
+function isKey({ input, position }: State): boolean {
+  const colon = /\s*:(?![^\s,\]}"'[{])/y;
+  colon.lastIndex = position;
+  return colon.test(input);
+}
+
+function refuse({ position }: State, reason: string): never {
+  throw Object.assign(new SyntaxError(reason), { reason, mark: { position } });
+}
+
+/** An object ends up as JSON, whose keys are strings and whose numbers are finite (sigs.k8s.io/yaml, YAMLToJSON). */
+function convertForJson(state: State): void {
+  const { result } = state;
+  if (!isKey(state)) {
+    if (typeof result === "number" && !Number.isFinite(result))
+      refuse(state, `JSON has no number ${formatFloatKey(result)}: put it in quotes if it is a string`);
+  } else if (typeof result === "object") refuse(state, "a key must be a string, a number or a boolean");
+  else if (tagOf(state) === `${TAG}float`) state.result = formatFloatKey(result);
+}
+
+/** In go-yaml v2, a merge also replaces the keys that stand before it (decode.go, merge). In js-yaml it does not. */
+function mergeInOrder(state: State, parts: readonly LoadedNode[]): void {
+  if (Array.isArray(state.result)) return;
+  for (const [i, { role, value: key }] of parts.entries()) {
+    const value = parts[i + 1]?.value ?? null;
+    if (role === "key") state.result[String(key)] = value;
+    if (role !== "merge") continue;
+    const sources = [value].flat();
+    if (sources.some(Array.isArray)) refuse(state, "only mappings can be merged");
+    Object.assign(state.result, ...sources.reverse());
+  }
+}
+
+/** The first character of a value from `at` on, after spaces, line breaks and comments. */
+function beginning(text: string, at: number): number {
+  const space = /(?:\s|(?<=\s)#.*)*/y;
+  space.lastIndex = at;
+  return at + (space.exec(text)?.[0].length ?? 0);
+}
+
+/** Keys that a mapping has more than once, each at the value that counts. */
+function repeatedKeys({ value, parts }: YamlNode, path: RepeatedKey["path"]): readonly RepeatedKey[] {
+  if (Array.isArray(value)) return parts.flatMap((item, i) => repeatedKeys(item, [...path, i]));
+  const seen = new Set<string>();
+  return parts.flatMap((part, i) => {
+    const key = String(parts[i - (i % 2)]!.value);
+    if (i % 2 === 1) return repeatedKeys(part, [...path, key]);
+    const isRepeated = seen.has(key);
+    seen.add(key);
+    return isRepeated
+      ? [{ at: part.start, path: [...path, key], message: `"${key}" is given twice: the last one counts` }]
+      : [];
+  });
+}

@@ -1,0 +1,88 @@
+import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import { requestId } from "../../../engine/harness/run.ts";
+import { bytesOf, HIDDEN, Redactor, textOf } from "../../../engine/narration/redactor.ts";
+import { bytesOfValue, isPlaceholder, replaceInPatch, replaceSecretValues, type SecretReplacer } from "./secrets.ts";
+
+/** Any scenario, or a part of one. */
+interface Holder {
+  readonly workload?: readonly unknown[];
+}
+
+/** The values of Secrets in a scenario, without placeholders. Each character stands for one byte. */
+export function secretValuesIn(scenario: object): ReadonlySet<string> {
+  const values = new Set<string>();
+  replaced(scenario, (value, isBase64) => {
+    const bytes = bytesOfValue(value, isBase64);
+    if (bytes !== "" && value !== 0 && !isPlaceholder(bytes)) values.add(bytes);
+    return value;
+  });
+  return values;
+}
+
+/** Whether a scenario has a value of a Secret, and so must not be printed or passed on as it is. */
+export function holdsSecretValues(scenario: object): boolean {
+  return secretValuesIn(scenario).size > 0;
+}
+
+/** From this length on, a placeholder is as long as its value, because the server refuses oversized Secrets. */
+const LARGE = 10_000;
+
+/**
+ * A scenario with placeholders for the values of its Secrets. Equal values get equal placeholders and invalid ones stay
+ * invalid, so the run has the same hash, unless a program, a property or an admission policy reads the values.
+ */
+export function withoutSecretValues<T extends object>(scenario: T): T {
+  const numbers = new Map<string, number>();
+  const redactor = new Redactor();
+  const result = replaced(scenario, (value, isBase64) => {
+    const bytes = bytesOfValue(value, isBase64);
+    if (bytes === "" || value === 0 || isPlaceholder(bytes)) return value;
+    redactor.add(bytes);
+    if (typeof value === "number") return 0;
+    if (!numbers.has(bytes)) numbers.set(bytes, numbers.size + 1);
+    const placeholder = `${HIDDEN}hidden-${numbers.get(bytes)}`.padEnd(bytes.length < LARGE ? 0 : bytes.length, "*");
+    return isBase64 && base64Flaw(value) < 0 ? btoa(placeholder) : placeholder;
+  });
+  if (redactor.isEmpty) return scenario;
+  // Webhooks, Events and conditions may quote a value.
+  const unquoted = (key: string, value: unknown) =>
+    key === "message" || key === "warnings" ? redactor.data(value) : value;
+  return JSON.parse(result, unquoted) as T;
+}
+
+/** The scenario as JSON, with its values replaced. */
+function replaced(scenario: Holder, replace: SecretReplacer): string {
+  const workload = scenario.workload === undefined ? {} : { workload: replacedInReviews(scenario.workload, replace) };
+  return JSON.stringify({ ...scenario, ...workload }, (_, value: unknown) => replaceSecretValues(value, replace));
+}
+
+/** A request in the recording of a served cluster, or the answer of an admission webhook to one. */
+interface Recorded {
+  readonly body?: {
+    readonly request?: { readonly resource?: unknown };
+    readonly flight?: string;
+    readonly outcome?: { readonly review?: { readonly response?: { readonly patch?: unknown } } };
+  };
+}
+
+/** A webhook changes a Secret with a JSON patch in base64. */
+function replacedInReviews(workload: readonly unknown[], replace: SecretReplacer): readonly unknown[] {
+  const forSecrets = new Set<string | undefined>();
+  return (workload as readonly (Recorded | null)[]).map((event, index) => {
+    if (event?.body?.request?.resource === "secrets") forSecrets.add(requestId(index, 0));
+    const patch = event?.body?.outcome?.review?.response?.patch;
+    if (typeof patch !== "string" || !forSecrets.has(event?.body?.flight)) return event;
+    const changed = replacedInEncodedPatch(patch, replace);
+    return JSON.parse(JSON.stringify(event), (key, value) => (key === "patch" && value === patch ? changed : value));
+  });
+}
+
+function replacedInEncodedPatch(patch: string, replace: SecretReplacer): unknown {
+  let operations: unknown;
+  try {
+    operations = JSON.parse(textOf(atob(patch)));
+  } catch {
+    return replace(patch, true);
+  }
+  return btoa(bytesOf(JSON.stringify(replaceInPatch(operations, replace))));
+}

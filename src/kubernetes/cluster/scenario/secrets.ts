@@ -1,0 +1,129 @@
+import { LAST_APPLIED } from "../../../../models/kubectl/index.ts";
+import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { bytesOf, HIDDEN } from "../../../engine/narration/redactor.ts";
+
+/** The beginning of the keys of Secrets in the store. */
+export const SECRET_KEY_PREFIX = "/registry/secrets/";
+
+type Plain = Readonly<Record<string, unknown>>;
+
+/** Gives what is to stand in place of one value of a Secret. In `data`, values are in base64. */
+export type SecretReplacer = (value: string | number, isBase64: boolean) => unknown;
+
+const hide: SecretReplacer = () => HIDDEN;
+
+/**
+ * Keeps the values of Secrets out of traces: a replacer for JSON.stringify that hides them in manifests, lists,
+ * patches, the annotation of an apply, and the store.
+ */
+export function redactingReplacer(_: string, value: unknown): unknown {
+  // The log of the store has its commands as text.
+  if (typeof value === "string") return value.includes("{") && value.includes(SECRET_KEY_PREFIX) ? HIDDEN : value;
+  if (!isRecord(value)) return value;
+  const key = value["key"];
+  if (typeof key === "string" && key.startsWith(SECRET_KEY_PREFIX) && "value" in value)
+    return { ...value, value: HIDDEN };
+  return replaceSecretValues(value, hide);
+}
+
+/** A Secret, or a patch of one, with its values hidden. */
+export function redactSecret(secret: Plain): Plain {
+  return replaceAt([], secret, hide) as Plain;
+}
+
+/** Replaces the values in a Secret, a list of Secrets, or a request or command for one. Other values stay. */
+export function replaceSecretValues(value: unknown, replace: SecretReplacer): unknown {
+  if (!isRecord(value)) return value;
+  const { kind, resource, items, object, patch, values } = value;
+  // A reference to a Secret has this kind, too.
+  if (kind === "Secret" && ("metadata" in value || "data" in value || "stringData" in value))
+    return replaceAt([], value, replace);
+  if (kind === "SecretList" && Array.isArray(items))
+    return { ...value, items: items.map((item) => replaceAt([], item, replace)) };
+  if (resource !== "secrets") return value;
+  return {
+    ...value,
+    ...(object === undefined ? {} : { object: replaceAt([], object, replace) }),
+    ...(patch === undefined ? {} : { patch: replaceInPatch(patch, replace) }),
+    ...(kind === "annotate" ? { values: replaceAt(["metadata", "annotations"], values, replace) } : {}),
+  };
+}
+
+/** Replaces the values in any kind of patch of a Secret. A list is a JSON patch. */
+export function replaceInPatch(patch: unknown, replace: SecretReplacer): unknown {
+  if (!Array.isArray(patch)) return replaceAt([], patch, replace);
+  return patch.map((operation: unknown, i) => {
+    if (!isRecord(operation) || !("value" in operation)) return operation;
+    let path = String(operation["path"]);
+    // A value may be written elsewhere first, and then moved or copied.
+    for (const later of patch.slice(i + 1))
+      if (isRecord(later) && later["from"] === path && !isContent(pathOf(path))) path = String(later["path"]);
+    return { ...operation, value: replaceAt(pathOf(path), operation["value"], replace) };
+  });
+}
+
+/** The names in a JSON pointer (RFC 6901). The server refuses one without the first slash, but traces show it. */
+function pathOf(pointer: string): readonly string[] {
+  const names = pointer === "" ? [] : pointer.replace(/^\//, "").split("/");
+  return names.map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
+}
+
+/** Whether a field of a Secret has values. So has a misspelt one, such as `stringdata`, which the server drops. */
+function isContent([field]: readonly string[]): boolean {
+  return field !== undefined && !/^(apiVersion|kind|metadata|type|immutable|\$.*)$/.test(field);
+}
+
+/** Replaces the values in the part of a Secret that is at this path. */
+function replaceAt(path: readonly string[], part: unknown, replace: SecretReplacer): unknown {
+  // Directives of a strategic merge patch, such as `$patch: replace`.
+  if (/^\$(patch|retainKeys)$/.test(path.at(-1) ?? "")) return part;
+  if (Array.isArray(part)) return part.map((element) => replaceAt(path, element, replace));
+  if (isRecord(part))
+    return Object.fromEntries(
+      Object.entries(part).map(([name, field]) => [name, replaceAt([...path, name], field, replace)]),
+    );
+  if (typeof part !== "string" && typeof part !== "number") return part;
+  if (isContent(path)) return replace(part, path[0] === "data");
+  return path[1] === "annotations" && typeof part === "string" ? replaceInAnnotation(path[2], part, replace) : part;
+}
+
+/** kubectl and other tools keep the manifest that they have applied in an annotation. */
+function replaceInAnnotation(name: string | undefined, text: string, replace: SecretReplacer): unknown {
+  const manifest = objectIn(text);
+  if (manifest === null) return name === LAST_APPLIED ? replace(text, false) : text;
+  if (name !== LAST_APPLIED && !("data" in manifest || "stringData" in manifest)) return text;
+  return JSON.stringify(replaceAt([], manifest, replace)) + text.slice(text.trimEnd().length);
+}
+
+function objectIn(text: string): Plain | null {
+  try {
+    const value: unknown = JSON.parse(text);
+    return isRecord(value) ? value : null;
+  } catch {
+    return null;
+  }
+}
+
+export function isRecord(value: unknown): value is Plain {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The bytes of a value, one in each character. Text that should be base64, and is not, stands for itself. */
+export function bytesOfValue(value: string | number, isBase64: boolean): string {
+  return isBase64 && typeof value === "string" && base64Flaw(value) < 0 ? atob(value) : bytesOf(String(value));
+}
+
+/** Whether these bytes only stand in place of a value: `***`, or `***hidden-3`, which asterisks may follow. */
+export function isPlaceholder(bytes: string): boolean {
+  return /^\*{3}(hidden-\d+\**)?$/.test(bytes);
+}
+
+/** A Secret for a scenario: valid and with its keys, but without its values. No model reads these. */
+export function withoutSecrets(object: KubeObject): KubeObject {
+  if (object.kind !== "Secret") return object;
+  const { annotations, ...metadata } = object.metadata;
+  const { [LAST_APPLIED]: _, ...others } = annotations ?? {};
+  const secret = annotations === undefined ? object : { ...object, metadata: { ...metadata, annotations: others } };
+  return replaceAt([], secret, (_, isBase64) => (isBase64 ? btoa(HIDDEN) : HIDDEN)) as KubeObject;
+}

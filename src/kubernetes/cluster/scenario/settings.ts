@@ -1,0 +1,219 @@
+import * as Schema from "effect/Schema";
+import { PLUGINS } from "../../../../models/apiserver/admission/dynamic/types.ts";
+import { DEFAULT_ADMISSION } from "../../../../models/apiserver/admission/index.ts";
+import { portRange } from "../../../../models/apiserver/allocation/index.ts";
+import { apiServerConfig } from "../../../../models/apiserver/index.ts";
+import { KUBELET_DEFAULTS } from "../../../../models/kubelet/index.ts";
+import { API_DEFAULTS } from "../../../../models/machinery/client/api.ts";
+import { ELECTION_DEFAULTS } from "../../../../models/machinery/client/election.ts";
+import { cidrFlaws } from "../../../../models/machinery/net/index.ts";
+import { RUNTIME_DEFAULTS } from "../../../../models/runtime/index.ts";
+import { SCHEDULER_DEFAULTS } from "../../../../models/scheduler/index.ts";
+import { decode, integer, numberIn, withDefault } from "../../../engine/harness/schema.ts";
+import { optional } from "../../../engine/simulator/schema.ts";
+import { msToUs, raftConfigFields } from "../../../raft/etcd/raft-config.ts";
+
+type DurationFields<Name extends string> = {
+  readonly [N in Name as N extends `${infer Stem}Us` ? `${Stem}Ms` : never]: ReturnType<typeof duration>;
+};
+type CountFields<Name extends string> = { readonly [N in Name]: ReturnType<typeof count> };
+
+const duration = (ms: number, minimum: number) => withDefault(numberIn(minimum, 86_400_000), ms);
+const count = (value: number, minimum: number) => withDefault(integer(minimum, 1_000_000), value);
+
+/** Durations of a model as fields of a scenario, in milliseconds, with the model's own values as defaults. */
+function durations<Name extends `${string}Us`>(
+  model: { readonly [N in Name]: number },
+  names: readonly Name[],
+  minimum = 0.001,
+): DurationFields<Name> {
+  const fields = names.map((name) => [`${name.slice(0, -2)}Ms`, duration(model[name] / 1000, minimum)]);
+  return Object.fromEntries(fields) as DurationFields<Name>;
+}
+
+/** Integers of a model as fields of a scenario, with the model's own values as defaults. */
+function counts<Name extends string>(
+  model: { readonly [N in Name]: number },
+  names: readonly Name[],
+  minimum = 1,
+): CountFields<Name> {
+  return Object.fromEntries(names.map((name) => [name, count(model[name], minimum)])) as CountFields<Name>;
+}
+
+/** The members of the store: the same fields as in the store suite, with etcd's defaults. */
+const store = {
+  ...raftConfigFields,
+  inflightAppendsMax: withDefault(integer(1, 1024), 512),
+  entriesPerAppendMax: withDefault(integer(1, 10_000), 256),
+  snapshotEntries: withDefault(integer(0, 1_000_000), 10_000),
+  snapshotCatchUpEntries: withDefault(integer(0, 1_000_000), 5000),
+} as const;
+
+const isCidr = Schema.makeFilter((text: string) => {
+  const errors = cidrFlaws(text);
+  return errors.length === 0 ? undefined : errors.join("; ");
+});
+const isPortRange = Schema.makeFilter((text: string) => {
+  return portRange(text) === null ? "must be a range of ports, such as 30000-32767" : undefined;
+});
+
+const API_SERVER_DEFAULTS = apiServerConfig("", []);
+
+const apiServer = {
+  ...durations(API_SERVER_DEFAULTS, [
+    "requestTimeoutUs",
+    "storeTimeoutUs",
+    "storeBackoffUs",
+    "storeSilenceUs",
+    "storeProbeUs",
+    "historyUs",
+    "bookmarkIntervalUs",
+    "bookmarkBeforeEndUs",
+    "freshWaitUs",
+    "progressIntervalUs",
+    "repairIntervalUs",
+    "watchTimeoutUs",
+  ]),
+  // 0: the server never compacts.
+  ...durations(API_SERVER_DEFAULTS, ["compactionIntervalUs"], 0),
+  ...counts(API_SERVER_DEFAULTS, ["readsInFlightMax", "writesInFlightMax", "ringEventsMin", "ringEventsMax"]),
+  serviceClusterIPRange: withDefault(Schema.String.check(isCidr), API_SERVER_DEFAULTS.serviceClusterIPRange),
+  serviceNodePortRange: withDefault(Schema.String.check(isPortRange), API_SERVER_DEFAULTS.serviceNodePortRange),
+  disableAdmissionPlugins: optional(
+    Schema.Array(
+      Schema.Literals([
+        ...DEFAULT_ADMISSION.map(({ name }) => name),
+        ...Object.values(PLUGINS).flatMap(Object.values<string>),
+      ]),
+    ),
+    "All default admission plugins of kube-apiserver run, except these. Left out: only those that the built-in controllers need.",
+  ),
+  protectsAttributesClasses: optional(
+    Schema.Boolean,
+    "The default plugins give VolumeAttributesClasses the finalizer that the controller `volumeattributesclass-protection` removes. Left out: they do not.",
+  ),
+  skipsPolicyStatus: optional(
+    Schema.Boolean,
+    "ValidatingAdmissionPolicies get no status, as in a cluster without a controller manager. Left out: they get one.",
+  ),
+  defaultObjects: optional(
+    Schema.Struct({ authority: withDefault(Schema.String, "", "The certificate of the cluster's authority, in PEM.") }),
+    "The API servers create the built-in roles, the Service `kubernetes` and the like. Left out: they do not.",
+  ),
+} as const;
+
+/** All clients of the API: controllers, schedulers, kubelets, kubectl. */
+const client = durations(API_DEFAULTS, [
+  "requestTimeoutUs",
+  "pingAfterUs",
+  "pingTimeoutUs",
+  "backoffUs",
+  "backoffMaxUs",
+  "watchTimeoutUs",
+]);
+
+/** How controller managers and schedulers elect a leader. */
+const election = durations(ELECTION_DEFAULTS, ["leaseDurationUs", "renewDeadlineUs", "retryPeriodUs"]);
+
+const schedulerDurations = durations(SCHEDULER_DEFAULTS, [
+  "attemptMinUs",
+  "attemptMaxUs",
+  "podInitialBackoffUs",
+  "podMaxBackoffUs",
+  "unschedulableFlushUs",
+  "flushEveryUs",
+  "bindTimeoutUs",
+]);
+
+const scheduler = {
+  ...schedulerDurations,
+  csi: optional(
+    Schema.Boolean,
+    "Whether it reads CSINodes and the other objects of CSI drivers. Left out: it does not.",
+  ),
+} as const;
+
+const kubelet = {
+  ...counts(KUBELET_DEFAULTS, ["leaseDurationSeconds"]),
+  ...durations(KUBELET_DEFAULTS, [
+    "leaseRenewUs",
+    "nodeStatusUpdateUs",
+    "nodeStatusReportUs",
+    "housekeepingUs",
+    "statusSyncUs",
+    "relistUs",
+    "runtimeRequestTimeoutUs",
+    "runtimeDownUs",
+    "backoffUs",
+    "backoffMaxUs",
+    "imageBackoffUs",
+    "imageBackoffMaxUs",
+    "syncBackoffUs",
+    "evictionUs",
+    "pressureTransitionUs",
+  ]),
+  /** Has no effect, because kubelets sync a pod when something happens to it. Stored scenarios may have the field. */
+  syncFrequencyMs: duration(60_000, 0.001),
+  evictionMemoryMi: count(100, 0),
+  systemMemoryMi: count(500, 0),
+  reportsDigests: optional(Schema.Boolean, "The `imageID` of a container has a digest. Left out: it is the image."),
+  awaitsSecrets: optional(
+    Schema.Boolean,
+    "Whether pods wait for the Secrets and ConfigMaps that they need. Left out: they do not, except beside an operator.",
+  ),
+  readsCommands: optional(
+    Schema.Boolean,
+    "Whether a command that never ends, or states its exit code, decides how its container ends. Left out: it does not.",
+  ),
+  checksHostPorts: optional(
+    Schema.Boolean,
+    "Whether a kubelet rejects a pod whose host port is taken. Left out: it does not, except beside an operator.",
+  ),
+} as const;
+
+const runtime = durations(RUNTIME_DEFAULTS, ["sandboxUs", "createUs", "startUs"], 0);
+
+const kubectl = {
+  sessions: withDefault(integer(1, 100), 4),
+  retryMs: duration(1000, 0.001),
+  attemptsMax: count(300, 1),
+  evictionRetryMs: duration(5000, 0.001),
+  drainPollMs: duration(1000, 0.001),
+} as const;
+
+/** Overrides of each controller's `defaults`, by its name. Durations are in microseconds, as they are there. */
+const Settings = Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Unknown));
+
+/** The configuration of all components. The defaults are those of a real cluster. */
+export const SettingsSchema = Schema.Struct({
+  store: withDefault(Schema.Struct(store), {}),
+  apiServer: withDefault(Schema.Struct(apiServer), {}),
+  client: withDefault(Schema.Struct(client), {}),
+  election: withDefault(Schema.Struct(election), {}),
+  controllers: withDefault(Settings, {}),
+  scheduler: withDefault(Schema.Struct(scheduler), {}),
+  kubelet: withDefault(Schema.Struct(kubelet), {}),
+  runtime: withDefault(Schema.Struct(runtime), {}),
+  kubectl: withDefault(Schema.Struct(kubectl), {}),
+});
+
+export type ClusterSettings = typeof SettingsSchema.Type;
+
+/** Converts the fields of a scenario into those of a machine: `…Ms` become `…Us`. */
+export function inMicros<T extends Readonly<Record<string, unknown>>>(part: T): InMicros<T> {
+  const result: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries(part))
+    if (key.endsWith("Ms")) result[`${key.slice(0, -2)}Us`] = msToUs(value as number);
+    else result[key] = value;
+  return result as InMicros<T>;
+}
+
+export type InMicros<T> = { readonly [K in keyof T as K extends `${infer Name}Ms` ? `${Name}Us` : K]: T[K] };
+
+/** Settings that differ from the defaults. */
+export type SettingChanges = { readonly [K in keyof ClusterSettings]?: Partial<ClusterSettings[K]> };
+
+/** Adds the defaults of a real cluster to `changes`. Throws if a field does not fit the schema. */
+export function settingsWith(changes: SettingChanges): ClusterSettings {
+  return decode(SettingsSchema, changes, "settings of a cluster");
+}

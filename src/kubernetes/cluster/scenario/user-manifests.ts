@@ -1,0 +1,134 @@
+import type { ApiRules } from "../../../../models/apiserver/index.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
+import type { InputFile, ManifestReader, ParsedInput } from "../../../engine/harness/suite.ts";
+import {
+  asDecoded,
+  formatDiagnostics,
+  ignoredFieldsIn,
+  prerequisitesOf,
+  readManifests,
+  refusalOf,
+  topologyNeeded,
+} from "../manifests/index.ts";
+import type { ManifestSpec } from "./schema.ts";
+import { isRecord, withoutSecrets } from "./secrets.ts";
+import { planOfManifest, WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
+
+/**
+ * Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets.
+ *
+ * @param ignoredIn finds what has no effect in the suite's clusters
+ * @param rules those of their API servers
+ */
+export function readUserManifests(
+  files: readonly InputFile[],
+  ignoredIn = ignoredFieldsIn,
+  rules?: ApiRules["strategyFor"],
+): ParsedInput {
+  const { objects: read, warnings, flaws, nothingRuns } = readManifests(files, ignoredIn, rules);
+  const objects = read.map(({ object }) => asDecoded(object));
+  const prerequisites = prerequisitesOf(objects);
+  return {
+    objects: [...prerequisites, ...objects].map(withoutSecrets),
+    warnings: [...formatDiagnostics(warnings), ...prerequisites.map(assumedToExist)],
+    flaws: formatDiagnostics(flaws),
+    nothingRuns,
+  };
+}
+
+export const manifestReader: ManifestReader = {
+  read: (files) => readUserManifests(files),
+  inline(scenario, read) {
+    if (!isRecord(scenario)) return scenario;
+    const { system, workload } = scenario;
+    const inlined = { ...scenario };
+    if (isRecord(system)) inlined["system"] = withObjects(system, (names) => read(names, ["system", "manifests"]));
+    if (Array.isArray(workload))
+      inlined["workload"] = workload.map((operation: unknown, i) =>
+        isRecord(operation) ? withObjects(operation, (names) => read(names, ["workload", i, "manifests"])) : operation,
+      );
+    return inlined;
+  },
+};
+
+/**
+ * Remarks on the first objects of a scenario that the API refuses. Release 366bd7d hardly checked the kinds that no
+ * controller reads, such as definitions and roles, so its scenarios may have invalid ones.
+ */
+export function remarksOnRefusals(
+  objects: readonly ManifestSpec[],
+  rules?: ApiRules["strategyFor"],
+): readonly string[] {
+  return (objects as unknown as readonly KubeObject[]).flatMap((object) => {
+    const refusal = KNOWN_RESOURCES.some(({ kind }) => kind === object.kind) ? null : refusalOf(object, rules);
+    return refusal === null ? [] : `the run lacks an object that Kubernetes refuses: ${refusal}`;
+  });
+}
+
+function assumedToExist({ kind, metadata }: KubeObject): string {
+  return `${kind} ${metadata.name} is not among the manifests: it is assumed to exist`;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Replaces the field `manifests` by the objects of those files, which follow those in `objects`. */
+function withObjects(holder: Fields, read: (names: readonly string[]) => readonly unknown[]): Fields {
+  const { manifests: names, objects = [], ...rest } = holder;
+  if (!Array.isArray(names) || names.length === 0 || !names.every((name) => typeof name === "string")) return holder;
+  if (!Array.isArray(objects)) return holder;
+  return { ...rest, objects: [...objects, ...read(names)] };
+}
+
+/** The user's own objects, with the plans that generated scenarios need for them. */
+export interface UserObjects {
+  readonly objects: readonly ManifestSpec[];
+  readonly plans: readonly WorkloadPlan[];
+  /** How many nodes and zones a cluster needs for them, also during a rollout and without a lost node. */
+  readonly nodesMin: number;
+  readonly zonesMin: number;
+}
+
+/** One place for the additional pod of a rollout, and one for a place that is lost. */
+const SPARE = 2;
+
+/** @param given the objects that {@link manifestReader} has read */
+export function planUserObjects(given: readonly unknown[]): UserObjects {
+  const manifests = given as readonly ManifestSpec[];
+  const { nodes, zones } = topologyNeeded(given as readonly KubeObject[]);
+  return {
+    objects: inInstallOrder(manifests),
+    plans: manifests.filter(({ kind }) => WORKLOAD_KINDS.includes(kind as WorkloadKind)).map(planOfManifest),
+    nodesMin: nodes === 1 ? 1 : nodes + SPARE,
+    zonesMin: zones === 1 ? 1 : zones + SPARE,
+  };
+}
+
+/** Sorts objects so that those that others refer to come first, such as namespaces and classes. */
+export function inInstallOrder(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
+  const rank = ({ kind }: ManifestSpec) => {
+    const at = INSTALL_ORDER.indexOf(String(kind));
+    return at < 0 ? INSTALL_ORDER.length : at;
+  };
+  return objects.toSorted((a, b) => rank(a) - rank(b));
+}
+
+const INSTALL_ORDER = [
+  "Namespace",
+  "CustomResourceDefinition",
+  "PriorityClass",
+  "RuntimeClass",
+  "IngressClass",
+  "StorageClass",
+  "PersistentVolume",
+  "ServiceAccount",
+  "ClusterRole",
+  "Role",
+  "ClusterRoleBinding",
+  "RoleBinding",
+  "ConfigMap",
+  "Secret",
+  "PersistentVolumeClaim",
+  "Service",
+  "PodDisruptionBudget",
+];

@@ -1,0 +1,43 @@
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { valueAt } from "../../../../models/machinery/meta.ts";
+import { parseApiVersion, STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
+import type { ClusterOptions } from "./system.ts";
+
+/**
+ * Turns on what a cluster needs whose clients may create objects of any kind: garbage collection and quotas of all
+ * kinds, the controllers of the older kinds, and the kubelet's checks of Secrets and host ports. Settings that the
+ * system has are kept.
+ *
+ * @param objects all that the scenario stores. Their kinds are known even without a definition
+ */
+export function withAllKinds<Options extends ClusterOptions>(
+  system: Options,
+  objects: readonly object[] = [],
+): Options {
+  const { config } = system;
+  const controllers = {
+    discovery: { kinds: undefinedKinds(objects as readonly KubeObject[]) },
+    resourcequota: {},
+    replicationcontroller: {},
+    endpoints: {},
+    "endpointslice-mirroring": {},
+    ...config?.controllers,
+  };
+  const kubelet = { awaitsSecrets: true, checksHostPorts: true, ...config?.kubelet };
+  return { ...system, config: { ...config, controllers, kubelet } };
+}
+
+/** The kinds of these objects that are neither built in nor defined by one of them. */
+function undefinedKinds(objects: readonly KubeObject[]) {
+  const definitions = objects.filter(({ kind }) => kind === "CustomResourceDefinition");
+  const known = new Set([
+    ...STORED_RESOURCES.map(({ group, kind }) => `${group} ${kind}`),
+    ...definitions.map((one) => `${valueAt(one, ".spec.group")} ${valueAt(one, ".spec.names.kind")}`),
+  ]);
+  return objects.flatMap(({ apiVersion, kind, metadata }) => {
+    const name = `${parseApiVersion(apiVersion).group} ${kind}`;
+    if (known.has(name) || kind === "Event") return [];
+    known.add(name);
+    return [{ apiVersion, kind, namespaced: metadata?.namespace !== undefined }];
+  });
+}

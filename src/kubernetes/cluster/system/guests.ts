@@ -1,0 +1,32 @@
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { Machine, MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
+import type { ProcessSpec, ProcessView, System } from "../../../engine/simulator/system.ts";
+import type { ClusterSpec } from "../scenario/schema.ts";
+import { clusterSystem } from "./system.ts";
+
+/**
+ * A cluster with guests: processes that use its API from hosts of their own. They have no roles, and the system need
+ * not survive their loss. `T` has the types of both.
+ *
+ * @param api the machine of the API servers, and the process that calls their admission webhooks
+ */
+export function clusterWithGuests<T extends MachineTypes>(
+  spec: ClusterSpec,
+  api: { readonly machine: unknown; readonly webhooks: ProcessId },
+  guests: readonly ProcessSpec<T>[],
+): System<T> {
+  const cluster = clusterSystem(spec);
+  const own = (all: readonly ProcessView<T>[]) =>
+    all.slice(0, cluster.processes.length) as unknown as ProcessView<ClusterTypes>[];
+  const processes = cluster.processes.map((process) =>
+    process.config.kind === "apiServer"
+      ? { ...process, machine: api.machine as Machine<T>, config: { ...process.config, webhooks: api.webhooks } }
+      : process,
+  );
+  return {
+    ...(cluster as unknown as System<T>),
+    processes: [...(processes as ProcessSpec<T>[]), ...guests],
+    resolve: (role, all) => cluster.resolve(role, own(all)),
+    survives: (lost, all) => !guests.some(({ id }) => lost.has(id)) && cluster.survives(lost, own(all)),
+  };
+}

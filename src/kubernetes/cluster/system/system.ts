@@ -1,0 +1,245 @@
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import { controllerManager } from "../../../../models/controllers/index.ts";
+import { type Machine, unreachable } from "../../../../models/kernel/index.ts";
+import { kubectl } from "../../../../models/kubectl/index.ts";
+import { kubelet } from "../../../../models/kubelet/index.ts";
+import { dnsServer, trafficClient } from "../../../../models/network/index.ts";
+import { proxy } from "../../../../models/proxy/index.ts";
+import { runtime } from "../../../../models/runtime/index.ts";
+import { scheduler } from "../../../../models/scheduler/index.ts";
+import type { StoreMessage } from "../../../../models/store/types.ts";
+import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../../../engine/simulator/system.ts";
+import { CONNECTION_RESET, storeRefusal } from "../../../raft/etcd/connections.ts";
+import { bypassesDisk } from "../../../raft/etcd/disk-bypass.ts";
+import { quorumLost } from "../../../raft/etcd/raft-members.ts";
+import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
+import { redactingReplacer } from "../scenario/secrets.ts";
+import { API_SERVER, API_SERVER_WITH_CEL } from "./api-server-machine.ts";
+import { digestMessage, digestState, messageDetail, messageGroup } from "./digest.ts";
+import { MEMBER } from "./member-machine.ts";
+import { ProcessConfigs } from "./process-configs.ts";
+import { ADMIN_HOST, KUBECTL, topologyOf } from "./process-ids.ts";
+import { membersOf, resolveClusterRole } from "./roles.ts";
+
+/** The options of a cluster: the field `system` of a scenario. Every field may be left out. */
+export type ClusterOptions = typeof SystemSchema.Encoded;
+
+type Kind = ClusterTypes["config"]["kind"];
+
+// The cast is safe: a process only gets its own messages, records and configuration. The types of the world are
+// unions over all kinds of process, which cannot express this.
+const MACHINES = {
+  member: MEMBER,
+  apiServer: API_SERVER,
+  controllerManager,
+  scheduler,
+  kubelet,
+  runtime,
+  kubectl,
+  proxy,
+  dns: dnsServer,
+  trafficClient,
+} satisfies Record<Kind, unknown> as unknown as Record<Kind, Machine<ClusterTypes>>;
+
+const MACHINES_WITH_CEL = { ...MACHINES, apiServer: API_SERVER_WITH_CEL as unknown as Machine<ClusterTypes> };
+
+/** The processes of a cluster, and their properties for the simulator. */
+export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
+  const topology = topologyOf(spec);
+  const configs = new ProcessConfigs(spec, topology);
+  const processes: ProcessSpec<ClusterTypes>[] = [];
+  const machines = spec.config.apiServer.disableAdmissionPlugins === undefined ? MACHINES : MACHINES_WITH_CEL;
+  const add = (host: string, id: string, config: ClusterTypes["config"]) =>
+    processes.push({ id, host, machine: machines[config.kind], config });
+  for (const [i, id] of topology.members.entries()) add(topology.memberHosts[i]!, id, configs.member(id));
+  for (const [i, id] of topology.apiServers.entries()) add(topology.masters[i]!, id, configs.apiServer(id, i));
+  for (const [i, id] of topology.managers.entries()) add(topology.masters[i]!, id, configs.controllerManager(id, i));
+  for (const [i, id] of topology.schedulers.entries()) add(topology.masters[i]!, id, configs.scheduler(id, i));
+  for (const [i, node] of topology.nodes.entries()) {
+    add(node, topology.kubelets[i]!, configs.kubelet(topology.kubelets[i]!, i));
+    add(node, topology.runtimes[i]!, configs.runtime(topology.runtimes[i]!, i));
+  }
+  add(ADMIN_HOST, KUBECTL, configs.kubectl(KUBECTL));
+  const members = new Set(topology.members);
+  const apiServers = new Set(topology.apiServers);
+  const runtimes = new Set(topology.runtimes);
+  const kubelets = new Set(topology.kubelets);
+  return {
+    processes,
+    // Members reconnect to each other on their own.
+    connected: (from, to) => !(members.has(from) && members.has(to)),
+    refusal: refusalOf,
+    reset: (ended, told) => {
+      const isServed =
+        members.has(ended) ||
+        (apiServers.has(ended) && !members.has(told)) ||
+        (runtimes.has(ended) && kubelets.has(told));
+      return isServed ? CONNECTION_RESET : null;
+    },
+    passesDisk: bypassesDisk,
+    messageKind: (message) => message.kind,
+    messageDetail,
+    messageGroup,
+    concealed: redactingReplacer,
+    digestMessage,
+    digestState,
+    fields: FIELDS,
+    changed: changedFields,
+    resolve: resolveClusterRole,
+    survives,
+  };
+}
+
+/** The answer to a client of the store, the API or a runtime if the process at the other end does not run. */
+function refusalOf(message: ClusterTypes["message"]): ClusterTypes["message"] | null {
+  switch (message.kind) {
+    case "apiCall":
+    case "criCall":
+      return { kind: "connectionRefused", id: message.id };
+    case "apiWatch":
+    case "apiPing":
+      return { kind: "connectionRefused", id: message.watchId };
+    default:
+      return storeRefusal(message as StoreMessage);
+  }
+}
+
+/**
+ * Whether a cluster must survive the loss of these processes: a minority of the store, all but one of each kind of
+ * process on the masters, and all but one of the nodes, each as a whole.
+ */
+function survives(lost: ReadonlySet<string>, processes: readonly ProcessView<ClusterTypes>[]): boolean {
+  if (quorumLost(lost, membersOf(processes)) !== null) return false;
+  const left = new Set<string>();
+  for (const { id, host, config } of processes) {
+    if (!lost.has(id)) left.add(config.kind);
+    else if (config.kind === "kubectl") return false;
+    else if (config.kind === "runtime" && !kubeletLost(host, lost, processes)) return false;
+  }
+  // Clients of services may all be lost, because nothing depends on them.
+  return processes.every(({ config }) => left.has(config.kind) || config.kind === "trafficClient");
+}
+
+function kubeletLost(host: string, lost: ReadonlySet<string>, processes: readonly ProcessView<ClusterTypes>[]) {
+  return processes.some(({ id, host: other, config }) => other === host && config.kind === "kubelet" && lost.has(id));
+}
+
+/** The fields of states whose changes observers can subscribe to. */
+const FIELDS = [
+  /** Member: the state of its store. */
+  "application",
+  /** API server. */
+  "caches",
+  /** All clients of the API. */
+  "informers",
+  /** Controller manager. */
+  "slots",
+  /** Kubelet. */
+  "workers",
+  /** Runtime. */
+  "containers",
+  /** Controller manager and scheduler. */
+  "election",
+  /** kubectl. */
+  "sessions",
+  /** Kubelet: the statuses that it reports for its pods. */
+  "reports",
+  /** Proxy: the rules and flows in the kernel of its node. */
+  "kernel",
+  /** Client of services: the outcomes of its requests. */
+  "results",
+  /** Scheduler: its last decision. */
+  "decision",
+  /** Scheduler: its cache, its queue and its current attempt. */
+  "scheduling",
+] as const;
+
+const BIT = fieldBits(FIELDS);
+
+type State = ClusterTypes["state"];
+type Of<K extends State["kind"]> = Extract<State, { readonly kind: K }>;
+
+/** Which of {@link FIELDS} differ. */
+export function changedFields(before: State, after: State): number {
+  if (before === after) return 0;
+  switch (after.kind) {
+    case "member":
+      return (before as Of<"member">).raft.application === after.raft.application ? 0 : BIT.application;
+    case "apiServer":
+      return (before as Of<"apiServer">).caches === after.caches ? 0 : BIT.caches;
+    case "controllerManager": {
+      const old = before as Of<"controllerManager">;
+      return (
+        informersChanged(old, after) |
+        (old.slots === after.slots ? 0 : BIT.slots) |
+        (old.election === after.election ? 0 : BIT.election)
+      );
+    }
+    case "scheduler": {
+      const old = before as Of<"scheduler">;
+      return (
+        informersChanged(old, after) |
+        (old.election === after.election ? 0 : BIT.election) |
+        (isSameDecision(old, after) ? 0 : BIT.decision) |
+        (isSameScheduling(old, after) ? 0 : BIT.scheduling)
+      );
+    }
+    case "kubelet": {
+      const old = before as Of<"kubelet">;
+      return (
+        informersChanged(old, after) |
+        (old.workers === after.workers ? 0 : BIT.workers) |
+        (old.reports === after.reports ? 0 : BIT.reports)
+      );
+    }
+    case "runtime":
+      return (before as Of<"runtime">).containers === after.containers ? 0 : BIT.containers;
+    case "kubectl":
+      return (before as Of<"kubectl">).sessions === after.sessions ? 0 : BIT.sessions;
+    case "proxy": {
+      const old = before as Of<"proxy">;
+      const isSame = old.kernel === after.kernel && old.syncs === after.syncs;
+      return informersChanged(old, after) | (isSame ? 0 : BIT.kernel);
+    }
+    case "dns":
+      return informersChanged(before as Of<"dns">, after);
+    case "trafficClient":
+      return (before as Of<"trafficClient">).results === after.results ? 0 : BIT.results;
+    default:
+      return unreachable(after);
+  }
+}
+
+/** The fields of a scheduler's state that count as `decision` or `scheduling`. */
+interface Scheduling {
+  readonly lastDecision?: unknown;
+  readonly cache: unknown;
+  readonly queue: unknown;
+  readonly attempt?: unknown;
+  readonly bindings: unknown;
+  readonly waiting: unknown;
+  readonly preemptions?: unknown;
+}
+
+function isSameDecision(before: Scheduling, after: Scheduling): boolean {
+  return before.lastDecision === after.lastDecision;
+}
+
+function isSameScheduling(before: Scheduling, after: Scheduling): boolean {
+  return (
+    before.cache === after.cache &&
+    before.queue === after.queue &&
+    before.attempt === after.attempt &&
+    before.bindings === after.bindings &&
+    before.waiting === after.waiting &&
+    before.preemptions === after.preemptions
+  );
+}
+
+interface Client {
+  readonly api: { readonly informers: unknown };
+}
+
+function informersChanged(before: Client, after: Client): number {
+  return before.api.informers === after.api.informers ? 0 : BIT.informers;
+}

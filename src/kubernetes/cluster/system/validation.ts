@@ -1,0 +1,174 @@
+import { STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
+import { NameValidator, type ScenarioError } from "../../../raft/etcd/name-checks.ts";
+import { raftConfigError } from "../../../raft/etcd/raft-config.ts";
+import type { ClusterOperation } from "../scenario/operations.ts";
+import type { ClusterScenario } from "../scenario/scenario.ts";
+import type { ClusterSpec, ManifestSpec } from "../scenario/schema.ts";
+import { hostsOf, KUBECTL, processIdsOf, type Topology, topologyOf } from "./process-ids.ts";
+import { CLUSTER_ROLES, isKubeletOf } from "./roles.ts";
+
+/**
+ * The first mistake that the schema cannot find, such as an unknown process or contradictory durations.
+ *
+ * @param others processes that are not of the cluster
+ */
+export function findScenarioError(
+  { system, workload, faults, phases }: ClusterScenario,
+  others: readonly string[] = [],
+): ScenarioError | null {
+  const topology = topologyOf(system);
+  const hosts = hostsOf(topology);
+  const all = new ClusterNames([...hosts, ...processIdsOf(topology), ...CLUSTER_ROLES, ...others]);
+  const inSystem = systemContradiction(system, topology);
+  if (inSystem !== null) return inSystem;
+  for (const [index, operation] of workload.entries()) {
+    const found =
+      operationContradiction(operation, index, topology, system) ??
+      all.unknownInPoint(["workload", index], operation.on);
+    if (found !== null) return found;
+  }
+  return all.unknownInFaults(faults) ?? stayDownContradiction(phases.stayDown, topology, hosts);
+}
+
+/** Names of processes and hosts, roles, and `kubeletOf/namespace/pod`. */
+class ClusterNames extends NameValidator {
+  override unknown(path: readonly (string | number)[], name: string | undefined, self = false): ScenarioError | null {
+    return name !== undefined && isKubeletOf(name) ? null : super.unknown(path, name, self);
+  }
+}
+
+/** Only a whole node may stay down. If only its kubelet did, its containers would run forever. */
+function stayDownContradiction(
+  list: readonly string[],
+  topology: Topology,
+  hosts: readonly string[],
+): ScenarioError | null {
+  const { members, apiServers, managers, schedulers } = topology;
+  const known = new NameValidator([
+    ...hosts.filter((host) => host !== "admin"),
+    ...members,
+    ...apiServers,
+    ...managers,
+    ...schedulers,
+  ]);
+  return known.unknownInList(["phases", "stayDown"], list);
+}
+
+function systemContradiction(system: ClusterSpec, topology: Topology): ScenarioError | null {
+  const { config, etcd, etcdMembers, nodeOverrides, objects, manifests } = system;
+  const inRaft = raftConfigError(config.store);
+  if (inRaft !== null) return { ...inRaft, path: ["system", "config", "store", ...inRaft.path.slice(2)] };
+  if (etcd === "stacked" && etcdMembers !== 0)
+    return {
+      path: ["system", "etcdMembers"],
+      message: "Only valid with `etcd: external`: a stacked store has one member per master",
+    };
+  const { leaseDurationMs, renewDeadlineMs, retryPeriodMs } = config.election;
+  const election = ["system", "config", "election"];
+  if (leaseDurationMs <= renewDeadlineMs)
+    return { path: [...election, "leaseDurationMs"], message: "Expected more than renewDeadlineMs" };
+  if (renewDeadlineMs <= retryPeriodMs * 1.2)
+    return { path: [...election, "renewDeadlineMs"], message: "Expected more than 1.2 times retryPeriodMs" };
+  const nodes = new NameValidator(topology.nodes);
+  for (const [i, { name }] of nodeOverrides.entries()) {
+    const found = nodes.unknown(["system", "nodeOverrides", i, "name"], name);
+    if (found !== null) return found;
+  }
+  return (
+    manifestsContradiction(objects, ["system", "objects"]) ?? filesContradiction(manifests, ["system", "manifests"])
+  );
+}
+
+function operationContradiction(
+  operation: ClusterOperation,
+  index: number,
+  topology: Topology,
+  { config }: ClusterSpec,
+): ScenarioError | null {
+  const path = ["workload", index];
+  if (operation.session >= config.kubectl.sessions)
+    return {
+      path: [...path, "session"],
+      message: `Expected less than ${config.kubectl.sessions} (system.config.kubectl.sessions)`,
+    };
+  if ("resource" in operation) {
+    const message = resourceNameError(operation.resource);
+    if (message !== null) return { path: [...path, "resource"], message };
+  }
+  if ("node" in operation) return new NameValidator(topology.nodes).unknown([...path, "node"], operation.node);
+  if ("objects" in operation)
+    return (
+      manifestsContradiction(operation.objects, [...path, "objects"]) ??
+      filesContradiction(operation.manifests, [...path, "manifests"])
+    );
+  if (operation.kind === "replace") return manifestContradiction(operation.object, [...path, "object"]);
+  return operation.kind === "raw" ? requestContradiction(operation, path) : null;
+}
+
+type RawOperation = Extract<ClusterOperation, { kind: "raw" }>;
+
+const SELECTORS = ["labelSelector", "fieldSelector"] as const;
+const OF_WRITES = ["name", "subresource", "dryRun", "fieldManager", "fieldValidation"] as const;
+
+/** The server would ignore any other parameter: a deletecollection with `dryRun` would delete. */
+const PARAMETERS: Readonly<Record<RawOperation["verb"], readonly (keyof RawOperation)[]>> = {
+  get: ["name", "subresource", "resourceVersion"],
+  list: [...SELECTORS, "resourceVersion", "resourceVersionMatch", "limit"],
+  watch: [...SELECTORS, "resourceVersion", "allowWatchBookmarks", "sendInitialEvents", "timeoutSeconds"],
+  create: [...OF_WRITES, "object"],
+  update: [...OF_WRITES, "object"],
+  patch: [...OF_WRITES, "type", "patch", "force"],
+  delete: ["name", "options", "dryRun"],
+  deletecollection: [...SELECTORS, "options"],
+};
+const ALL_PARAMETERS = [...new Set(Object.values(PARAMETERS).flat())];
+
+function requestContradiction(operation: RawOperation, path: readonly (string | number)[]): ScenarioError | null {
+  const { verb, name, object, type, patch } = operation;
+  const stray = ALL_PARAMETERS.find((one) => operation[one] !== undefined && !PARAMETERS[verb].includes(one));
+  if (stray !== undefined)
+    return { path: [...path, stray], message: `Unexpected field: ${verb} takes ${PARAMETERS[verb].join(", ")}` };
+  if (!name && ["get", "update", "patch", "delete"].includes(verb))
+    return { path: [...path, "name"], message: `Expected text: a ${verb} needs a name` };
+  if (verb === "create" || verb === "update") return manifestContradiction(object ?? {}, [...path, "object"]);
+  return type === "apply" ? manifestContradiction((patch ?? {}) as ManifestSpec, [...path, "patch"]) : null;
+}
+
+/** A resource has a plural name, and a custom one also its group: `widgets.example.com`. */
+function resourceNameError(resource: string): string | null {
+  if (resource.includes(".") || STORED_RESOURCES.some(({ name }) => name === resource)) return null;
+  const singular = resource.toLowerCase();
+  const meant = STORED_RESOURCES.find(({ name, kind }) => kind.toLowerCase() === singular || name === singular);
+  const hint = meant === undefined ? "" : ` (did you mean ${meant.name}?)`;
+  return `Expected the plural name of a resource, such as deployments, not ${resource}${hint}`;
+}
+
+function filesContradiction(files: readonly string[], path: readonly (string | number)[]): ScenarioError | null {
+  if (files.length === 0) return null;
+  return {
+    path,
+    message: "Only valid in a scenario file, where loading replaces the paths by the objects of the manifests",
+  };
+}
+
+function manifestsContradiction(
+  objects: readonly ManifestSpec[],
+  path: readonly (string | number)[],
+): ScenarioError | null {
+  for (const [i, object] of objects.entries()) {
+    const found = manifestContradiction(object, [...path, i]);
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+function manifestContradiction(object: ManifestSpec, path: readonly (string | number)[]): ScenarioError | null {
+  for (const field of ["apiVersion", "kind"])
+    if (typeof object[field] !== "string")
+      return { path: [...path, field], message: `Expected text: every object needs ${field}` };
+  const name = (object["metadata"] as { readonly name?: unknown } | undefined)?.name;
+  if (typeof name === "string" && name !== "") return null;
+  return { path: [...path, "metadata", "name"], message: "Expected text: every object needs a name" };
+}
+
+export { KUBECTL };

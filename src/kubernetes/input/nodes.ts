@@ -1,0 +1,22 @@
+import type { Node } from "../../../models/machinery/kinds/index.ts";
+import { formatDiagnostics, type Manifests, readStoredObjects } from "../cluster/manifests/index.ts";
+import { loadManifestFile } from "../../runner/loader/manifests.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { warn } from "../../runner/loader/writing.ts";
+
+/** The nodes in files from `kubectl get nodes -o yaml`. */
+export function loadNodes(files: readonly string[]): readonly Node[] {
+  if (files.length === 0) return [];
+  const read = readStoredObjects(files.map(loadManifestFile));
+  printManifestWarnings(read);
+  if (read.flaws.length > 0) throw new UsageError(...formatDiagnostics(read.flaws));
+  const nodes = read.objects.map(({ object }) => object).filter((object): object is Node => object.kind === "Node");
+  if (nodes.length === 0) throw new UsageError(`${files.join(", ")}: expected at least one Node`);
+  return nodes;
+}
+
+/** Prints the warnings about manifests, except for what is not simulated: that belongs to the result. */
+export function printManifestWarnings({ warnings }: Manifests): void {
+  const others = warnings.filter(({ message }) => !message.includes("not simulated"));
+  for (const line of formatDiagnostics(others)) warn(`warning: ${line}`);
+}

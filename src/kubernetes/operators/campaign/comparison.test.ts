@@ -1,0 +1,110 @@
+import { expect, test } from "vitest";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { normalizeMessage } from "../../../engine/harness/cause.ts";
+import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";
+import { parseIgnore } from "./ignore.ts";
+import { type Content, contentOf, idOf, startsRollout } from "./objects.ts";
+
+const RESOURCE = "widgets.example.com";
+
+/** Each object has been created once. */
+function outcome(all: readonly object[], resource = RESOURCE, ignore: readonly string[] = []): Outcome {
+  const objects = new Map<string, Content[]>();
+  for (const fields of all) {
+    const object = { metadata: { name: "a" }, ...fields } as KubeObject;
+    const content = contentOf(resource, object, parseIgnore(ignore)(resource, object.metadata.name));
+    objects.set(idOf(resource, object), [...(objects.get(idOf(resource, object)) ?? []), content]);
+  }
+  const created = new Map([...objects].map(([id, { length }]) => [id, length]));
+  return { objects, created, deleted: new Map(), recentlyDeleted: new Set() };
+}
+
+const difference = (own: object, ...references: readonly object[]) =>
+  differenceInObjects(
+    outcome([own]),
+    references.map((one) => outcome([one])),
+  );
+const named = (...names: readonly string[]) => outcome(names.map((name) => ({ metadata: { name } })));
+const conditions = (byType: Record<string, string>) => ({
+  status: { conditions: Object.entries(byType).map(([type, status]) => ({ type, status, reason: status + type })) },
+});
+
+test("a field that all references agree on must be the same", () => {
+  const sized = (size: number) => ({ spec: { disks: [{ name: "log" }, { name: "data", size }] } });
+  expect(difference(sized(1), sized(2), sized(2))).toBe(
+    `${RESOURCE} a has spec.disks[data].size 1, but 2 without faults`,
+  );
+  expect(difference({ spec: { x: 1 } }, {}, {})).toMatch("spec.x 1, but unset");
+});
+
+test("runs that end in different phases have different causes", () => {
+  const causeOf = (phase: string) =>
+    normalizeMessage(difference({ status: { phase } }, { status: { phase: "started" } })!);
+  expect(causeOf("created")).not.toBe(causeOf("finished"));
+  expect(causeOf("waits for a")).toBe(causeOf("waits for b"));
+});
+
+test("a field that varies may have any value, but must be there", () => {
+  const references = [{ spec: { key: "x" } }, { spec: { key: "y" } }];
+  expect(difference({ spec: { key: "z" } }, ...references)).toBeNull();
+  expect(difference({}, ...references)).toMatch("spec.key unset, but a value");
+});
+
+test("times, UIDs, addresses, order and empty values make no difference", () => {
+  const status = (n: number, more: object) => ({
+    status: { text: `since 2026-01-01T00:00:0${n}Z at 10.0.0.${n} by operator-${n}`, at: 1_767_225_600 + n, ...more },
+    spec: { owner: `0000000${n}-0000-4000-8000-000000000000` },
+  });
+  expect(difference(status(1, { pods: ["a", "b"], errors: [] }), status(2, { pods: ["b", "a"] }))).toBeNull();
+});
+
+test("only the conditions of the references count, and only their status", () => {
+  const reference = conditions({ Ready: "True", Degraded: "False" });
+  expect(difference(conditions({ Error: "True", Ready: "True" }), reference)).toBeNull();
+  expect(difference(conditions({ Ready: "True", Degraded: "True" }), reference)).toMatch("Degraded");
+  expect(difference(conditions({ Degraded: "False" }), reference)).toMatch("Ready unset");
+});
+
+test("objects with varying names are counted", () => {
+  const references = [named("fixed", "x1"), named("fixed", "x2")];
+  expect(differenceInObjects(named("fixed", "x3"), references)).toBeNull();
+  expect(differenceInObjects(named("fixed", "x3", "x4"), references)).toMatch(/there are 2 of .*x3 and x4/);
+  expect(differenceInObjects(named("x3"), references)).toBe(`${RESOURCE} fixed is missing`);
+  expect(surplusIn(named("x3", "x4"), references)).toMatch("is created twice, but once");
+  expect(unsteadyObjects(references)).toBeNull();
+  expect(unsteadyObjects([...references, named("fixed")])).toBe(`${RESOURCE} with varying names`);
+});
+
+test("an object that the references replace must be replaced", () => {
+  const replaced = { ...named("a"), recentlyDeleted: new Set([`${RESOURCE} a`]) };
+  expect(unreplacedIn(named("a"), [replaced, replaced])).toMatch("a is replaced without faults");
+  expect(unreplacedIn(named("a"), [replaced, named("a")])).toBeNull();
+});
+
+test("the values of Secrets are compared, and never shown", () => {
+  const secret = (key: string) => outcome([{ data: { key } }], "secrets");
+  expect(differenceInObjects(secret("b25l"), [secret("dHdv")])).toMatch(/data.key "<secret \w{6}>", but "<secret/);
+});
+
+test("`ignore` leaves out a path in all items of a list, and refuses what names no resource", () => {
+  const tried = (tries: number) =>
+    outcome([{ status: { pods: [{ tries }] } }], RESOURCE, [`${RESOURCE}:status.pods.tries`]);
+  expect(differenceInObjects(tried(1), [tried(2)])).toBeNull();
+  expect(() => parseIgnore(["secrets", "Secret/tls"])).toThrow("ignore[1]: expected the plural name");
+});
+
+test("a rollout counts if the workload has pods, and no fault-free run has one", () => {
+  const set = (image: string, replicas = 1) => ({
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    metadata: { name: "a" },
+    spec: { template: { spec: { containers: [{ image }] } } },
+    status: { replicas },
+  });
+  const starts = [set("a"), set("a", 0), set("b", 2)].map((before) => startsRollout(before, set("b"), () => false));
+  expect(starts).toEqual([true, false, false]);
+  const calm = { objects: new Map(), created: new Map(), deleted: new Map(), recentlyDeleted: new Set<string>() };
+  const rolled = { ...calm, rolledOut: new Set(["statefulsets default/a"]) };
+  expect(surplusIn(rolled, [calm])).toMatch("statefulsets default/a replaces its pods");
+  expect(surplusIn(rolled, [calm, rolled])).toBeNull();
+});

@@ -1,0 +1,150 @@
+/** Compares the outcome of a run with those of fault-free runs. What differs among these may have any value. */
+import { pluralize } from "../../../engine/narration/numbers.ts";
+import { joinNames, truncate } from "../../../engine/narration/text.ts";
+import { type Content, keyOfId, resourceOfId } from "./objects.ts";
+
+/** What a run has left behind, by the ids of objects. */
+export interface Outcome {
+  readonly objects: ReadonlyMap<string, readonly Content[]>;
+  readonly created: ReadonlyMap<string, number>;
+  readonly deleted: ReadonlyMap<string, number>;
+  /** The objects that have been deleted since the user's last command. */
+  readonly recentlyDeleted: ReadonlySet<string>;
+  /** The workloads that got a new pod template while they had pods. */
+  readonly rolledOut?: ReadonlySet<string>;
+}
+
+const DIFFERENCES_SHOWN = 3;
+const NAMES_SHOWN = 5;
+const VALUE_LENGTH_MAX = 120;
+/** A string that nobody takes for another value without its quotes. */
+const WORD = /^"(?!(true|false|null|unset)")[A-Za-z]{1,40}"$/;
+const CONDITIONS = "status.conditions";
+
+/** How the final objects differ from those of all references; null if they do not. */
+export function differenceInObjects(outcome: Outcome, references: readonly Outcome[]): string | null {
+  const groupOf = groupingOf(references);
+  const [own, ...others] = [outcome, ...references].map(({ objects }) => {
+    const groups = new Map<string, Content[]>();
+    for (const [id, contents] of objects) groups.set(groupOf(id), [...(groups.get(groupOf(id)) ?? []), ...contents]);
+    return groups;
+  });
+  const [ofExistence, ofFields]: [string[], string[]] = [[], []];
+  for (const group of [...new Set([own!, ...others].flatMap((groups) => [...groups.keys()]))].sort()) {
+    const found = own!.get(group) ?? [];
+    const expected = others.map((groups) => groups.get(group) ?? []);
+    const counts = expected.map(({ length }) => length);
+    const [min, max] = [Math.min(...counts), Math.max(...counts)];
+    if (found.length < min || found.length > max) {
+      const names = [...outcome.objects.keys()].filter((id) => id !== group && groupOf(id) === group);
+      const which = names.length === 0 ? "" : ` (${JSON.stringify(joinNames(names.map(keyOfId), NAMES_SHOWN))})`;
+      ofExistence.push(describeCount(group, found.length, min, max) + which);
+    } else
+      for (const content of found)
+        ofFields.push(...differences(content, expected.flat(), "").map((text) => `${group} has ${text}`));
+  }
+  const all = [...new Set([...ofExistence, ...ofFields])];
+  const more = all.length > DIFFERENCES_SHOWN ? [pluralize(all.length - DIFFERENCES_SHOWN, "more difference")] : [];
+  return all.length === 0 ? null : [...all.slice(0, DIFFERENCES_SHOWN), ...more].join("; ");
+}
+
+/** Which objects all references replace after the last command, such as a pod that must read new settings; or null. */
+export function unreplacedIn({ objects, recentlyDeleted }: Outcome, references: readonly Outcome[]): string | null {
+  const kept = [...objects.keys()].filter(
+    (id) => !recentlyDeleted.has(id) && references.every((reference) => reference.recentlyDeleted.has(id)),
+  );
+  return kept.length === 0 ? null : `${joinNames(kept, DIFFERENCES_SHOWN)} is replaced without faults, but not here`;
+}
+
+/** Which objects were deleted or created more often than in any reference, or rolled out only here; null if none was. */
+export function surplusIn(outcome: Outcome, references: readonly Outcome[]): string | null {
+  const groupOf = groupingOf(references);
+  for (const change of ["deleted", "created"] as const) {
+    const [own, ...others] = [outcome, ...references].map((one) => totalsOf(one[change], groupOf));
+    const found = [...own!].flatMap(([group, count]) => {
+      const max = Math.max(...others.map((totals) => totals.get(group) ?? 0));
+      return count > max ? `${group} is ${change} ${times(count)}, but ${times(max)} without faults` : [];
+    });
+    if (found.length > 0) return found.slice(0, DIFFERENCES_SHOWN).join("; ");
+  }
+  // An operator that has crashed may rightly repeat a rollout, so only the first one counts.
+  const expected = new Set(references.flatMap(({ rolledOut = [] }) => [...rolledOut].map(groupOf)));
+  const rolled = [...(outcome.rolledOut ?? [])].find((id) => !expected.has(groupOf(id)));
+  return rolled === undefined ? null : `${rolled} replaces its pods in a rollout, but never without faults`;
+}
+
+/** The objects of which the references create different numbers. That may be a race in the operator. */
+export function unsteadyObjects(references: readonly Outcome[]): string | null {
+  const groupOf = groupingOf(references);
+  const totals = references.map(({ created }) => totalsOf(created, groupOf));
+  const groups = [...new Set(totals.flatMap((one) => [...one.keys()]))].sort();
+  const unsteady = groups.filter((group) => new Set(totals.map((one) => one.get(group) ?? 0)).size > 1);
+  return unsteady.length === 0 ? null : joinNames(unsteady, 3);
+}
+
+/** If the names of a resource differ among the references, those that not all have form one group. */
+function groupingOf(references: readonly Outcome[]): (id: string) => string {
+  const idsOf = ({ created, objects }: Outcome) => [...created.keys(), ...objects.keys()];
+  const isCommon = (id: string) => references.every(({ created, objects }) => created.has(id) || objects.has(id));
+  const varying = new Set(
+    references
+      .flatMap(idsOf)
+      .filter((id) => !isCommon(id))
+      .map(resourceOfId),
+  );
+  return (id) => (varying.has(resourceOfId(id)) && !isCommon(id) ? `${resourceOfId(id)} with varying names` : id);
+}
+
+function totalsOf(counts: ReadonlyMap<string, number>, groupOf: (id: string) => string): ReadonlyMap<string, number> {
+  const totals = new Map<string, number>();
+  for (const [id, count] of counts) totals.set(groupOf(id), (totals.get(groupOf(id)) ?? 0) + count);
+  return totals;
+}
+
+function times(count: number): string {
+  return ["never", "once", "twice"][count] ?? `${count} times`;
+}
+
+function describeCount(group: string, count: number, min: number, max: number): string {
+  if (count === 0 && max === 1) return `${group} is missing`;
+  if (count === 1 && max === 0) return `${group} exists, but not without faults`;
+  return `there ${count === 1 ? "is" : "are"} ${count} of ${group}, but ${min === max ? min : `${min} to ${max}`} without faults`;
+}
+
+/** @param expected the same field in the references; undefined where it is absent */
+function differences(found: Content | undefined, expected: readonly (Content | undefined)[], path: string): string[] {
+  const trees = expected.filter((one) => typeof one === "object");
+  const values = new Set(expected.filter((one) => typeof one === "string"));
+  const mayBeAbsent = expected.includes(undefined);
+  // A condition may appear only once it has been true.
+  const isFalseCondition = path.startsWith(`${CONDITIONS}.`) && values.has('"False"');
+  if (found === undefined && (mayBeAbsent || isFalseCondition)) return [];
+  if (typeof found === "string" && (values.has(found) || values.size > 1 || (values.size === 1 && mayBeAbsent)))
+    return [];
+  if (typeof found === "string" || (values.size > 0 && trees.length === 0)) {
+    const wanted =
+      values.size > 1
+        ? "a value"
+        : describeValue(
+            expected.find((one) => one !== undefined),
+            path,
+          );
+    return [`${path} ${describeValue(found, path)}, but ${wanted} without faults`];
+  }
+  const childrenOf = (key: string) => expected.map((one) => (typeof one === "object" ? one.get(key) : undefined));
+  const known = new Set(trees.flatMap((tree) => [...tree.keys()]));
+  // If the references have different keys, such as generated names, there may be others still.
+  // Some operators keep a history of conditions, with the errors that a fault has caused.
+  const isOpen = path === CONDITIONS || trees.some(({ size }) => size < known.size);
+  const keys = isOpen ? known : new Set([...known, ...(found?.keys() ?? [])]);
+  return [...keys].flatMap((key) =>
+    differences(found?.get(key), childrenOf(key), path === "" || key.startsWith("[") ? path + key : `${path}.${key}`),
+  );
+}
+
+function describeValue(content: Content | undefined, path: string): string {
+  if (content === undefined) return "unset";
+  // Reports group violations without regard to quoted text, and ending in another phase is another bug.
+  if (typeof content === "string" && path.startsWith("status.") && WORD.test(content)) return content.slice(1, -1);
+  return typeof content === "string" ? truncate(content, VALUE_LENGTH_MAX) : `with ${joinNames([...content.keys()])}`;
+}

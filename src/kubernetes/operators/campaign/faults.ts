@@ -1,0 +1,66 @@
+/** Faults that wait for a write of the operator. They are a part of the workload, because only clusters have them. */
+import * as Schema from "effect/Schema";
+import { described, integer, withDefault } from "../../../engine/harness/schema.ts";
+import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
+import { optional } from "../../../engine/simulator/schema.ts";
+
+const WRITE_VERBS = ["create", "update", "patch", "delete", "deletecollection"] as const;
+
+const WriteSelectorSchema = described(
+  Schema.Struct({
+    verb: optional(Schema.Literals(WRITE_VERBS), "Left out: any."),
+    resource: optional(Schema.String, "Such as secrets, or vaults.example.com/status. Left out: any."),
+    key: optional(Schema.String, "The object, as namespace/name. A generated name ends with `*`. Left out: any."),
+    nth: withDefault(integer(1, 1_000_000), 1, "Which of these writes it is, counted from `atMs` on."),
+  }),
+  "The write that the fault waits for. Writes of Events and of leader election do not count.",
+);
+
+export type WriteSelector = typeof WriteSelectorSchema.Type;
+
+/** A request of the operator that may change an object. */
+export type Write = Required<Omit<WriteSelector, "nth">>;
+
+function fault<const Kind extends string, Fields extends Schema.Struct.Fields>(
+  kind: Kind,
+  fields: Fields,
+  description: string,
+) {
+  const common = { atMs: startFields.atMs, write: withDefault(WriteSelectorSchema, {}) };
+  return described(Schema.Struct({ kind: Schema.Literal(kind), ...common, ...fields }), description);
+}
+
+export const WriteFaultSchema = Schema.Union([
+  fault("crashAfterWrite", durationFields, "The write takes effect, and the operator is killed before the answer."),
+  fault("lostAnswer", {}, "The write takes effect, and the operator gets a timeout."),
+  fault("conflict", {}, "Somebody else changes the object's resource version right before the write."),
+  fault("failedWrite", {}, "The write has no effect, and the operator gets an internal error."),
+  fault("laggingCache", durationFields, "From the write on, the operator's watches of its resource are late."),
+  fault(
+    "staleFromWrite",
+    { ...durationFields, resource: optional(Schema.String, "Only this resource is stale. Left out: all.") },
+    "A `staleApiServer` with the state before the write.",
+  ),
+  fault("pausedLeader", durationFields, "The operator is paused after the write, and another replica takes over."),
+]);
+
+export type WriteFault = typeof WriteFaultSchema.Type;
+
+const KINDS: ReadonlySet<string> = new Set(WriteFaultSchema.members.map(({ fields }) => fields.kind.literal));
+
+export function isWriteFault(operation: { readonly kind: string }): operation is WriteFault {
+  return KINDS.has(operation.kind);
+}
+
+export function selects({ verb, resource, key }: WriteSelector, write: Write): boolean {
+  return (
+    (verb ?? write.verb) === write.verb &&
+    (resource ?? write.resource) === write.resource &&
+    (key ?? write.key) === write.key
+  );
+}
+
+/** `create secrets default/a` */
+export function describeWrite({ verb, resource, key }: Write): string {
+  return `${verb} ${resource} ${key}`;
+}

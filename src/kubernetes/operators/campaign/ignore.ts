@@ -1,0 +1,29 @@
+import type { ResourceName } from "../../../../models/machinery/api.ts";
+import { STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
+import { quoteValue } from "../../../engine/narration/text.ts";
+import type { Ignores } from "./objects.ts";
+
+/** The fields of an object that the user has excluded from comparisons. */
+export type IgnoreRules = (resource: ResourceName, name: string) => Ignores;
+
+/**
+ * Reads the option `ignore`: `resource`, `resource/name`, and either with `:path`. A name may end with `*`.
+ *
+ * @throws Error if an entry has another form, or names no resource
+ */
+export function parseIgnore(entries: readonly string[]): IgnoreRules {
+  const rules = entries.map((entry, i) => {
+    const [, resource = "", name = "*", path = ""] = /^([a-z0-9.-]+)(?:\/([^:/]+))?(?::(.+))?$/.exec(entry) ?? [];
+    if (resource.includes(".") || STORED_RESOURCES.some((known) => known.name === resource))
+      return { resource, name, path };
+    throw new Error(
+      `ignore[${i}]: expected the plural name of a resource, with its group if it is a custom one, such as "secrets/tls" or "vaults.example.com:status.attempts"; got ${quoteValue(entry, 100)}`,
+    );
+  });
+  return (resource, name) => {
+    const isNamed = (pattern: string) =>
+      pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+    const paths = rules.filter((rule) => rule.resource === resource && isNamed(rule.name)).map(({ path }) => path);
+    return (path) => paths.includes(path);
+  };
+}

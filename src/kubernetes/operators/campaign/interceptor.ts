@@ -1,0 +1,288 @@
+/** Stands between the operator and the API servers: reports its requests, and injects the faults that wait for them. */
+import type { ApiServerState, ApiServerTypes } from "../../../../models/apiserver/types.ts";
+import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
+import type { ApiMessage, ApiResponse, ResourceName, WatchEvent } from "../../../../models/machinery/api.ts";
+import { patchRequest } from "../../../../models/machinery/client/requests.ts";
+import { annotationOf, splitKey } from "../../../../models/machinery/meta.ts";
+import { internalError, isSuccess, objectOf, statusResponse, timeout } from "../../../../models/machinery/status.ts";
+import { beginsWithState } from "../../cluster/api-faults/machine.ts";
+import { selects, type Write, type WriteFault } from "./faults.ts";
+import { TOUCH_ANNOTATION } from "./objects.ts";
+import { type Call, leaseSecondsIn, writeOf } from "./requests.ts";
+
+type Message<Kind extends ApiMessage["kind"]> = Extract<ApiMessage, { readonly kind: Kind }>;
+type Send = Extract<Effect<ApiServerTypes>, { readonly kind: "send" }>;
+
+/** A stored object. */
+export interface Place {
+  readonly resource: ResourceName;
+  readonly key: string;
+}
+
+/** The run around the interceptor. Its methods are called in the middle of a step of an API server. */
+export interface Surroundings {
+  /** Hears of every request, and of the resource that it watches, if any. */
+  onRequest(watched: ResourceName | null): void;
+  /** Hears of a write. The result hears of its answer. */
+  onWrite(write: Write, call: Call): (response: ApiResponse) => void;
+  /** Hears that a replica has acquired or renewed its lock. */
+  onLease(seconds: number): void;
+  /** The object that controls the target of a write. */
+  ownerOf(call: Call): Place | null;
+  /** Counts a fault, and does whatever it needs outside the API server. */
+  strike(fault: WriteFault, write: Write, program: ProcessId): void;
+  /** How long a fault that begins now lasts. Null: the faults have ended. */
+  lastsUs(fault: WriteFault): Micros | null;
+}
+
+/** The sender of the interceptor's own requests. */
+const SELF = "interceptor";
+const LAG_TIMER = "lagging cache ";
+
+/** What it remembers about one start of an API server. */
+class ServerMemory {
+  /** What becomes of the answer to a request. */
+  readonly waiting = new Map<string, (response: ApiResponse, turn: Turn) => ApiResponse | null>();
+  readonly watches = new Map<string, Message<"apiWatch">["request"]>();
+  /** The messages that are held back, by the resource that lags. */
+  readonly held = new Map<ResourceName, Send[]>();
+}
+
+/** It belongs to one run and is not pure. Like the programs beside it, it cannot be copied. */
+export class Interceptor {
+  #surroundings: Surroundings | null = null;
+  #armed: { readonly fault: WriteFault; left: number }[] = [];
+  readonly #programs: ReadonlySet<ProcessId>;
+  readonly #servers = new Map<ProcessId, ServerMemory>();
+  #touches = 0;
+  /** The touches whose first change the operator must not see. */
+  readonly #hidden = new Set<string>();
+
+  constructor(programs: readonly ProcessId[]) {
+    this.#programs = new Set(programs);
+  }
+
+  connect(surroundings: Surroundings): void {
+    this.#surroundings = surroundings;
+  }
+
+  arm(fault: WriteFault): void {
+    this.#armed.push({ fault, left: fault.write.nth });
+  }
+
+  wrap(server: Machine<ApiServerTypes>): Machine<ApiServerTypes> {
+    return {
+      ...server,
+      boot: (durable, config, reading) => {
+        this.#servers.set(config.id, new ServerMemory());
+        return server.boot(durable, config, reading);
+      },
+      step: (state, input) => {
+        if (this.#surroundings === null) return server.step(state, input);
+        const memory = this.#servers.get(state.config.id)!;
+        const turn: Turn = new Turn(server, state, input, memory, (send) => this.#filter(send, turn));
+        this.#take(input, turn);
+        return turn.done();
+      },
+    };
+  }
+
+  #take(input: Input<ApiServerTypes>, turn: Turn): void {
+    const { held, watches } = turn.memory;
+    if (input.kind === "timer" && input.name.startsWith(LAG_TIMER)) {
+      const resource = input.name.slice(LAG_TIMER.length);
+      turn.effects.push(...(held.get(resource) ?? []));
+      held.delete(resource);
+      return;
+    }
+    if (input.kind !== "receive" || !this.#programs.has(input.from)) {
+      turn.step(input);
+      return;
+    }
+    const { from, message } = input;
+    if (message.kind === "apiWatchStop") watches.delete(message.watchId);
+    if (message.kind === "apiWatch") watches.set(message.watchId, message.request);
+    this.#surroundings!.onRequest(message.kind === "apiWatch" ? message.request.resource : null);
+    if (message.kind === "apiCall") this.#call(from, message, turn);
+    else turn.step(input);
+  }
+
+  #call(from: ProcessId, call: Call, turn: Turn): void {
+    const seconds = leaseSecondsIn(call.request);
+    if (seconds !== null)
+      turn.memory.waiting.set(call.id, (response) => {
+        if (isSuccess(response)) this.#surroundings!.onLease(seconds);
+        return response;
+      });
+    const write = seconds === null ? writeOf(call.request) : null;
+    if (write === null) turn.receive(from, call);
+    else this.#write(from, call, write, turn);
+  }
+
+  #write(from: ProcessId, call: Call, write: Write, turn: Turn): void {
+    const around = this.#surroundings!;
+    const { resource } = call.request;
+    const fault = this.#faultAt(write);
+    const strike = () => around.strike(fault!, write, from);
+    const tell = around.onWrite(write, call);
+    /** @param change is called if the write succeeds */
+    const pass = (now: Turn, change?: (response: ApiResponse, later: Turn) => ApiResponse | null) => {
+      now.memory.waiting.set(call.id, (response, later) => {
+        tell(response);
+        return change !== undefined && isSuccess(response) && around.lastsUs(fault!) !== null
+          ? change(response, later)
+          : response;
+      });
+      now.receive(from, call);
+    };
+    switch (fault?.kind) {
+      case "crashAfterWrite":
+      case "lostAnswer":
+      case "pausedLeader":
+        pass(turn, (response) => {
+          strike();
+          if (fault.kind === "crashAfterWrite") return null;
+          return fault.kind === "lostAnswer" ? statusResponse(timeout("request did not complete in time")) : response;
+        });
+        break;
+      case "failedWrite": {
+        strike();
+        const response = statusResponse(internalError("etcdserver: leader changed"));
+        turn.effects.push({ kind: "send", to: from, message: { kind: "apiAnswer", id: call.id, response } });
+        break;
+      }
+      case "conflict":
+        this.#touch({ resource, key: write.key }, call, turn, (later, isTouched) => {
+          if (isTouched) strike();
+          pass(later);
+        });
+        break;
+      case "laggingCache": {
+        strike();
+        const [us, owner] = [around.lastsUs(fault)!, around.ownerOf(call)];
+        turn.memory.held.set(resource, turn.memory.held.get(resource) ?? []);
+        turn.effects.push({ kind: "setTimer", name: LAG_TIMER + resource, minUs: us, maxUs: us });
+        pass(turn, (response, later) => {
+          // A change of the owner makes the operator look at its cache while that is behind.
+          if (owner !== null) this.#touch(owner, call, later, () => {});
+          return response;
+        });
+        break;
+      }
+      case "staleFromWrite":
+        strike();
+        pass(turn);
+        break;
+      case undefined:
+        pass(turn);
+    }
+  }
+
+  /** Of several faults that are due at one write, the others wait for their next one. */
+  #faultAt(write: Write): WriteFault | null {
+    let due: WriteFault | null = null;
+    for (const armed of this.#armed) if (selects(armed.fault.write, write) && --armed.left <= 0) due ??= armed.fault;
+    this.#armed = this.#armed.filter(({ fault }) => fault !== due);
+    return due === null || this.#surroundings!.lastsUs(due) === null ? null : due;
+  }
+
+  /**
+   * Gives an object a new resource version, and leaves its content as it was: adds an annotation and removes it. The
+   * operator sees only the second change, because it might copy the annotation into a pod template.
+   */
+  #touch({ resource, key }: Place, { user }: Call, first: Turn, then: (turn: Turn, isTouched: boolean) => void): void {
+    const id = `touch-${++this.#touches}`;
+    const patch = (turn: Turn, value: string | null, next: (turn: Turn, response: ApiResponse) => void) => {
+      const request = patchRequest(resource, ...splitKey(key), {
+        metadata: { annotations: { [TOUCH_ANNOTATION]: value } },
+      });
+      turn.memory.waiting.set(`${id}-${value}`, (response, later) => {
+        next(later, response);
+        return null;
+      });
+      turn.receive(SELF, { kind: "apiCall", id: `${id}-${value}`, user, request });
+    };
+    patch(first, id, (turn, response) => {
+      if (objectOf(response) === null) then(turn, false);
+      else patch(turn, null, (last) => then(last, true));
+    });
+  }
+
+  /** What an API server really sends in place of a message; null: nothing now. */
+  #filter(send: Send, turn: Turn): Send | null {
+    const { to, message } = send;
+    if (to !== SELF && !this.#programs.has(to)) return send;
+    const { waiting, watches, held } = turn.memory;
+    if (message.kind === "apiAnswer") {
+      const change = waiting.get(message.id);
+      waiting.delete(message.id);
+      const response = change === undefined ? message.response : change(message.response, turn);
+      return response === null ? null : { ...send, message: { ...message, response } };
+    }
+    if (message.kind !== "apiWatchEvents" && message.kind !== "apiWatchEnd") return send;
+    const request = watches.get(message.watchId);
+    if (request === undefined || (message.sequence === 0 && beginsWithState(request))) return send;
+    const isFiltered = message.kind === "apiWatchEvents" && this.#touches > 0;
+    const shown = isFiltered
+      ? {
+          ...send,
+          message: { ...message, events: message.events.filter((event) => this.#isShown(event, message.watchId)) },
+        }
+      : send;
+    return held.get(request.resource)?.push(shown) === undefined ? shown : null;
+  }
+
+  /** Hides only the first event of a touch, in case the annotation stays because its removal fails. */
+  #isShown({ type, object }: WatchEvent, watchId: string): boolean {
+    const touch = type === "MODIFIED" ? annotationOf(object, TOUCH_ANNOTATION) : null;
+    if (touch === null || this.#hidden.has(`${touch} ${watchId}`)) return true;
+    this.#hidden.add(`${touch} ${watchId}`);
+    return false;
+  }
+}
+
+/** One step, in which the API server itself may take several. */
+class Turn {
+  readonly effects: Effect<ApiServerTypes>[] = [];
+  readonly memory: ServerMemory;
+  readonly #server: Machine<ApiServerTypes>;
+  readonly #clock: ClockReading;
+  readonly #filter: (send: Send) => Send | null;
+  #state: ApiServerState;
+
+  constructor(
+    server: Machine<ApiServerTypes>,
+    state: ApiServerState,
+    clock: ClockReading,
+    memory: ServerMemory,
+    filter: (send: Send) => Send | null,
+  ) {
+    this.#server = server;
+    this.#state = state;
+    this.#clock = clock;
+    this.memory = memory;
+    this.#filter = filter;
+  }
+
+  receive(from: ProcessId, message: ApiMessage): void {
+    this.step({ kind: "receive", from, message, now: this.#clock.now, wall: this.#clock.wall });
+  }
+
+  step(input: Input<ApiServerTypes>): void {
+    const { state, effects } = this.#server.step(this.#state, input);
+    this.#state = state;
+    // An answer may start another step, whose messages have to follow all of this one.
+    const isAnswer = (effect: Effect<ApiServerTypes>) => effect.kind === "send" && effect.message.kind === "apiAnswer";
+    for (const effect of effects) if (!isAnswer(effect)) this.#carryOut(effect);
+    for (const effect of effects) if (isAnswer(effect)) this.#carryOut(effect);
+  }
+
+  #carryOut(effect: Effect<ApiServerTypes>): void {
+    const kept = effect.kind === "send" ? this.#filter(effect) : effect;
+    if (kept !== null) this.effects.push(kept);
+  }
+
+  done(): Step<ApiServerTypes> {
+    return { state: this.#state, effects: this.effects };
+  }
+}

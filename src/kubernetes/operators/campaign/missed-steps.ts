@@ -1,0 +1,29 @@
+/** What a user's commands look like to an operator that a fault has kept from seeing some of them in time. */
+import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { mergePatch } from "../../../../models/machinery/patch.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
+
+/** The steps without those that were overtaken, and with creations that already have the edits which overtook them. */
+export function seenVariantsOf(scenario: Scenario): readonly (readonly ClusterOperation[])[] {
+  const steps = scenario.workload.filter(isStep);
+  const missed = overtakenSteps(scenario).filter(({ kind }) => kind !== "delete");
+  const choices = [...missed.map((step) => [step]), ...(missed.length > 1 ? [missed] : [])];
+  return [
+    ...choices.map((left) => steps.filter((step) => !left.includes(step))),
+    ...missed.flatMap((step) => createdWithEdits(steps, steps.indexOf(step))),
+  ];
+}
+
+/** For each of the edits that follow a creation: the steps in which the object is created as that edit leaves it. */
+function createdWithEdits(steps: readonly ClusterOperation[], at: number): readonly (readonly ClusterOperation[])[] {
+  const [creation, edit] = steps.slice(at);
+  if (creation?.kind !== "apply" || creation.objects.length !== 1) return [];
+  if (edit?.kind !== "patch" || edit.type !== "merge" || edit.subresource) return [];
+  const object = creation.objects[0]!;
+  if ((object as unknown as KubeObject).metadata.name !== edit.name) return [];
+  const edited = mergePatch(object as Json, edit.patch as Json) as ManifestSpec;
+  const merged = steps.toSpliced(at, 2, { ...creation, objects: [edited] });
+  return [merged, ...createdWithEdits(merged, at)];
+}

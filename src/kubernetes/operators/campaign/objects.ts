@@ -1,0 +1,177 @@
+/** Which objects and fields of two runs are compared. After Sieve (OSDI 2022), whose masks are in its config.json. */
+
+import { PROGRAM_ANNOTATION } from "../../../../models/apiserver/admission/dynamic/services.ts";
+import type { ResourceName } from "../../../../models/machinery/api.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { annotationOf, controllerOf, keyFor, labelOf, valueAt } from "../../../../models/machinery/meta.ts";
+import { DEFINITIONS, STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
+import {
+  BOOTSTRAPPING_LABEL,
+  LEADER_ANNOTATION,
+  POD_NAME_LABEL,
+  POD_TEMPLATE_HASH_LABEL,
+} from "../../../../models/machinery/well-known.ts";
+import { isObject } from "../../../engine/checkers/plain-data.ts";
+import { hashTexts } from "../../../engine/simulator/hash.ts";
+
+/** The annotation by which seatrial gives an object a new resource version. */
+export const TOUCH_ANNOTATION = "seatrial.io/touch";
+
+/** The fields of an object that are compared: a tree whose leaves are JSON texts. It has no empty parts. */
+export type Content = string | ReadonlyMap<string, Content>;
+
+/** The cluster keeps these for itself, and their history depends on timing. */
+const BOOKKEEPING = new Set(
+  "controllerrevisions csinodes endpoints endpointslices ipaddresses leases nodes persistentvolumes volumeattachments".split(
+    " ",
+  ),
+);
+const BUILT_IN = new Set(STORED_RESOURCES.map(({ name }) => name));
+
+export function isEvents(resource: ResourceName): boolean {
+  return resource === "events" || resource === "events.events.k8s.io";
+}
+
+export function isCustom(resource: ResourceName): boolean {
+  return resource.includes(".") && !BUILT_IN.has(resource);
+}
+
+/** Whether changes of an object say nothing about the progress of the operator or of its pods. */
+export function isBookkeeping(resource: ResourceName, object: KubeObject): boolean {
+  const name = isCustom(resource) ? "" : resource.split(".")[0]!;
+  const isOwn = [LEADER_ANNOTATION, PROGRAM_ANNOTATION].some((annotation) => annotationOf(object, annotation) !== null);
+  return isEvents(resource) || BOOKKEEPING.has(name) || isOwn || labelOf(object, BOOTSTRAPPING_LABEL) !== null;
+}
+
+/** Whether a built-in controller makes the object from another one, and replaces it whenever it sees fit. */
+export function isDerived(resource: ResourceName, object: KubeObject): boolean {
+  if (resource === "persistentvolumeclaims") return false;
+  const isOfWorkload = /^(apps|batch)\//.test(controllerOf(object)?.apiVersion ?? "");
+  const isPodOrSet = resource === "pods" || resource === "replicasets" || resource === "jobs";
+  return isPodOrSet && (isOfWorkload || isOfStatefulSet(object) || labelOf(object, POD_TEMPLATE_HASH_LABEL) !== null);
+}
+
+/** Whether a change of a workload makes its controller replace pods. */
+export function startsRollout(before: KubeObject, after: KubeObject, ignores: Ignores): boolean {
+  if (after.apiVersion !== "apps/v1" || after.kind === "ReplicaSet") return false;
+  const hasPods = Number(valueAt(before, ".status.replicas") ?? valueAt(before, ".status.currentNumberScheduled")) > 0;
+  const isHeld = valueAt(after, ".spec.updateStrategy.type") === "OnDelete" || valueAt(after, ".spec.paused") === true;
+  const templateOf = (object: KubeObject) => treeOf(valueAt(object, ".spec.template"), "spec.template", ignores);
+  return hasPods && !isHeld && !isSameContent(templateOf(before), templateOf(after));
+}
+
+/** Operators label and restart such pods themselves. */
+export function isOfStatefulSet(object: KubeObject): boolean {
+  return labelOf(object, POD_NAME_LABEL) !== null;
+}
+
+/** The name of an object, with `*` for the part that the API server has generated. */
+export function nameOf({ metadata }: KubeObject): string {
+  const { name = "", generateName = "" } = metadata ?? {};
+  const suffix = name.slice(Math.min(generateName.length, 58));
+  return generateName !== "" && (name === "" || /^[a-z0-9]{5}$/.test(suffix)) ? `${generateName}*` : name;
+}
+
+/** What identifies an object across runs: `secrets default/a`. Objects with generated names share theirs. */
+export function idOf(resource: ResourceName, object: KubeObject): string {
+  return `${resource} ${keyFor(object.metadata.namespace ?? "", nameOf(object))}`;
+}
+
+export function resourceOfId(id: string): ResourceName {
+  return id.slice(0, id.indexOf(" "));
+}
+
+export function keyOfId(id: string): string {
+  return id.slice(id.indexOf(" ") + 1);
+}
+
+/** Values that a correct operator gives differently after a delay or a restart. */
+const VOLATILE: readonly (readonly [RegExp, string])[] = [
+  [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d( UTC)?)?( m=[+-][\d.]+)?/g, "<time>"],
+  [/\b17[67]\d{7}(\d{3}){0,3}\b/g, "<time>"],
+  [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],
+  [/\b10(\.\d{1,3}){3}\b(?!\/)/g, "<ip>"],
+  [/(?<![\w-])(operator|node)-\d+(?!\d)/g, "<$1>"],
+  [/\bkube-api-access-\w{5}/g, "kube-api-access"],
+];
+const VOLATILE_KEY = /^(resourceVersion|nodePort|healthCheckNodePort)$|[gG]eneration$/;
+const VOLATILE_ANNOTATION = /last-applied|^(deployment|pv|volume|volume\.beta)\.kubernetes\.io\/|^seatrial\.io\//;
+
+/** Says whether a field is left out. Paths have no list items: `spec.containers.image`. The empty one is the object. */
+export type Ignores = (path: string) => boolean;
+
+export function contentOf(resource: ResourceName, object: KubeObject, ignores: Ignores = () => false): Content {
+  const {
+    apiVersion: _apiVersion,
+    kind: _kind,
+    metadata,
+    status,
+    ...rest
+  } = object as KubeObject & { status?: unknown };
+  const fields = {
+    ...(resource === DEFINITIONS ? {} : rest),
+    ...(resource === "secrets" && { data: hidden(valueAt(object, ".data")) }),
+    metadata: {
+      labels: metadata.labels,
+      annotations: Object.fromEntries(
+        Object.entries(metadata.annotations ?? {}).filter(([name]) => !VOLATILE_ANNOTATION.test(name)),
+      ),
+      finalizers: metadata.finalizers,
+      deletionTimestamp: metadata.deletionTimestamp,
+      ownerReferences: metadata.ownerReferences?.map(({ kind, name }) => `${kind} ${name}`),
+    },
+    status: isObject(status) ? statusOf(resource, status, metadata.generation) : status,
+  };
+  return treeOf(fields, "", ignores) ?? new Map();
+}
+
+/** Reports must not show the values of a Secret. */
+function hidden(data: unknown): Record<string, string> {
+  const entries = Object.entries(isObject(data) ? data : {});
+  return Object.fromEntries(entries.map(([key, value]) => [key, `<secret ${hashTexts([String(value)]).slice(0, 6)}>`]));
+}
+
+/** Of a built-in kind, only what tells whether it is ready. Of a condition, only its status. */
+function statusOf(resource: ResourceName, status: Readonly<Record<string, unknown>>, generation?: number): object {
+  const conditions = [status["conditions"] ?? []].flat().filter(isObject);
+  const isTrue = (condition: (typeof conditions)[number]) => condition["status"] === "True";
+  if (!isCustom(resource)) {
+    const { phase, readyReplicas, succeeded } = status;
+    return { phase, readyReplicas, succeeded, ready: conditions.some((one) => one["type"] === "Ready" && isTrue(one)) };
+  }
+  const { observedGeneration } = status;
+  return {
+    ...status,
+    conditions: Object.fromEntries(conditions.map((condition) => [String(condition["type"]), condition["status"]])),
+    observedGenerationIsOld: typeof observedGeneration === "number" && observedGeneration !== generation,
+  };
+}
+
+/** Undefined for what Go's `omitempty` would leave out. */
+function treeOf(value: unknown, path: string, ignores: Ignores): Content | undefined {
+  if (!value || (path !== "" && ignores(path))) return undefined;
+  if (typeof value !== "object") return masked(JSON.stringify(value));
+  const tree = new Map<string, Content>();
+  const add = (key: string, child: Content | undefined) => child !== undefined && tree.set(key, child);
+  if (!Array.isArray(value)) {
+    for (const [key, child] of Object.entries(value))
+      if (!VOLATILE_KEY.test(key)) add(masked(key), treeOf(child, path === "" ? key : `${path}.${key}`, ignores));
+  } else if (value.some(isObject)) {
+    const names = value.map((item) => (isObject(item) && typeof item["name"] === "string" ? masked(item["name"]) : ""));
+    const isNamed = !names.includes("") && new Set(names).size === names.length;
+    for (const [i, item] of value.entries()) add(`[${isNamed ? names[i] : i}]`, treeOf(item, path, ignores));
+  } else if (value.length > 0) {
+    // The order often is that of a Go map, or that in which things have happened.
+    return `[${value.map((item) => masked(JSON.stringify(item))).sort()}]`;
+  }
+  return tree.size === 0 ? undefined : tree;
+}
+
+function masked(text: string): string {
+  return /[\d-]/.test(text) ? VOLATILE.reduce((rest, [pattern, name]) => rest.replace(pattern, name), text) : text;
+}
+
+export function isSameContent(a: Content | undefined, b: Content | undefined): boolean {
+  if (typeof a !== "object" || typeof b !== "object") return a === b;
+  return a.size === b.size && [...a].every(([key, child]) => isSameContent(child, b.get(key)));
+}

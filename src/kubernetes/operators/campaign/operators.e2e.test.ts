@@ -1,0 +1,232 @@
+import { afterAll, expect, test } from "vitest";
+import { runBatch, scenarioOf } from "../../../engine/harness/campaign.ts";
+import { describeTried, describeUnreached, describeUntried } from "../../../engine/harness/fault-plan.ts";
+import { runScenario } from "../../../engine/harness/run.ts";
+import { decode } from "../../../engine/harness/schema.ts";
+import type { AnySuite } from "../../../engine/harness/suite.ts";
+import type { ClusterSimulation } from "../cluster/suite.ts";
+import { simulate } from "../../../entries/api.ts";
+import { takeSimulations } from "../../../api/registry.ts";
+
+afterAll(takeSimulations);
+
+const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec: { replicas: 1 } };
+const [create, remove] = [{ create: widget }, { delete: "a" }];
+const manifests = new URL("./testdata/manifests.yaml", import.meta.url);
+let count = 0;
+
+function suiteWith(bug: string, options: Partial<ClusterSimulation> = {}): AnySuite {
+  return simulate(`widgets ${count++}`, {
+    program: new URL("./testdata/operator.ts", import.meta.url),
+    cluster: { manifests },
+    env: { BUG: bug },
+    resources: { w: [create] },
+    settleMs: 40_000,
+    ...options,
+  });
+}
+
+function definitionOf(kind: string, openAPIV3Schema: object) {
+  const plural = `${kind.toLowerCase()}s`;
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }];
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.example.com` },
+    spec: { group: "example.com", scope: "Namespaced", names: { kind, plural }, versions },
+  };
+}
+
+function campaignOf(suite: AnySuite) {
+  return { suite: suite.name, seed: 1, profile: suite.profiles["smoke"]!, runs: 30, shard: { index: 0, of: 1 } };
+}
+
+function pointOf(suite: AnySuite, start: string) {
+  return suite.planFaults!(1, campaignOf(suite).profile).points.find(({ name }) => name.startsWith(start))!;
+}
+
+function verdictOf(suite: AnySuite, scenario = scenarioOf(suite, campaignOf(suite), 0)): string {
+  const { verdict } = runScenario(suite, scenario);
+  if (verdict.kind === "violated")
+    return `${verdict.violation.property.split("/")[1]}: ${verdict.violation.explanation}`;
+  return verdict.kind === "unknown" ? verdict.reason : "holds";
+}
+
+test.each([
+  ["crash", 'crashAfterWrite at "create secrets', {}, "same-final-objects: secrets default/a-private is missing"],
+  [
+    "duplicate",
+    'laggingCache at "create configmaps',
+    {},
+    /^same-final-objects: there are \d of configmaps default\/a-0\*/,
+  ],
+  ["dropped-error", 'failedWrite at "update widgets.example.com/status', {}, /^same-final-objects: .* has status/],
+  ["panic", "lostAnswer", {}, "no-panic: operator-1: Uncaught Error: Timeout"],
+  [
+    "forbidden",
+    'lostAnswer at "create secrets',
+    { serviceAccount: "manager" },
+    /^no-forbidden-request: .* cannot get resource "secrets"/,
+  ],
+  [
+    "finalizer",
+    'crashAfterWrite at "delete',
+    { resources: { w: [create, remove] } },
+    /^no-stuck-finalizer: .* example.com\/cleanup$/,
+  ],
+  [
+    "stale",
+    "staleFromWrite of only widgets",
+    { resources: { w: [create, remove, create] } },
+    "secrets default/a-private is deleted twice",
+  ],
+  [
+    "stale",
+    "staleFromWrite at",
+    { resources: { w: [create, remove, create] } },
+    "no-extra-creation-or-deletion: secrets default/a-private is deleted twice",
+  ],
+])("the bug %s shows at %s", (bug, point, options, explanation) => {
+  const suite = suiteWith(bug, options);
+  expect(verdictOf(suite, pointOf(suite, point).scenario)).toMatch(explanation);
+});
+
+test("one cache misses objects that come and go, and an operator that waits for them is stuck", () => {
+  const verdictWith = (bug: string) => {
+    const suite = suiteWith(bug, { resources: { w: [create, remove, create] } });
+    return verdictOf(suite, pointOf(suite, "watchGap of only configmaps until the next command has removed").scenario);
+  };
+  expect(verdictWith("expectation")).toMatch("same-final-objects: configmaps default/a-0 is missing");
+  expect(verdictWith("none")).toBe("holds");
+});
+
+test("one cache misses an object that the user's next one needs", () => {
+  const cluster = { manifests, objects: [definitionOf("License", { type: "object" })] };
+  const license = { apiVersion: "example.com/v1", kind: "License", metadata: { name: "b" } };
+  const verdictWith = (BUG: string) => {
+    const resources = { w: [{ create: license }, create] };
+    const suite = suiteWith(BUG, { cluster, env: { BUG, NEEDS: "licenses" }, resources });
+    return verdictOf(suite, pointOf(suite, "watchGap of only licenses.example.com until after the next").scenario);
+  };
+  expect(verdictWith("gives-up")).toMatch("same-final-objects: configmaps default/a-0 is missing");
+  expect(verdictWith("none")).toBe("holds");
+});
+
+test("an operator may act on the first spec that it sees, and the result says so", () => {
+  const resources = { w: [create, { edit: "a", patch: { spec: { replicas: 2 } } }] };
+  const suite = suiteWith("none", { env: { RECORDS_REPLICAS: "yes" }, resources });
+  expect(runScenario(suite, pointOf(suite, "watchGap until after the next command").scenario)).toMatchObject({
+    verdict: { kind: "holds" },
+    remarks: expect.arrayContaining([expect.stringContaining("a fault may have hidden a state")]),
+  });
+});
+
+test("a scenario from a file needs no plan, and `ignore` leaves out what it names", () => {
+  const planned = suiteWith("crash");
+  const text = JSON.stringify(pointOf(planned, 'crashAfterWrite at "create secrets').scenario);
+  const run = (suite: AnySuite) =>
+    runScenario(suite, decode(suite.schema, { ...JSON.parse(text), suite: suite.name }, "it"));
+  const [first, second] = [run(suiteWith("crash")), run(suiteWith("crash", { ignore: ["secrets/a-p*"] }))];
+  expect([first.verdict.kind, second.verdict.kind]).toEqual(["violated", "holds"]);
+});
+
+test("a generated name gets a retry while the cache lags, and the violation has the real names", () => {
+  const suite = suiteWith("duplicate");
+  const { scenario } = pointOf(suite, 'laggingCache at "create configmaps default/a-0*" with a failure');
+  expect(runScenario(suite, scenario)).toMatchObject({
+    struck: { laggingCache: 1, failedWrite: 1 },
+    verdict: {
+      violation: { evidence: { objects: expect.arrayContaining([expect.stringMatching(/^default\/a-0\w{5}$/)]) } },
+    },
+  });
+});
+
+test("a definition may be too large for `kubectl apply`, and an object that is refused is named", () => {
+  const description = "x".repeat(270_000);
+  const objects = [
+    definitionOf("Gadget", { type: "object", description }),
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "large" }, data: { description } },
+  ];
+  const suite = suiteWith("none", { cluster: { manifests, objects } });
+  const { remarks = {} } = runBatch(suite, campaignOf(suite), [0]).sums;
+  expect(Object.keys(remarks)).toContainEqual(expect.stringMatching(/^the cluster lacks .*"large"/));
+});
+
+test("a step waits for pods whose probes begin late", () => {
+  const readinessProbe = { tcpSocket: { port: 80 }, initialDelaySeconds: 60 };
+  const spec = { containers: [{ name: "main", image: "slow:1", readinessProbe }] };
+  const cluster = { manifests, objects: [{ apiVersion: "v1", kind: "Pod", metadata: { name: "slow" }, spec }] };
+  const suite = suiteWith("none", { cluster, settleMs: 120_000 });
+  expect(scenarioOf(suite, campaignOf(suite), 0).workload[0]!.atMs).toBeGreaterThan(60_000);
+  expect(verdictOf(suiteWith("none", { cluster }))).toMatch("raise `settleMs`");
+});
+
+test("an operator that counts its reconciles never comes to rest", () => {
+  expect(verdictOf(suiteWith("restless"))).toMatch(
+    /^comes-to-rest: .* "update widgets.example.com\/status default\/a"/,
+  );
+});
+
+test("a correct operator holds, and the totals say which points were tried", () => {
+  const suite = suiteWith("none");
+  const { points } = suite.planFaults!(1, campaignOf(suite).profile);
+  const runs = ["crashAfterWrite", "conflict", "failedWrite"].map((kind) => {
+    const at = points.findIndex(({ kinds }) => kinds[0] === kind);
+    return 1 + at + Math.floor(at / 7);
+  });
+  const { sums, violations, unknown, faults } = runBatch(suite, campaignOf(suite), [...runs, 8]);
+  expect([...violations, ...unknown, ...faults]).toEqual([]);
+  expect(describeTried(sums.faultPoints!)).toMatch(
+    /^3 of 23 tried \(crashAfterWrite 1 of 5, .*failedWrite 1 of 5, .*conflict 1 of 2/,
+  );
+  expect(describeUntried(sums.faultPoints!)).toMatch(/^not tried: 20 of 23 fault points/);
+});
+
+test("an operator that fails without faults is undecided, unless only a generated edit fails", () => {
+  expect(verdictOf(suiteWith("failing"))).toMatch(/even without faults, .* the license has expired$/);
+  const cluster = { manifests, objects: [widget] };
+  const suite = suiteWith("no-scaling", { cluster, resources: undefined as never });
+  const planAt = (run: number) => suite.planFaults!(1, campaignOf(suite).profile, undefined, run);
+  const early = planAt(1);
+  expect(early.runAt(1)).toBe(early.points[0]);
+  expect(describeUnreached(early.workloads!)).toMatch(/^only more runs reach .* "Widget a: create, /);
+  expect(describeUnreached(planAt(100).workloads!)).toBeNull();
+  // A worker that has planned further reports the same about an early run.
+  expect(planAt(1).points).toBe(early.points);
+  expect(planAt(100).remarks).toEqual([
+    expect.stringMatching(/^nothing is tested in step \d of .* the license has expired$/),
+  ]);
+  expect(verdictOf(suiteWith("none", { resources: undefined as never }))).toMatch("add a valid custom resource");
+});
+
+test("an idle operator shows its last message, and a step writes the status that it waits for", () => {
+  expect(verdictOf(suiteWith("needs-admission"))).toMatch(/changes no object; its last message is: a is not admitted$/);
+  const status = { isAdmitted: true };
+  for (const w of [[{ create: { ...widget, status } }], [create, { edit: "a", patch: { status } }]])
+    expect(verdictOf(suiteWith("needs-admission", { resources: { w } }))).toBe("holds");
+});
+
+test("a command that the cluster refuses is named", () => {
+  const large = { create: { ...widget, metadata: { name: "b" }, spec: { text: "x".repeat(270_000) } } };
+  const suite = suiteWith("none", { resources: { w: [create, large] } });
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
+    expect.stringMatching(/^in step 2 of "w", the user's command is refused: .*"b"/),
+  ]);
+});
+
+test.each([
+  [{ cluster: { manifests: "missing.yaml" } }, "missing.yaml"],
+  [{ resources: { w: [remove] } }, "is no custom resource"],
+  [{ skip: ["panic"] }, "skip[0]"],
+])("a mistake shows before the program is built: %j", (options, message) => {
+  // The build would refuse `go` for this program.
+  expect(() => suiteWith("none", { go: {}, ...options })).toThrow(message);
+});
+
+test("a request that is forbidden even without faults hides no bug that needs a fault", () => {
+  const suite = suiteWith("crash", { env: { BUG: "crash", LISTS: "events" }, serviceAccount: "manager" });
+  expect(verdictOf(suite)).toMatch(/^no-forbidden-request: .* "events" .* even without faults$/);
+  const { scenario } = pointOf(suite, 'crashAfterWrite at "create secrets');
+  expect(verdictOf(suite, scenario)).toBe("same-final-objects: secrets default/a-private is missing");
+  expect(runScenario(suite, scenario).remarks).toContainEqual(expect.stringContaining('cannot list resource "events"'));
+});

@@ -1,0 +1,203 @@
+/** The runs of a campaign: each workload without faults, then its fault points, and random faults. */
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import type { FaultPlan, Profile } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import { NEEDED_KIND, pointsOf, type RankedPoint } from "./points.ts";
+import { randomFaults } from "./random.ts";
+import { REFERENCE_SEED, type Reference, type References, refusalIn } from "./references.ts";
+import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
+import type { Scenario } from "./scenario.ts";
+import { type Stage, stagesOf } from "./stages.ts";
+
+export interface PlanSetup {
+  /** Scenarios without a workload, with more and more nodes. */
+  readonly bases: readonly Scenario[];
+  /** Null: the user does nothing. */
+  readonly workloads: ResourceWorkloads | null;
+  /** Whether the user has written the workloads. */
+  readonly areOwn: boolean;
+  readonly ids: readonly ProcessId[];
+  readonly kinds: readonly Fault["kind"][];
+  readonly references: References;
+  failureOf(reference: Reference): string | null;
+}
+
+/** While points are left, one run in this many has random faults. */
+const RANDOM_EVERY = 8;
+/** Generated workloads are added while their points take less than this share of the profile's runs. */
+const POINT_SHARE = 0.75;
+/** After this many runs, the next workload begins even if promising points are left. */
+const WORKLOAD_EVERY = 24;
+const GENERATED_MAX = 50;
+/** Added to the rank of a point whose theme an earlier one has. */
+const REPEAT_RANK = 4;
+
+/** What is known after some workloads. */
+type Known = Omit<FaultPlan<Scenario>, "runAt">;
+
+/**
+ * Decides the runs one after the other. The points of a workload cost a fault-free run for each of its steps, so it is
+ * planned only when its turn comes. What a run gets does not depend on which runs were asked for before.
+ */
+export class Planner {
+  readonly #setup: PlanSetup;
+  readonly #profile: Profile;
+  readonly #plan: Plan;
+  readonly #additions: Iterator<void>;
+  readonly #runs: { readonly run: ReturnType<FaultPlan<Scenario>["runAt"]>; readonly known: Known }[] = [];
+  /** The names of the listed workloads that are planned. */
+  readonly #begun = new Set<string>();
+  /** The points and the fault-free scenarios that have a run. */
+  readonly #taken = new Set<RankedPoint | Scenario>();
+  #pending: RankedPoint[] = [];
+  #known: Known | null = null;
+  #faultyRuns = 0;
+  #lastAddition = 0;
+
+  constructor(setup: PlanSetup, seed: number, profile: Profile) {
+    this.#setup = setup;
+    this.#profile = profile;
+    this.#plan = new Plan(setup);
+    this.#additions = this.#addWorkloads(seed);
+  }
+
+  /** The plan with the workloads that have begun by this run. */
+  upTo(run: number): FaultPlan<Scenario> {
+    return { ...this.#at(run).known, runAt: (other) => this.#at(other).run };
+  }
+
+  #at(run: number) {
+    while (this.#runs.length <= run) this.#runs.push({ run: this.#nextRun(), known: this.#known! });
+    return this.#runs[run]!;
+  }
+
+  #nextRun() {
+    const waiting = () => this.#faultFree.find((scenario) => !this.#taken.has(scenario));
+    const isDue = () => (this.#pending[0]?.rank ?? 1) > 0 || this.#runs.length - this.#lastAddition >= WORKLOAD_EVERY;
+    while (this.#plan.faultFree.length === 0 || (waiting() === undefined && isDue())) {
+      if (this.#additions.next().done === true) break;
+      this.#takeAddition();
+    }
+    const scenario = waiting();
+    if (scenario !== undefined) {
+      this.#taken.add(scenario);
+      return { scenario: { ...scenario, seed: REFERENCE_SEED } };
+    }
+    const point = ++this.#faultyRuns % RANDOM_EVERY === 0 ? undefined : this.#pending.shift();
+    if (point !== undefined) this.#taken.add(point);
+    return point ?? null;
+  }
+
+  get #faultFree(): readonly Scenario[] {
+    return this.#plan.faultFree.length > 0 ? this.#plan.faultFree : this.#plan.failing;
+  }
+
+  /** Pauses after each workload. The user's own come at once, because one that fails leaves the verdict undecided. */
+  *#addWorkloads(seed: number): Generator<void> {
+    const plan = this.#plan;
+    const { listed = [], generated = null } = this.#setup.workloads ?? {};
+    const first = listed.length > 0 ? listed : [{ name: "", steps: [] }];
+    for (const workload of first) {
+      plan.add(workload);
+      this.#begun.add(workload.name);
+      if (!this.#setup.areOwn || workload === first.at(-1)) yield;
+    }
+    for (let i = 0; generated !== null && plan.points.length > 0 && i < GENERATED_MAX; i++) {
+      const room = POINT_SHARE * this.#profile.runs - plan.points.length - plan.faultFree.length;
+      if (room <= 0 || !plan.add(sampleArbitrary(generated, seed, i), room)) return;
+      yield;
+    }
+  }
+
+  #takeAddition(): void {
+    const { ids, kinds, workloads } = this.#setup;
+    const points = this.#plan.points.toSorted((a, b) => a.rank - b.rank);
+    const random = this.#plan.stages.map((stage) => randomFaults(stage, this.#profile, ids, kinds));
+    this.#lastAddition = this.#runs.length;
+    this.#pending = points.filter((point) => !this.#taken.has(point));
+    this.#known = {
+      points,
+      remarks: [...this.#plan.remarks],
+      workloads: Object.fromEntries((workloads?.listed ?? []).map(({ name }) => [name, this.#begun.has(name) ? 1 : 0])),
+      random: fc.noBias(random.length > 0 ? fc.oneof(...random) : fc.constantFrom(...this.#faultFree)),
+    };
+  }
+}
+
+class Plan {
+  readonly points: RankedPoint[] = [];
+  readonly faultFree: Scenario[] = [];
+  /** The generated workloads in which the operator fails or does nothing. They run only if there are no others. */
+  readonly failing: Scenario[] = [];
+  /** Those in which the operator works, each once. */
+  readonly stages: Stage[] = [];
+  readonly remarks = new Set<string>();
+  readonly #setup: PlanSetup;
+  readonly #known = new Set<string>();
+
+  constructor(setup: PlanSetup) {
+    this.#setup = setup;
+  }
+
+  /** False if the workload has more new points than `room`, and is left out. */
+  add(workload: ResourceWorkload, room = Number.POSITIVE_INFINITY): boolean {
+    const { areOwn, failureOf } = this.#setup;
+    const stages = this.#stagesOf(workload);
+    const last = stages.at(-1)!;
+    const failure = failureOf(last.reference);
+    const working = failure === null ? stages : stages.slice(0, -1);
+    const points = this.#newPoints(working);
+    if (points.length > room) return false;
+    for (const point of points) {
+      this.#isNew(keyOf(point.scenario));
+      this.points.push(this.#isNew(point.theme) ? point : { ...point, rank: point.rank + REPEAT_RANK });
+    }
+    const active = working.filter(({ reference }) => reference.idleness === null);
+    this.stages.push(...active.filter(({ scenario }) => this.#isNew(`stage ${keyOf(scenario)}`)));
+    for (const { label, reference } of active) {
+      const refusal = refusalIn(reference.answers.slice(-1));
+      if (refusal !== null && this.#isNew(refusal)) this.remarks.add(`${label}, ${refusal}`);
+    }
+    const obstacle = failure ?? last.reference.idleness;
+    if (obstacle === null || areOwn || last.reference.hasDefect) this.#addFaultFree(last);
+    else {
+      // The operator may rightly refuse what seatrial has made up.
+      this.failing.push(last.scenario);
+      if (workload.steps.length > 0) this.remarks.add(`nothing is tested ${last.label} or later, because ${obstacle}`);
+      if (failure !== null && working.length > 1 && active.includes(working.at(-1)!))
+        this.#addFaultFree(working.at(-1)!);
+    }
+    return true;
+  }
+
+  #addFaultFree({ scenario }: Stage): void {
+    if (this.#isNew(keyOf(scenario))) this.faultFree.push(scenario);
+  }
+
+  #newPoints(stages: readonly Stage[]): readonly RankedPoint[] {
+    const { ids, kinds, references } = this.#setup;
+    return pointsOf(stages, ids).filter(
+      (point) =>
+        point.kinds.every((kind) => kinds.includes(NEEDED_KIND[kind as keyof typeof NEEDED_KIND])) &&
+        !this.#known.has(keyOf(point.scenario)) &&
+        references.main(point.scenario).idleness === null,
+    );
+  }
+
+  /** In the smallest cluster that has a node for each pod. */
+  #stagesOf(workload: ResourceWorkload): readonly Stage[] {
+    const { bases, references, failureOf } = this.#setup;
+    const stagesIn = (base: Scenario) => stagesOf(base, workload, references, failureOf);
+    const fits = (base: Scenario) => !stagesIn(base).some(({ reference }) => reference.lacksNodes);
+    return stagesIn(bases.find(fits) ?? bases[0]!);
+  }
+
+  #isNew(key: string): boolean {
+    return this.#known.size < this.#known.add(key).size;
+  }
+}
+
+function keyOf({ system, workload, faults }: Scenario): string {
+  return JSON.stringify([system.nodes, workload, faults]);
+}

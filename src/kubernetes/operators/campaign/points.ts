@@ -1,0 +1,227 @@
+/** The single faults that a campaign tries, from the writes of the fault-free runs. */
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import type { FaultPoint } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import { describeWrite, type WriteFault } from "./faults.ts";
+import { isCustom, resourceOfId } from "./objects.ts";
+import type { RecordedWrite } from "./recorder.ts";
+import { REFERENCE_SEED } from "./references.ts";
+import { LEAD_MS, type Operation, type Scenario } from "./scenario.ts";
+import type { Stage } from "./stages.ts";
+
+export interface RankedPoint extends FaultPoint<Scenario> {
+  /** Points of a lower rank have found more of the published bugs, and come first. Up to 0, they are promising. */
+  readonly rank: number;
+  /** Points with the same theme differ only in what has happened before their step. */
+  readonly theme: string;
+}
+
+/** The simulator's kind of fault that the option `faults` must have for each of ours. */
+export const NEEDED_KIND = {
+  crashAfterWrite: "kill",
+  pausedLeader: "pause",
+  lostAnswer: "clog",
+  conflict: "clog",
+  failedWrite: "clog",
+  laggingCache: "clog",
+  staleFromWrite: "clog",
+  watchGap: "clog",
+  kill: "kill",
+} as const satisfies Record<WriteFault["kind"] | "watchGap" | "kill", Fault["kind"]>;
+
+/** Of writes that are alike, only the first ones of a step are points. */
+const REPEATS_MAX = 8;
+const DOWN_MS = 1000;
+const LAG_MS = 3000;
+/** The time that an operator gets to act on a command while it lacks something else. */
+const REACTION_MS = 2000;
+/** The time that a new leader gets for its work. */
+const WORK_MS = 8000;
+
+/** @param stages those of one workload, in which the operator works */
+export function pointsOf(stages: readonly Stage[], ids: readonly ProcessId[]): readonly RankedPoint[] {
+  return stages.flatMap((stage, i) => {
+    const later = stages.slice(i + 1);
+    const writes = stage.reference.writes.filter(({ nth }, at, all) => {
+      const name = describeWrite(all[at]!);
+      return nth <= REPEATS_MAX || all.slice(0, at).filter((one) => describeWrite(one) === name).length < REPEATS_MAX;
+    });
+    return [
+      ...writes.flatMap((write, at) => atWrite(stage, write, writes[at + 1])),
+      ...staleRestarts(stage, writes, later, ids),
+      ...(i === 0 ? [] : [...missedStates(stage, later[0], ids), ...missedObjects(stage, later)]),
+    ];
+  });
+}
+
+interface Chaos {
+  readonly workload?: readonly Operation[];
+  readonly faults?: readonly Fault[];
+  /** How long the chaos phase lasts after the last step has come to rest. */
+  readonly longerMs?: number;
+}
+
+/** @param last the stage with which the run ends. A later step might repair what the fault has broken */
+function point(what: string, rank: number, stage: Stage, last: Stage, chaos: Chaos): RankedPoint {
+  const { workload = [], faults = [], longerMs = 0 } = chaos;
+  const { scenario } = last;
+  const kinds = [...new Set([...workload, ...faults].map(({ kind }) => kind))];
+  const { atMs: _, ...step } = stage.scenario.workload.at(-1) ?? {};
+  return {
+    name: `${kinds[0]} ${what} ${stage.label}`,
+    kinds,
+    rank,
+    theme: JSON.stringify([kinds, what, step]),
+    scenario: {
+      ...scenario,
+      seed: REFERENCE_SEED,
+      // A fault that has the time of a step is armed before it.
+      workload: [...workload, ...scenario.workload].sort((a, b) => a.atMs - b.atMs),
+      faults,
+      phases: { ...scenario.phases, chaosMs: scenario.phases.chaosMs + longerMs },
+    },
+  };
+}
+
+function nameOf(write: RecordedWrite): string {
+  return `at "${describeWrite(write)}"${write.nth === 1 ? "" : ` number ${write.nth}`}`;
+}
+
+function triggerOf({ atMs }: Stage, { verb, resource, key, nth }: RecordedWrite) {
+  return { atMs, write: { verb, resource, key, nth } };
+}
+
+/** How long it takes until another process leads and has done its work. */
+function takeoverMs({ reference }: Stage): number {
+  return (reference.leaseSeconds ?? 0) * 1200 + WORK_MS;
+}
+
+function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undefined): readonly RankedPoint[] {
+  const trigger = triggerOf(stage, write);
+  const changesExistence = ({ verb }: RecordedWrite) => verb !== "update" && verb !== "patch";
+  // The API server refuses a second object with the same name, but not one with a generated name.
+  const mayBeRepeated = write.verb === "create" && write.key.endsWith("*");
+  const isRoutine = write.resource.endsWith("/status") || !write.isVisible;
+  const of = (rank: number, fault: WriteFault, longerMs = 0) =>
+    point(nameOf(write), rank + (isRoutine ? 1 : 0), stage, stage, { workload: [fault], longerMs });
+  const durationMs = takeoverMs(stage);
+  // The API server refuses a late write that names a resource version.
+  const isPauseHarmful = stage.reference.leaseSeconds !== null && next !== undefined && !next.isConditional;
+  return [
+    of(next === undefined ? 2 : 0, { kind: "crashAfterWrite", ...trigger, durationMs: DOWN_MS }),
+    of(mayBeRepeated ? -1 : changesExistence(write) ? 0 : 2, { kind: "laggingCache", ...trigger, durationMs: LAG_MS }),
+    ...(mayBeRepeated && next !== undefined ? [retryWithLaggingCache(stage, write, next)] : []),
+    of(2, { kind: "lostAnswer", ...trigger }),
+    // An operator that drops the error of its last write gets no event that makes it try again.
+    of(next === undefined ? -1 : changesExistence(write) ? 0 : 2, { kind: "failedWrite", ...trigger }),
+    ...(write.isConditional ? [of(2, { kind: "conflict", ...trigger })] : []),
+    ...(isPauseHarmful ? [of(3, { kind: "pausedLeader", ...trigger, durationMs }, durationMs + WORK_MS)] : []),
+  ];
+}
+
+/** An error starts another reconcile even if the object has no owner, or the operator ignores the owner's versions. */
+function retryWithLaggingCache(stage: Stage, write: RecordedWrite, next: RecordedWrite): RankedPoint {
+  return point(`${nameOf(write)} with a failure of the next write`, -1, stage, stage, {
+    workload: [
+      { kind: "laggingCache", ...triggerOf(stage, write), durationMs: LAG_MS },
+      { kind: "failedWrite", ...triggerOf(stage, next) },
+    ],
+  });
+}
+
+/**
+ * The operator restarts after a later step, and sees the state before a write again. As in Sieve, that is a deletion of
+ * an object that comes back. Otherwise it is the first write, if the next step deletes nothing: an operator with a
+ * cache cannot avoid creating a deleted object once more.
+ */
+function staleRestarts(
+  stage: Stage,
+  writes: readonly RecordedWrite[],
+  later: readonly Stage[],
+  ids: readonly ProcessId[],
+): readonly RankedPoint[] {
+  const of = (rank: number, write: RecordedWrite, last: Stage, resource?: string) => {
+    const restartMs = last.scenario.phases.chaosMs;
+    const longerMs = takeoverMs(last);
+    const durationMs = restartMs + longerMs - stage.atMs;
+    return point(`${resource === undefined ? "" : `of only ${resource} `}${nameOf(write)}`, rank, stage, last, {
+      workload: [
+        { kind: "staleFromWrite", ...triggerOf(stage, write), durationMs, ...(resource !== undefined && { resource }) },
+      ],
+      faults: ids.map((target) => ({ kind: "kill", atMs: restartMs, target, downMs: 100 })),
+      longerMs,
+    });
+  };
+  const isDeletion = ({ verb }: RecordedWrite) => verb.startsWith("delete");
+  const step = stage.scenario.workload.at(-1);
+  const ofDeletions = writes.filter(isDeletion).flatMap((write, i) => {
+    const isAgain = (id: string) =>
+      id === `${write.resource} ${write.key}` ||
+      (id.startsWith(`${write.resource} `) && (id + write.key).includes("*"));
+    const last = later.find(({ reference }) => [...reference.created].some(isAgain));
+    if (last === undefined) return [];
+    // These runs are long, and the state before the first deletion often leads to the others, too.
+    const rank = i === 0 ? -1 : 1;
+    // Each resource has its own cache. If all are stale, a conflict may stop the operator before it does harm.
+    return [of(rank, write, last), ...(step?.kind === "delete" ? [of(rank, write, last, step.resource)] : [])];
+  });
+  const [first, next] = [writes[0], later[0]];
+  if (ofDeletions.length > 0 || first === undefined || next === undefined) return ofDeletions;
+  const deletes = next.scenario.workload.at(-1)!.kind === "delete" || next.reference.writes.some(isDeletion);
+  return deletes ? [] : [of(1, first, next)];
+}
+
+/** The operator misses a step while it is down, or a state while its watches get no events. */
+function missedStates(stage: Stage, next: Stage | undefined, ids: readonly ProcessId[]): readonly RankedPoint[] {
+  const { atMs, scenario, reference } = stage;
+  const down = ids.map((target): Fault => ({ kind: "kill", atMs: atMs - LEAD_MS, target, downMs: 3000 }));
+  const hasWebhooks = scenario.system.objects.some(({ kind }) => String(kind).endsWith("WebhookConfiguration"));
+  // Its own webhooks would keep the user waiting until the operator is back.
+  const mayBeDown = !hasWebhooks || scenario.workload.at(-1)!.kind === "delete";
+  return [
+    ...(mayBeDown ? [point("before the user's command", 1, stage, stage, { faults: down })] : []),
+    ...(next === undefined
+      ? []
+      : [
+          point("until after the next command", 1, stage, next, {
+            workload: [gapFrom(stage, next.atMs + REACTION_MS)],
+          }),
+        ]),
+    ...reference.terminating.map((resource) =>
+      point(`while one of the ${resource} terminates`, 0, stage, stage, {
+        workload: [{ ...gapFrom(stage, scenario.phases.chaosMs), resource, when: "terminating" }],
+      }),
+    ),
+  ];
+}
+
+/** One cache misses the objects that a step creates, while the other caches show the next command. */
+function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPoint[] {
+  const [next, afterNext = next] = later;
+  if (next === undefined) return [];
+  const { created, writes } = stage.reference;
+  const resources = [...new Set([...created].map(resourceOfId))].filter((one) => next.reference.watched.has(one));
+  const isOfOperator = (resource: string) => writes.some((one) => one.verb === "create" && one.resource === resource);
+  return resources.flatMap((resource) => {
+    const of = (what: string, rank: number, last: Stage, untilMs: number) =>
+      point(`of only ${resource} ${what}`, rank, stage, last, { workload: [{ ...gapFrom(stage, untilMs), resource }] });
+    if (isOfOperator(resource)) {
+      const gone = [...created].filter(
+        (id) => resourceOfId(id) === resource && next.reference.outcome.recentlyDeleted.has(id),
+      );
+      // An operator that makes generated names waits until it has seen its objects, and a later step shows that.
+      const rank = gone.some((id) => id.endsWith("*")) ? 0 : 2;
+      const untilMs = next.scenario.phases.chaosMs - LEAD_MS;
+      return gone.length === 0 ? [] : [of("until the next command has removed them", rank, afterNext!, untilMs)];
+    }
+    // The next object may name this one.
+    const isOther = (id: string) => resourceOfId(id) !== resource && isCustom(resourceOfId(id));
+    const isNeeded = next.scenario.workload.at(-1)!.kind === "apply" && [...next.reference.created].some(isOther);
+    return isCustom(resource) && isNeeded ? [of("until after the next command", 0, next, next.atMs + REACTION_MS)] : [];
+  });
+}
+
+/** The watches get no events from just before the step of a stage. */
+function gapFrom({ atMs }: Stage, untilMs: number) {
+  return { kind: "watchGap", atMs: atMs - LEAD_MS, durationMs: untilMs - atMs + LEAD_MS } as const;
+}

@@ -1,0 +1,202 @@
+/** The properties that every operator has. */
+import type { Micros } from "../../../../models/kernel/index.ts";
+import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { isDeleting } from "../../../../models/machinery/meta.ts";
+import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
+import { type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
+import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";
+import { allowedCountIn } from "./ranges.ts";
+import type { Recorder } from "./recorder.ts";
+import { answersIn, QUIET_US, type Reference, type References } from "./references.ts";
+import { hotLoopIn, unrestOf } from "./rest.ts";
+import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
+
+/** One run, and the fault-free runs of its scenario. */
+export interface CheckedRun {
+  readonly scenario: Scenario;
+  readonly recorder: Recorder;
+  readonly references: References;
+  /** Those that were made before this run began. */
+  readonly first: readonly Reference[];
+  /** Why the operator does not work even without faults, or null. */
+  readonly obstacle: string | null;
+}
+
+type Context = MonitorContext<OperatorTypes>;
+type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source"> & {
+  monitor(run: CheckedRun, context: Context): Monitor<OperatorTypes>;
+};
+
+const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
+const MISSED_STEP =
+  "a difference is accepted, because a fault may have hidden a state that the user's next command replaced";
+const POLL_US: Micros = 1_000_000;
+
+/** The monitors run in this order, and the first violation counts: causes come before their effects. */
+export const BUILT_IN = {
+  reconciles: {
+    kind: "eventually",
+    source: "a run tests an operator only if that finishes its reconciles without faults",
+    monitor: ({ obstacle, recorder }, { undecided }) => ({
+      remarks() {
+        const answer = recorder.answers.get(FIRST_OBJECTS);
+        return answer?.kind === "failed"
+          ? [`the cluster lacks an object of the manifests: ${answer.status.message}`]
+          : [];
+      },
+      atEnd: () => obstacle !== null && undecided(`even without faults, ${obstacle}`),
+    }),
+  },
+  "no-panic": {
+    kind: "always",
+    source: "a panic or an uncaught exception is a bug, also if the process recovers",
+    monitor({ recorder, first }, { violate }) {
+      // An operator that never gets as far as a write probably lacks something in its environment.
+      if (first[0]!.idleness !== null) return {};
+      const check = () => recorder.panic !== null && violate(recorder.panic);
+      return { concerns: { changes: [PROGRAM_FIELD] }, onBoot: check, onStep: check };
+    },
+  },
+  "no-forbidden-request": {
+    kind: "always",
+    source: "an operator's roles allow all its requests, also those after a fault",
+    monitor({ scenario, recorder, first }, { violate }) {
+      const hasFaults = scenario.faults.length > 0 || !scenario.workload.every(isStep);
+      const always = first[0]!.forbidden;
+      const describe = (denial: string) => (always.has(denial) ? `${denial}, even without faults` : denial);
+      return {
+        concerns: { messages: ["data"] },
+        // The fault-free run reports its own denials. They would end every other run before its fault.
+        onSend() {
+          for (const denial of recorder.forbidden) if (!hasFaults || !always.has(denial)) violate(describe(denial));
+        },
+        remarks: () => (hasFaults ? [...always].map(describe) : []),
+      };
+    },
+  },
+  "comes-to-rest": {
+    kind: "eventually",
+    source: "Sun et al., Anvil (OSDI 2024): eventually stable reconciliation",
+    monitor({ recorder, first, obstacle }, { now, violate }) {
+      if (obstacle !== null) return {};
+      const pending = () => {
+        const loop = hotLoopIn(recorder.writes);
+        if (loop !== null) violate(loop);
+        return unrestOf(recorder, now(), first[0]!.isRestless ? QUIET_US : POLL_US);
+      };
+      return { pending };
+    },
+  },
+  "no-stuck-finalizer": {
+    kind: "eventually",
+    source: "Kubernetes, Finalizers: the controller removes its key once it has cleaned up",
+    monitor(run) {
+      const given = givenFinalizers(run.scenario);
+      return run.obstacle === null ? { pending: () => stuckFinalizerIn(run.recorder, given) } : {};
+    },
+  },
+  "same-final-objects": {
+    kind: "eventually",
+    source: `${SIEVE}: the end state equals that of a run without faults`,
+    monitor(run, context) {
+      const isEdit =
+        run.scenario.workload.findLast(isStep)?.kind === "patch" && overtakenSteps(run.scenario).length === 0;
+      const differenceOf = (outcome: Outcome, references: readonly Outcome[]) =>
+        differenceInObjects(outcome, references) ?? (isEdit ? unreplacedIn(outcome, references) : null);
+      let last: { readonly outcome: Outcome; readonly differs: boolean } | null = null;
+      const isWaiting = () => {
+        const { outcome } = run.recorder;
+        if (last?.outcome !== outcome)
+          last = { outcome, differs: differenceOf(outcome, outcomesOf(run.first)) !== null };
+        return last.differs && exemptionOf(run) === null;
+      };
+      return run.obstacle === null ? { ...comparing(run, context, differenceOf), isWaiting } : {};
+    },
+  },
+  "no-extra-creation-or-deletion": {
+    kind: "eventually",
+    source: `${SIEVE}: objects are created and deleted as in a run without faults`,
+    monitor(run, context) {
+      const unsteady = unsteadyObjects(outcomesOf(run.first));
+      const own =
+        unsteady === null
+          ? []
+          : [`fault-free runs create different numbers of ${unsteady}, so any of them is accepted`];
+      return run.obstacle === null ? comparing(run, context, surplusIn, own) : {};
+    },
+  },
+} as const satisfies Record<string, BuiltIn>;
+
+export type BuiltInName = keyof typeof BUILT_IN;
+
+function outcomesOf(references: readonly Reference[]): readonly Outcome[] {
+  return references.map(({ outcome }) => outcome);
+}
+
+/** A difference counts only if further fault-free runs do not explain it. These can only start once this one is over. */
+function comparing(
+  run: CheckedRun,
+  { violate }: Context,
+  differenceOf: (outcome: Outcome, references: readonly Outcome[]) => string | null,
+  ownRemarks: readonly string[] = [],
+): Monitor<OperatorTypes> {
+  const { scenario, recorder, references, first } = run;
+  const remarks = [...ownRemarks];
+  return {
+    remarks: () => remarks,
+    exemptions() {
+      const reason = exemptionOf(run);
+      return reason === null ? [] : [{ object: "all objects", reason }];
+    },
+    atEnd() {
+      const differenceFrom = (some: readonly Reference[]) => differenceOf(recorder.outcome, outcomesOf(some));
+      if (exemptionOf(run) !== null || differenceFrom(first) === null) return;
+      const allowed = allowedCountIn(recorder.outcome, outcomesOf(first));
+      if (allowed !== null && differenceOf(allowed.outcome, outcomesOf(first)) === null) {
+        remarks.push(allowed.reason);
+        return;
+      }
+      const all = references.all(scenario);
+      if (differenceFrom(all) === null) return;
+      const difference = differenceFrom([...all, ...references.withoutMissedSteps(scenario)]);
+      if (difference === null) {
+        remarks.push(MISSED_STEP);
+        return;
+      }
+      // The story of a replay follows the objects that a violation names.
+      const objects = [...recorder.generatedKeys].flatMap(([id, keys]) => (difference.includes(id) ? keys : []));
+      violate(difference, objects.length > 0 ? { objects } : {});
+    },
+  };
+}
+
+/** Why the operator may rightly end somewhere else than without faults, or null. */
+function exemptionOf({ scenario, recorder, first }: CheckedRun): string | null {
+  if (recorder.hasNodeFailed) return "a node has failed";
+  const isSame = answersIn(scenario, recorder).every((answer, i) => answer?.kind === first[0]!.answers[i]?.kind);
+  return isSame ? null : "a fault has changed the result of a user's command";
+}
+
+/** Those that the user has set may belong to a controller that does not run. */
+function givenFinalizers({ system, workload }: Scenario): ReadonlySet<string> {
+  const objects = [...system.objects, ...workload.filter(isStep).flatMap(objectsStoredBy)] as unknown as KubeObject[];
+  return new Set(objects.flatMap(({ metadata }) => metadata.finalizers ?? []));
+}
+
+const BUILT_IN_FINALIZER = /^(orphan|foregroundDeletion)$|(^|\.)(kubernetes|k8s)\.io\//;
+
+function stuckFinalizerIn({ ledger, writes }: Recorder, given: ReadonlySet<string>): string | null {
+  for (const resource of ledger.resources())
+    for (const { key, object } of ledger.all(resource).values()) {
+      if (!isDeleting(object)) continue;
+      const isHandled = writes.some((write) => write.key === key && write.resource.split("/")[0] === resource);
+      const own = (object.metadata.finalizers ?? []).filter(
+        (name) => !BUILT_IN_FINALIZER.test(name) && (isHandled || !given.has(name)),
+      );
+      if (own.length > 0) return `${resource} ${key} is being deleted, and keeps the finalizer ${joinNames(own)}`;
+    }
+  return null;
+}

@@ -1,0 +1,311 @@
+/** Watches one run: what the operator asks and prints, and what becomes of the objects. */
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { Micros, RequestId } from "../../../../models/kernel/index.ts";
+import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
+import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
+import type { ApiResponse, ResourceName } from "../../../../models/machinery/api.ts";
+import type { KubeObject, Node, Pod } from "../../../../models/machinery/kinds/index.ts";
+import { controllerOf, isDeleting, keyFor, keyOf, revisionOf } from "../../../../models/machinery/meta.ts";
+import { failureOf, objectOf } from "../../../../models/machinery/status.ts";
+import { type Change, type ClusterLedger, clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
+import type { MonitorContext } from "../../../engine/checkers/property.ts";
+import { normalizeMessage } from "../../../engine/harness/cause.ts";
+import type { Observer, ProcessView } from "../../../engine/simulator/system.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import { isPacket, isProgram, type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
+import { exitMessageOf } from "../../../programs/program-output.ts";
+import type { Outcome } from "./comparison.ts";
+import { errorsIn, panicIn } from "./errors.ts";
+import { describeWrite, type Write } from "./faults.ts";
+import type { IgnoreRules } from "./ignore.ts";
+import type { Place } from "./interceptor.ts";
+import {
+  type Content,
+  contentOf,
+  idOf,
+  isBookkeeping,
+  isDerived,
+  isOfStatefulSet,
+  isSameContent,
+  startsRollout,
+} from "./objects.ts";
+import { type Call, isConditional } from "./requests.ts";
+import { probeDelayUs } from "./rest.ts";
+
+/** A write of the operator that has changed an object. */
+export interface RecordedWrite extends Write {
+  readonly atUs: Micros;
+  /** Which of the requests with this verb and object it is, since the user's last operation. */
+  readonly nth: number;
+  readonly isConditional: boolean;
+  /** Whether it has changed a field that is compared. */
+  readonly isVisible: boolean;
+}
+
+/** An error that the operator has printed or got, or an exit. */
+export interface RecordedError {
+  readonly text: string;
+  readonly atUs: Micros;
+  /** How often it has occurred since the user's last operation. */
+  readonly count: number;
+  readonly kind: "exit" | "reconcile" | "other";
+}
+
+/** API servers learn of the first roles a moment after kubectl has created them. */
+const ROLES_DELAY_US = 1_000_000;
+/** A request of a replica may still arrive this long after its end. */
+const IN_FLIGHT_US = 100_000;
+const GENERATED_KEYS_MAX = 5;
+
+export class Recorder {
+  readonly ledger: ClusterLedger;
+  readonly observer: Observer<OperatorTypes>;
+  readonly writes: RecordedWrite[] = [];
+  /** The last error of each cause. */
+  readonly errors = new Map<string, RecordedError>();
+  /** The answers to the user's operations. */
+  readonly answers = new Map<RequestId, KubectlResponse>();
+  /** The last keys that each id with a generated name has stood for. */
+  readonly generatedKeys = new Map<string, readonly string[]>();
+  readonly watched = new Set<ResourceName>();
+  /** Since the user's last operation: the ids of new and deleted objects, and the resources with terminating ones. */
+  readonly recent = { created: new Set<string>(), deleted: new Set<string>(), terminating: new Set<ResourceName>() };
+  /** When the user, the operator or a pod last got further. */
+  activeUs: Micros = 0;
+  /** By when the pods with late probes have had their first ones. 0: there are none. */
+  probedUs: Micros = 0;
+  /** Null: the operator elects no leader. */
+  leaseSeconds: number | null = null;
+  panic: string | null = null;
+  /** The last lines that the operator has printed since the user's last operation. */
+  lastPrinted: readonly string[] = [];
+  readonly forbidden = new Set<string>();
+  hasNodeFailed = false;
+  readonly #world: World<OperatorTypes>;
+  readonly #ignored: IgnoreRules;
+  readonly #created = new Map<string, number>();
+  readonly #deleted = new Map<string, number>();
+  readonly #rolledOut = new Set<string>();
+  /** The UIDs of objects that were created for an owner that was gone. The garbage collector removes them. */
+  readonly #strays = new Set<string | undefined>();
+  readonly #requests = new Map<string, number>();
+  readonly #contents = new WeakMap<KubeObject, Content>();
+  readonly #restarts = new Map<string, number>();
+  #outcome: Outcome | null = null;
+  #rolesKnownUs: Micros;
+  #endedUs: Micros = 0;
+  #leadingUs: Micros = 0;
+
+  /** @param hasObjects whether the cluster begins with objects */
+  constructor(world: World<OperatorTypes>, ignored: IgnoreRules, hasObjects: boolean) {
+    this.#world = world;
+    this.#ignored = ignored;
+    this.#rolesKnownUs = hasObjects ? Number.POSITIVE_INFINITY : 0;
+    const context = { processes: world.processes, now: () => world.now };
+    this.ledger = clusterLedgerOf(context as unknown as MonitorContext<ClusterTypes>);
+    this.ledger.on("*", (change) => this.#onChange(change));
+    const own: Observer<OperatorTypes> = {
+      concerns: { changes: [PROGRAM_FIELD], messages: ["data"] },
+      onBoot: (process) => this.#onOutput(process),
+      onStep: (process, before) => process.state !== before && this.#onOutput(process),
+      onCrash: ({ id, state }) => {
+        if (state.kind === "kubelet" || state.kind === "runtime") this.hasNodeFailed = true;
+        if (!isProgram(state)) return;
+        this.#restarts.delete(id);
+        this.onInterruption();
+      },
+      onReply: ({ state }, id, response) => state.kind === "kubectl" && this.#onAnswer(id, response as KubectlResponse),
+      onSend: ({ state }, _to, message) =>
+        state.kind === "apiServer" && isPacket(message) && this.#onData(message.text),
+    };
+    this.observer = this.ledger.with(own as unknown as Observer<ClusterTypes>) as unknown as Observer<OperatorTypes>;
+  }
+
+  /** Whether a replica has taken up the work since the last one ended or was paused. */
+  get isLeading(): boolean {
+    return this.#leadingUs > this.#endedUs + IN_FLIGHT_US;
+  }
+
+  /** The same object for as long as nothing changes. */
+  get outcome(): Outcome {
+    if (this.#outcome !== null) return this.#outcome;
+    const objects = new Map<string, Content[]>();
+    for (const resource of this.ledger.resources())
+      for (const { object } of this.ledger.all(resource).values()) {
+        if (this.#isLeftOut(resource, object) || (isDerived(resource, object) && !isOfStatefulSet(object))) continue;
+        const id = idOf(resource, object);
+        objects.set(id, [...(objects.get(id) ?? []), this.#contentOf(resource, object)!]);
+      }
+    const [created, deleted] = [new Map(this.#created), new Map(this.#deleted)];
+    this.#outcome = {
+      objects,
+      created,
+      deleted,
+      recentlyDeleted: new Set(this.recent.deleted),
+      rolledOut: new Set(this.#rolledOut),
+    };
+    return this.#outcome;
+  }
+
+  /** Whether some pod waits for a node of its own. */
+  get lacksNodes(): boolean {
+    return [...this.ledger.all<Pod>("pods").values()].some(({ object: { spec, status } }) =>
+      status?.conditions?.some(
+        ({ message = "" }) => !spec.nodeName && /anti-affinity|topology spread|free ports/.test(message),
+      ),
+    );
+  }
+
+  onOperation(): void {
+    this.#outcome = null;
+    this.lastPrinted = [];
+    this.activeUs = this.#world.now;
+    for (const since of [this.#requests, this.errors, ...Object.values(this.recent)]) since.clear();
+  }
+
+  onInterruption(): void {
+    this.#endedUs = this.#world.now;
+  }
+
+  onRequest(watched: ResourceName | null): void {
+    const { now } = this.#world;
+    if (this.leaseSeconds === null) this.#leadingUs = now;
+    if (watched === null || this.watched.has(watched)) return;
+    this.watched.add(watched);
+    this.activeUs = now;
+  }
+
+  onLease(seconds: number): void {
+    if (this.leaseSeconds === null) this.activeUs = this.#world.now;
+    // A leader that shuts down shortens its lease.
+    this.leaseSeconds = Math.max(seconds, this.leaseSeconds ?? 0);
+    this.#leadingUs = this.#world.now;
+  }
+
+  onWrite(write: Write, { request }: Call): (response: ApiResponse) => void {
+    const name = describeWrite(write);
+    const nth = (this.#requests.get(name) ?? 0) + 1;
+    this.#requests.set(name, nth);
+    const [atUs, { revision }, { resource }] = [this.#world.now, this.ledger, request];
+    return (response) => {
+      const failure = failureOf(response);
+      if (failure !== null) {
+        if (failure.code !== 404 && failure.code !== 409)
+          this.#onError(`${name} fails: ${failure.message}`, "reconcile");
+        return;
+      }
+      const object = objectOf(response);
+      const isChange = write.verb === "update" || write.verb === "patch";
+      const isGone = object !== null && this.ledger.get(resource, write.key) === undefined;
+      if (object !== null && !isGone && write.verb !== "create" && revisionOf(object) <= revision) return;
+      const change =
+        isChange && object !== null ? this.ledger.changeOf(resource, write.key, revisionOf(object)) : undefined;
+      const isVisible = change === undefined || this.#isVisible(change);
+      this.writes.push({ ...write, atUs, nth, isConditional: isConditional(request), isVisible });
+    };
+  }
+
+  ownerOf({ request }: Call): Place | null {
+    const stored =
+      "name" in request ? this.ledger.get(request.resource, keyFor(request.namespace, request.name)) : undefined;
+    const object = stored?.object ?? ("object" in request ? request.object : null);
+    const uid = object?.metadata === undefined ? undefined : controllerOf(object)?.uid;
+    return uid === undefined ? null : (this.ledger.byUid(uid) ?? null);
+  }
+
+  #onChange(change: Change): void {
+    const { resource, before, after } = change;
+    if (resource === "nodes" && before !== null && isReady(before) && (after === null || !isReady(after)))
+      this.hasNodeFailed = true;
+    const object = (after ?? before)!;
+    if (!this.#isVisible(change)) return;
+    this.#outcome = null;
+    this.activeUs = change.atUs;
+    if (after !== null && isDeleting(after)) this.recent.terminating.add(resource);
+    const delayUs =
+      resource === "pods" && after !== null && !isDeleting(after) && !isReady(after) ? probeDelayUs(after as Pod) : 0;
+    if (delayUs > 0) this.probedUs = Math.max(this.probedUs, change.atUs + delayUs);
+    const id = idOf(resource, object);
+    if (before !== null && after !== null) {
+      if (startsRollout(before, after, this.#ignored(resource, object.metadata.name))) this.#rolledOut.add(id);
+      return;
+    }
+    this.recent[before === null ? "created" : "deleted"].add(id);
+    if (before === null && id.endsWith("*"))
+      this.generatedKeys.set(id, [...(this.generatedKeys.get(id) ?? []), keyOf(object)].slice(-GENERATED_KEYS_MAX));
+    if (before === null && this.#hasOnlyLostOwners(object)) this.#strays.add(object.metadata.uid);
+    if (isDerived(resource, object) || this.#strays.has(object.metadata.uid)) return;
+    const counts = before === null ? this.#created : this.#deleted;
+    counts.set(id, (counts.get(id) ?? 0) + 1);
+  }
+
+  /** Every cache may show an owner for a moment after its deletion. */
+  #hasOnlyLostOwners({ metadata: { ownerReferences: owners = [] } }: KubeObject): boolean {
+    return (
+      owners.length > 0 && owners.every(({ uid }) => this.#strays.has(uid) || this.ledger.byUid(uid) === undefined)
+    );
+  }
+
+  #isVisible({ resource, before, after }: Change): boolean {
+    if (this.#isLeftOut(resource, (after ?? before)!)) return false;
+    return (
+      before === null ||
+      after === null ||
+      !isSameContent(this.#contentOf(resource, before), this.#contentOf(resource, after))
+    );
+  }
+
+  #isLeftOut(resource: ResourceName, object: KubeObject): boolean {
+    return isBookkeeping(resource, object) || this.#ignored(resource, object.metadata.name)("");
+  }
+
+  #contentOf(resource: ResourceName, object: KubeObject): Content {
+    const content =
+      this.#contents.get(object) ?? contentOf(resource, object, this.#ignored(resource, object.metadata.name));
+    this.#contents.set(object, content);
+    return content;
+  }
+
+  #onOutput({ id, state }: ProcessView<OperatorTypes>): void {
+    if (!isProgram(state)) return;
+    const { printed, exitCode } = state;
+    if (printed.length > 0) this.lastPrinted = printed;
+    const panic = panicIn(printed, exitCode !== null);
+    if (panic !== null) this.panic ??= `${id}: ${panic}`;
+    for (const { text, mayBeOfReconcile } of errorsIn(printed))
+      this.#onError(text, mayBeOfReconcile ? "reconcile" : "other");
+    // An ended program keeps its exit code, and loses its last lines at the next input.
+    if (exitCode === null || state.restarts === this.#restarts.get(id)) return;
+    this.#restarts.set(id, state.restarts);
+    this.onInterruption();
+    this.#onError(`exits with code ${exitCode}${printed.length === 0 ? "" : `: ${exitMessageOf(printed)}`}`, "exit");
+  }
+
+  #onError(text: string, kind: RecordedError["kind"]): void {
+    const cause = kind === "exit" ? kind : normalizeMessage(text);
+    this.errors.set(cause, { text, kind, atUs: this.#world.now, count: (this.errors.get(cause)?.count ?? 0) + 1 });
+  }
+
+  #onAnswer(id: RequestId, response: KubectlResponse): void {
+    const { now } = this.#world;
+    this.activeUs = now;
+    if (id === FIRST_OBJECTS) this.#rolesKnownUs = now + ROLES_DELAY_US;
+    this.answers.set(id, response);
+  }
+
+  #onData(text = ""): void {
+    if (!text.startsWith("HTTP/1.1 403") || this.#world.now < this.#rolesKnownUs) return;
+    // Quotas, Pod Security and terminating namespaces answer 403, too. The body is JSON or protobuf.
+    const denial =
+      /(?:User|user) "[^"]*" (?:cannot |.*?is attempting to grant RBAC)[ -~]*?(?=","reason"|[^ -~]|$)/.exec(
+        text.replaceAll('\\"', '"'),
+      );
+    if (denial !== null) this.forbidden.add(denial[0]);
+  }
+}
+
+function isReady(nodeOrPod: KubeObject): boolean {
+  return (
+    (nodeOrPod as Node).status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true
+  );
+}

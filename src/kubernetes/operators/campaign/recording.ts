@@ -1,0 +1,128 @@
+/** A cluster's suite with a {@link Recorder} in each run, and with the faults that wait for a write. */
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
+import { commandApiServers } from "../../cluster/api-faults/inject.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import type { Suite } from "../../../engine/harness/suite.ts";
+import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
+import { formatMicros } from "../../../engine/narration/text.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import type { clusterParts, OperatorScenario } from "../cluster/suite.ts";
+import type { OperatorTypes } from "../cluster/system.ts";
+import { describeWrite, isWriteFault, type Write, type WriteFault } from "./faults.ts";
+import type { IgnoreRules } from "./ignore.ts";
+import { Interceptor } from "./interceptor.ts";
+import { Recorder } from "./recorder.ts";
+import { isStep, type Operation, type Scenario } from "./scenario.ts";
+
+export type ClusterParts = ReturnType<typeof clusterParts>;
+export type RecordingSuite = Suite<OperatorTypes, ClusterSpec, Operation, Scenario>;
+
+/** It runs beside a single replica, from the moment that this one is paused. */
+const STANDBY = "operator-2";
+
+/** @param onRun is called before anything happens in a run. Its result says whether the run must go on */
+export function recordingSuite(
+  parts: ClusterParts,
+  ignored: IgnoreRules,
+  onRun: (recorder: Recorder, scenario: Scenario, world: World<OperatorTypes>) => () => boolean,
+): RecordingSuite {
+  const base = parts.suite;
+  const interceptors = new WeakMap<object, Interceptor>();
+  const recorders = new WeakMap<object, Recorder>();
+  const hasStandby = ({ workload }: Scenario) =>
+    parts.ids.length === 1 && workload.some(({ kind }) => kind === "pausedLeader");
+  return {
+    ...(base as unknown as RecordingSuite),
+    contradiction({ workload, ...rest }) {
+      const others = workload.filter((operation) => !isWriteFault(operation));
+      const found = base.contradiction({ ...rest, workload: others } as OperatorScenario);
+      if (found?.path[0] !== "workload") return found;
+      const operation = workload.filter(isStep)[Number(found.path[1])]!;
+      return { ...found, path: found.path.with(1, workload.indexOf(operation)) };
+    },
+    system(scenario) {
+      const ids = hasStandby(scenario) ? [...parts.ids, STANDBY] : parts.ids;
+      const interceptor = new Interceptor(ids);
+      const system = parts.systemOf(scenario as OperatorScenario, ids, (server) => interceptor.wrap(server));
+      interceptors.set(system, interceptor);
+      return system;
+    },
+    clients(world, scenario) {
+      const recorder = new Recorder(world, ignored, scenario.system.objects.length > 0);
+      const healUs = Math.round(scenario.phases.chaosMs * 1000);
+      const lastsUs = (fault: WriteFault) =>
+        world.now >= healUs
+          ? null
+          : Math.min(healUs - world.now, "durationMs" in fault ? Math.round(fault.durationMs * 1000) : 0);
+      interceptors.get(world.system)!.connect({
+        onRequest: (watched) => recorder.onRequest(watched),
+        onWrite: (write, call) => recorder.onWrite(write, call),
+        onLease: (seconds) => recorder.onLease(seconds),
+        ownerOf: (call) => recorder.ownerOf(call),
+        lastsUs,
+        strike(fault, write, program) {
+          const us = lastsUs(fault);
+          if (us !== null) world.schedule(world.now, () => strike(world, { fault, write, program, us }, recorder));
+        },
+      });
+      recorders.set(world, recorder);
+      if (hasStandby(scenario)) world.schedule(0, () => world.kill(STANDBY, "waits as a standby"));
+      return { ...recorder.observer, isBusy: onRun(recorder, scenario, world), tally: () => undefined };
+    },
+    perform(world, operation, index, self) {
+      if (isStep(operation)) recorders.get(world)!.onOperation();
+      if (isWriteFault(operation)) interceptors.get(world.system)!.arm(operation);
+      else base.perform(world, operation, index, self);
+    },
+  };
+}
+
+interface Strike {
+  readonly fault: WriteFault;
+  readonly write: Write;
+  readonly program: ProcessId;
+  /** How long the fault lasts. */
+  readonly us: Micros;
+}
+
+function strike(world: World<OperatorTypes>, what: Strike, recorder: Recorder): void {
+  const { fault, program, us } = what;
+  world.countFault(fault.kind);
+  world.tell(() => `${FAULT_LABEL} ${describeStrike(what)}`);
+  if (fault.kind === "crashAfterWrite") {
+    world.kill(program);
+    world.schedule(world.now + us, () => world.boot(program));
+  } else if (fault.kind === "pausedLeader") {
+    world.pause(program);
+    world.boot(STANDBY);
+    world.schedule(world.now + us, () => {
+      world.unpause(program);
+      recorder.onInterruption();
+    });
+  } else if (fault.kind === "staleFromWrite") {
+    const only = fault.resource !== undefined && { resource: fault.resource };
+    const command = { name: `stale-${world.now}`, fault: { kind: "staleApiServer", ...only }, lastsUs: us } as const;
+    commandApiServers(world as unknown as World<ClusterTypes>, command);
+  }
+}
+
+function describeStrike({ fault, write, program, us }: Strike): string {
+  const [request, time] = [`"${describeWrite(write)}"`, formatMicros(us)];
+  switch (fault.kind) {
+    case "crashAfterWrite":
+      return `${program} is killed for ${time} right after ${request}`;
+    case "lostAnswer":
+      return `${request} takes effect, but ${program} gets a timeout`;
+    case "conflict":
+      return `somebody else changes the object right before ${request} of ${program}`;
+    case "failedWrite":
+      return `${request} of ${program} fails with an internal error`;
+    case "laggingCache":
+      return `the cache of ${program} does not show ${request} for ${time}`;
+    case "staleFromWrite":
+      return `an API server keeps the ${fault.resource ?? "state"} before ${request} of ${program}`;
+    case "pausedLeader":
+      return `${program} is paused for ${time} right after ${request}`;
+  }
+}

@@ -1,0 +1,251 @@
+/**
+ * The fault-free runs with which a scenario is compared. They follow from its cluster and its user's commands alone, so
+ * a scenario replays and shrinks by itself, whatever has run before.
+ */
+import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
+import type { ResourceName } from "../../../../models/machinery/api.ts";
+import type { Property } from "../../../engine/checkers/property.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
+import { requestId, runScenario } from "../../../engine/harness/run.ts";
+import { decode } from "../../../engine/harness/schema.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import { hashTexts } from "../../../engine/simulator/hash.ts";
+import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../../../engine/simulator/profiles.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
+import { unansweredIn } from "../cluster/pods/unanswered.ts";
+import type { OperatorTypes } from "../cluster/system.ts";
+import type { Outcome } from "./comparison.ts";
+import { lastMessageIn } from "./errors.ts";
+import type { IgnoreRules } from "./ignore.ts";
+import { seenVariantsOf } from "./missed-steps.ts";
+import { isCustom, isSameContent, resourceOfId } from "./objects.ts";
+import type { RecordedWrite, Recorder } from "./recorder.ts";
+import { type ClusterParts, recordingSuite } from "./recording.ts";
+import { hotLoopIn } from "./rest.ts";
+import { isStep, type Scenario } from "./scenario.ts";
+
+/** A fault-free run. */
+export interface Reference {
+  readonly outcome: Outcome;
+  readonly answers: readonly (KubectlResponse | undefined)[];
+  /** What has happened since the user's last command. */
+  readonly writes: readonly RecordedWrite[];
+  readonly created: ReadonlySet<string>;
+  readonly terminating: readonly ResourceName[];
+  /** The resources of which the operator has a cache. */
+  readonly watched: ReadonlySet<ResourceName>;
+  /** When nothing changed any more. */
+  readonly restMs: number;
+  /** Whether the operator was still changing objects at the time limit. */
+  readonly isRestless: boolean;
+  /** The error with which the operator's reconciles keep failing, or null. */
+  readonly failure: string | null;
+  /** Why the run has tested nothing: the operator wrote nothing. Null: it did. */
+  readonly idleness: string | null;
+  /** Whether it had a panic or a forbidden request. */
+  readonly hasDefect: boolean;
+  /** The answers to the requests that its roles did not allow. */
+  readonly forbidden: ReadonlySet<string>;
+  readonly leaseSeconds: number | null;
+  readonly lacksNodes: boolean;
+}
+
+/** The seed of the first reference. A run with this seed makes the same writes until its first fault. */
+export const REFERENCE_SEED = 1;
+/** With the polls that confirm it, this outlasts the usual requeue after 30 s. */
+export const QUIET_US = 25_000_000;
+/** The operator starts at 3 s. */
+const START_MS = 3000;
+
+/** Every run needs these. Two show which fields are random. */
+const FIRST_VARIANTS = 2;
+/** Only a run that differs from the first ones needs all. */
+const ALL_VARIANTS = 6;
+/** This one lasts until the time limit, for operators with long timers. */
+const PATIENT_VARIANT = 2;
+const CACHED_MAX = 400;
+/** A reconcile that has failed this often, and has not got further afterwards, never finishes. */
+const FAILURES_MIN = 5;
+const SLOW_PODS = "the probes of pods begin too late for the time limit: raise `settleMs`";
+
+export const CALM = {
+  schedule: { kind: "timed" },
+  network: decode(NetworkProfileSchema, {}, "a network"),
+  disk: decode(DiskProfileSchema, {}, "a disk"),
+  clock: decode(ClockProfileSchema, {}, "a clock"),
+} as const;
+
+export class References {
+  readonly #parts: ClusterParts;
+  readonly #ignored: IgnoreRules;
+  readonly #settleMs: number;
+  readonly #cache = new Map<string, Reference>();
+  readonly #digests = new WeakMap<object, string>();
+
+  constructor(parts: ClusterParts, ignored: IgnoreRules, settleMs: number) {
+    this.#parts = parts;
+    this.#ignored = ignored;
+    this.#settleMs = settleMs;
+  }
+
+  /** The reference whose writes are the fault points. */
+  main(scenario: Scenario): Reference {
+    return this.#of(scenario, scenario.workload.filter(isStep), 0);
+  }
+
+  first(scenario: Scenario): readonly Reference[] {
+    return this.#variants(scenario, FIRST_VARIANTS);
+  }
+
+  /** More of them. No other run may go on afterwards: a thread has one instance of a Go program for each host. */
+  all(scenario: Scenario): readonly Reference[] {
+    return this.#variants(scenario, ALL_VARIANTS);
+  }
+
+  /** Runs with the commands as the operator may have seen them. It need not act on a state that a fault has hidden. */
+  withoutMissedSteps(scenario: Scenario): readonly Reference[] {
+    const main = this.main(scenario);
+    return seenVariantsOf(scenario)
+      .map((steps) => this.#of(scenario, steps, 0))
+      .filter((other) => other.failure === null && hasSameSpecs(other.outcome, main.outcome));
+  }
+
+  #variants(scenario: Scenario, count: number): readonly Reference[] {
+    const steps = scenario.workload.filter(isStep);
+    return Array.from({ length: count }, (_, variant) => this.#of(scenario, steps, variant));
+  }
+
+  #of(scenario: Scenario, steps: readonly ClusterOperation[], variant: number): Reference {
+    const { system, calendarStartMs } = scenario;
+    if (!this.#digests.has(system)) this.#digests.set(system, hashTexts([JSON.stringify(system)]));
+    const key = hashTexts([this.#digests.get(system)!, JSON.stringify([steps, calendarStartMs, variant])]);
+    const reference = this.#cache.get(key) ?? this.#run(this.#faultFree(scenario, steps, variant), variant);
+    this.#cache.delete(key);
+    this.#cache.set(key, reference);
+    if (this.#cache.size > CACHED_MAX) this.#cache.delete(this.#cache.keys().next().value!);
+    return reference;
+  }
+
+  /** In later variants everything starts later, so that times, UIDs and resource versions differ. */
+  #faultFree(scenario: Scenario, steps: readonly ClusterOperation[], variant: number): Scenario {
+    const laterMs = variant * 2100;
+    const late = (target: string, downMs: number): Fault => ({ kind: "kill", atMs: 0, target, downMs });
+    const starts = [
+      ...topologyOf(scenario.system).apiServers.map((id) => late(id, variant)),
+      ...this.#parts.ids.map((id) => late(id, START_MS + laterMs)),
+    ];
+    const chaosMs = Math.max(START_MS, ...steps.map(({ atMs }) => atMs)) + laterMs + 1000;
+    return {
+      ...scenario,
+      ...CALM,
+      seed: REFERENCE_SEED + variant,
+      faults: variant === 0 ? [] : starts,
+      workload: steps.map((step) => ({ ...step, atMs: step.atMs + laterMs })),
+      phases: { chaosMs, settleMs: this.#settleMs, stayDown: [] },
+    };
+  }
+
+  #run(scenario: Scenario, variant: number): Reference {
+    let recorder!: Recorder;
+    let processes: readonly ProcessView<OperatorTypes>[] = [];
+    const suite = recordingSuite(this.#parts, this.#ignored, (made, _, world) => {
+      [recorder, processes] = [made, world.processes];
+      return () => variant === PATIENT_VARIANT;
+    });
+    const rests: Property<OperatorTypes> = {
+      id: "reconciles",
+      kind: "eventually",
+      source: "a fault-free run ends when nothing changes any more",
+      monitor: ({ now, violate }) => ({
+        pending() {
+          const loop = hotLoopIn(recorder.writes);
+          if (loop !== null) violate(loop);
+          if (now() < recorder.probedUs) return "pods wait for their probes";
+          return now() - recorder.activeUs < QUIET_US ? "objects change" : null;
+        },
+      }),
+    };
+    const { verdict, virtualUs } = runScenario({ ...suite, properties: this.#parts.adapt([rests]) }, scenario);
+    const steps = scenario.workload.filter(isStep);
+    const answers = answersIn(scenario, recorder);
+    const [lastMs, restUs] = [steps.at(-1)?.atMs ?? 0, recorder.activeUs];
+    const gap = verdict.kind === "unknown" ? verdict.reason.replace(/^\S+ is not decided: /, "") : null;
+    const isCutShort =
+      verdict.kind === "violated" &&
+      recorder.probedUs > Math.max(0, virtualUs - 2 * QUIET_US) &&
+      hotLoopIn(recorder.writes) === null;
+    const [unanswered] = unansweredIn(processes);
+    const explained = (why: string | null) =>
+      why === null || unanswered === undefined ? why : `${unanswered}; ${why}`;
+    return {
+      outcome: recorder.outcome,
+      answers,
+      writes: recorder.writes.filter(({ atUs }) => atUs >= lastMs * 1000),
+      created: recorder.recent.created,
+      terminating: [...recorder.recent.terminating].filter((resource) => recorder.watched.has(resource)),
+      watched: recorder.watched,
+      restMs: Math.ceil(restUs / 1000),
+      isRestless:
+        verdict.kind === "violated" &&
+        recorder.writes.some(({ atUs, isVisible }) => isVisible && atUs > virtualUs - 2 * QUIET_US),
+      failure: gap ?? (isCutShort ? SLOW_PODS : explained(failureIn(recorder, virtualUs))),
+      idleness: explained(idlenessIn(recorder, steps, answers)),
+      hasDefect: recorder.panic !== null || recorder.forbidden.size > 0,
+      forbidden: recorder.forbidden,
+      leaseSeconds: recorder.leaseSeconds,
+      lacksNodes: recorder.lacksNodes,
+    };
+  }
+}
+
+/** The answer to each of the user's commands. */
+export function answersIn({ workload }: Scenario, { answers }: Recorder): readonly (KubectlResponse | undefined)[] {
+  return workload.flatMap((operation, i) => (isStep(operation) ? [answers.get(requestId(i, 0))] : []));
+}
+
+function failureIn({ errors, activeUs }: Recorder, endUs: number): string | null {
+  const all = [...errors.values()];
+  const exit = all.find(({ kind, count, atUs }) => kind === "exit" && count > 1 && atUs > endUs - QUIET_US);
+  if (exit !== undefined) return `the operator ${exit.text}`;
+  const error = all.findLast(
+    ({ kind, count, atUs }) => kind === "reconcile" && count >= FAILURES_MIN && atUs >= activeUs,
+  );
+  return error === undefined ? null : `the operator keeps failing: ${error.text}`;
+}
+
+/** Describes the first of the user's commands that has failed; null if none has. */
+export function refusalIn(answers: Reference["answers"]): string | null {
+  const message = answers.find((answer) => answer?.kind === "failed")?.status.message;
+  // Webhooks quote whole pod templates.
+  return message === undefined
+    ? null
+    : `the user's command is refused: ${message.replace(/: [[{].{200,}[\]}]:/, ": …:")}`;
+}
+
+function idlenessIn(
+  { writes, errors, lastPrinted }: Recorder,
+  steps: readonly ClusterOperation[],
+  answers: Reference["answers"],
+): string | null {
+  // What it writes as it starts is no answer to a resource or an edit that comes later.
+  const creation = steps.find(({ kind }) => kind === "apply" || kind === "create");
+  const fromMs = (creation ?? steps.find(({ kind }) => kind === "patch"))?.atMs ?? 0;
+  if (writes.some(({ atUs }) => atUs >= fromMs * 1000)) return null;
+  const refusal = refusalIn(answers);
+  if (refusal !== null) return refusal;
+  const error = [...errors.values()].sort((a, b) => a.atUs - b.atUs).at(-1);
+  if (error !== undefined) return `the operator changes no object; its last error is: ${error.text}`;
+  const message = lastMessageIn(lastPrinted);
+  return `the operator changes no object${message === null ? "" : `; its last message is: ${message}`}`;
+}
+
+/** Whether the user wants the same in the end. */
+function hasSameSpecs(one: Outcome, other: Outcome): boolean {
+  const specOf = ({ objects }: Outcome, id: string) => {
+    const content = objects.get(id)?.[0];
+    return typeof content === "object" ? (content.get("spec") ?? "") : undefined;
+  };
+  const ids = [...one.objects.keys(), ...other.objects.keys()].filter((id) => isCustom(resourceOfId(id)));
+  return ids.every((id) => isSameContent(specOf(one, id), specOf(other, id)));
+}

@@ -1,0 +1,40 @@
+/** What the requests of an operator mean. */
+
+import type { ApiMessage, ApiRequest } from "../../../../models/machinery/api.ts";
+import { keyFor, valueAt } from "../../../../models/machinery/meta.ts";
+import { LEADER_ANNOTATION } from "../../../../models/machinery/well-known.ts";
+import type { Write } from "./faults.ts";
+import { isEvents, nameOf } from "./objects.ts";
+
+export type Call = Extract<ApiMessage, { readonly kind: "apiCall" }>;
+
+/** client-go's default. */
+const LEASE_SECONDS = 15;
+
+/** The duration of the lock that a request acquires or renews. Null: it is no write of leader election. */
+export function leaseSecondsIn(request: ApiRequest): number | null {
+  if (request.verb !== "create" && request.verb !== "update" && request.verb !== "patch") return null;
+  const sent = request.verb === "patch" ? (request.patch as object) : request.object;
+  if (request.resource === "leases") return Number(valueAt(sent, ".spec.leaseDurationSeconds")) || LEASE_SECONDS;
+  // Older releases of client-go keep the lock in an annotation of a ConfigMap or of Endpoints.
+  const record = request.verb === "patch" ? undefined : request.object.metadata?.annotations?.[LEADER_ANNOTATION];
+  return record === undefined ? null : Number(/"leaseDurationSeconds":(\d+)/.exec(record)?.[1]) || LEASE_SECONDS;
+}
+
+/** Null: the request is a read, a dry run, or about an Event. */
+export function writeOf(request: ApiRequest): Write | null {
+  if (request.verb === "get" || request.verb === "list" || isEvents(request.resource)) return null;
+  if ("dryRun" in request && request.dryRun) return null;
+  const { verb, resource, namespace } = request;
+  if (verb === "deletecollection") return { verb, resource, key: keyFor(namespace, "*") };
+  const subresource = verb === "delete" ? "" : request.subresource;
+  const name = verb === "create" && subresource === "" ? nameOf(request.object) : request.name;
+  return { verb, resource: subresource === "" ? resource : `${resource}/${subresource}`, key: keyFor(namespace, name) };
+}
+
+/** Whether a request fails if the object has changed since the operator read it. */
+export function isConditional(request: ApiRequest): boolean {
+  if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);
+  if (request.verb === "update") return Boolean(request.object.metadata?.resourceVersion);
+  return request.verb === "patch" && Boolean(valueAt(request.patch as object, ".metadata.resourceVersion"));
+}

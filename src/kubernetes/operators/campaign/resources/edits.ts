@@ -1,0 +1,138 @@
+/** The edits that a user might make to the spec of a custom resource, found from its values and its schema. */
+import { isObject, type Schema, schemaOfField } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import type { Json } from "../../../../../models/machinery/kinds/index.ts";
+
+type Path = readonly (string | number)[];
+
+/** The kinds of edit. Those that make an operator create and delete most come first. */
+export const EDIT_KINDS = ["scale", "grow", "upgrade", "toggle", "choose", "remove", "add", "tune"] as const;
+
+export interface Edit {
+  readonly kind: (typeof EDIT_KINDS)[number];
+  readonly path: Path;
+  /** The values that the field takes, one after the other. Undefined removes it. */
+  readonly values: readonly (Json | undefined)[];
+}
+
+const COUNT = /replicas$|^(size|nodes|instances|members|shards|workers|servers|count)$|[a-z]Count$|^clusterSize$/i;
+/** Numbers that name something. */
+const IDENTIFIER = /(^p|P)ort$|(^id|Id|ID|User|Group|[mM]ode|[vV]ersion|[gG]eneration)$/;
+const SWITCH = /^(enabled?|disabled?)$/i;
+const QUANTITY = /^(\d+)(m|[kKMGT]i?)$/;
+const IMAGE = /(^i|I)mage(Name)?$/;
+const VERSION = /^(tag|imageTag|version)$/;
+/** Parts that operators hand on to pods. Values from the schema alone would make pods that cannot run. */
+const HANDED_ON =
+  /affinity|securityContext|toleration|nodeSelector|topologySpread|^(env|envFrom|ports|volumes|volumeMounts|selector|accessModes|volumeMode|metadata|override)$|probe$|(?<!claim)template$|ontainers$|(^host|^share)[A-Z]|Ref$/i;
+/** Parts that an operator usually needs, even if its schema does not say so. */
+const NEEDED = /^(spec|image|requests|resources)$|storage|claim/i;
+/** How deep to look into objects that the resource does not have. */
+const ABSENT_DEPTH_MAX = 2;
+
+/** All edits of a spec, by the order of their kinds. They still have to be checked against the whole schema. */
+export function editsOf(spec: Json | undefined, schema: Schema): readonly Edit[] {
+  const edits = [...editsBelow(spec ?? {}, schema, [], 0), ...upgradesBelow(spec, [])];
+  return EDIT_KINDS.flatMap((kind) => edits.filter((edit) => edit.kind === kind));
+}
+
+function* editsBelow(value: Json | undefined, schema: Schema, path: Path, absent: number): Generator<Edit> {
+  if (Array.isArray(value)) {
+    if (value.length > 1) yield { kind: "remove", path, values: [value.slice(0, -1), value] };
+    for (const [i, item] of value.entries()) yield* editsBelow(item, schema.items ?? {}, [...path, i], absent);
+    return;
+  }
+  if (value === undefined ? absent > ABSENT_DEPTH_MAX : !isObject(value)) return;
+  const fields = isObject(value) ? value : {};
+  for (const name of new Set([...Object.keys(fields), ...Object.keys(schema.properties ?? {})])) {
+    if (HANDED_ON.test(name)) continue;
+    const [given, inner, at] = [fields[name] ?? undefined, schemaOfField(schema, name) ?? {}, [...path, name]];
+    yield* editsOfField(given, inner, at, absent > 0);
+    const isOptional = schema.properties?.[name] !== undefined && !schema.required?.includes(name);
+    // A part with a name refers to another object.
+    const isPart = typeof given === "object" && !NEEDED.test(name) && !(isObject(given) && "name" in given);
+    if (isOptional && isPart) yield { kind: "remove", path: at, values: [undefined, given] };
+    const current = given ?? inner.default;
+    // An edit inside a list replaces the list, so the resource has to have it.
+    if (given !== undefined || !Array.isArray(current))
+      yield* editsBelow(current, inner, at, current === undefined ? absent + 1 : absent);
+  }
+}
+
+/** @param isInAbsent whether the resource lacks the object that has the field */
+function* editsOfField(given: Json | undefined, schema: Schema, path: Path, isInAbsent: boolean): Generator<Edit> {
+  const name = String(path.at(-1));
+  const value = given ?? schema.default;
+  const andBack = (kind: Edit["kind"], other: Json): Edit => ({ kind, path, values: [other, given] });
+  if (schema.type === "boolean" || typeof value === "boolean") {
+    const isLikely = given !== undefined || SWITCH.test(name);
+    if (isLikely || !isInAbsent) yield andBack(isLikely ? "toggle" : "add", value !== true);
+  } else if (isInAbsent) return;
+  else if (schema.enum !== undefined) {
+    for (const other of schema.enum.filter((one) => one !== value && one !== ""))
+      yield andBack(value === undefined ? "add" : "choose", other);
+  } else if (COUNT.test(name) && (typeof value === "number" || (value === undefined && schema.type === "integer"))) {
+    const count = (value as number | undefined) ?? 1;
+    const kind = value === undefined && path.length > 1 ? "add" : "scale";
+    if (count > 1) yield { kind, path, values: [count - 1, count] };
+    yield { kind, path, values: [count + 1, count] };
+  } else if (typeof value === "number") {
+    if (!IDENTIFIER.test(name)) yield andBack("tune", value + 1);
+  } else if (typeof value === "string") yield* growthOf(value, path);
+  else if (value === undefined && schema.type === "object" && schema.properties !== undefined) yield andBack("add", {});
+}
+
+/** The next release of each image and version, also in pod templates. Many operators refuse the way back. */
+function* upgradesBelow(value: Json | undefined, path: Path): Generator<Edit> {
+  if (Array.isArray(value)) for (const [i, item] of value.entries()) yield* upgradesBelow(item, [...path, i]);
+  else if (isObject(value)) {
+    for (const [name, inner] of Object.entries(value))
+      if (!/labels$|annotations$|selector$/i.test(name)) yield* upgradesBelow(inner, [...path, name]);
+  } else if (typeof value === "string" && !value.includes("@")) {
+    const name = String(path.at(-1));
+    const pattern = IMAGE.test(name)
+      ? /(:v?(?:\d+\.)*)(\d+)(?=[^/]*$)/
+      : VERSION.test(name)
+        ? /^(v?(?:\d+\.)*)(\d+)/
+        : null;
+    if (pattern?.test(value))
+      yield {
+        kind: "upgrade",
+        path,
+        values: [value.replace(pattern, (_, start, last) => start + (BigInt(last) + 1n))],
+      };
+  }
+}
+
+/** Volumes cannot shrink, so a quantity stays large. A request may not exceed its limit, so only storage grows there. */
+function* growthOf(value: string, path: Path): Generator<Edit> {
+  const [, digits, unit] = QUANTITY.exec(value) ?? [];
+  const isOfContainer = /^(cpu|memory|ephemeral-storage)$/.test(String(path.at(-1)));
+  // `5m` is more often a duration.
+  if (digits === undefined || (isOfContainer ? path.at(-2) === "requests" : unit === "m")) return;
+  const isVolume = !isOfContainer && /storage|volume|disk|persist/i.test(path.join("."));
+  yield { kind: isVolume ? "grow" : "tune", path, values: [`${2 * Number(digits)}${unit}`] };
+}
+
+/** A copy with another value at a path. Missing objects get their defaults, as the API server would give them. */
+export function withValueAt(holder: Json | undefined, schema: Schema, path: Path, value?: Json): Json | undefined {
+  const [key, ...rest] = path;
+  if (key === undefined) return value;
+  if (typeof key === "number") {
+    const items = holder as readonly Json[];
+    return items.with(key, withValueAt(items[key], schema.items ?? {}, rest, value)!);
+  }
+  const fields = { ...((holder ?? schema.default) as Readonly<Record<string, Json>> | undefined) };
+  const inner = withValueAt(fields[key], schemaOfField(schema, key) ?? {}, rest, value);
+  if (inner === undefined) delete fields[key];
+  else fields[key] = inner;
+  return fields;
+}
+
+/** `set spec.replicas to 1, then to 2`. */
+export function describeEdit({ path, values }: Edit): string {
+  const field = `spec${path.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("")}`;
+  const [first] = values;
+  const back = values.length > 1 ? " and back" : "";
+  if (first === undefined) return `remove ${field}${back && " and add it again"}`;
+  return Array.isArray(first) ? `shorten ${field}${back}` : `set ${field} to ${JSON.stringify(first)}${back}`;
+}

@@ -1,0 +1,72 @@
+/** The workloads that the user lists. */
+import type { Json, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { mergePatch } from "../../../../../models/machinery/patch.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { joinNames, printable } from "../../../../engine/narration/text.ts";
+import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import { creation, deletion, statusUpdate, update } from "./steps.ts";
+import { identityOf, labelOf, refusalOf, type Subject, subjectOf } from "./subjects.ts";
+
+/** What the steps of a workload start from. */
+export interface Start {
+  /** The cluster's first objects. */
+  readonly objects: readonly KubeObject[];
+  readonly samples: readonly Subject[];
+  /** That of objects that name none. */
+  readonly namespace: string;
+}
+
+/** @throws Error that names the step, if it names nothing, or if the API server would refuse it */
+export function operationsOf(workload: string, steps: readonly ResourceStep[], start: Start): ClusterOperation[] {
+  const byIdentity = (all: readonly Subject[]) => new Map(all.map((one) => [identityOf(one), one]));
+  const existing = byIdentity(start.objects.flatMap((object) => subjectOf(object, start.objects) ?? []));
+  const known = byIdentity([...start.samples, ...existing.values()]);
+  return steps.flatMap((step, i) => {
+    const fail = (why: string): never => {
+      throw new Error(printable(`resources[${JSON.stringify(workload)}][${i}]: ${why}`));
+    };
+    const named = (name: string, among: ReadonlyMap<string, Subject>, which: string): Subject => {
+      const all = [...among.values()];
+      const found = all.filter(({ object }) => name === object.metadata.name || name === slashed(object));
+      const choice = joinNames((found.length > 1 ? found : all).map(({ object }) => slashed(object)));
+      if (found.length > 1) return fail(`${JSON.stringify(name)} may mean ${choice}`);
+      return (
+        found[0] ?? fail(`${JSON.stringify(name)} is no custom resource ${which}${choice && `; there is ${choice}`}`)
+      );
+    };
+    const store = (subject: Subject) => {
+      const refusal = refusalOf(subject, existing.get(identityOf(subject))?.object);
+      if (refusal !== null) fail(`${labelOf(subject)} is invalid: ${refusal}`);
+      existing.set(identityOf(subject), subject);
+    };
+    if ("create" in step) {
+      const { create } = step;
+      const subject =
+        typeof create === "string"
+          ? named(create, known, "among the samples or earlier steps")
+          : (subjectOf(create as KubeObject, start.objects, start.namespace) ??
+            fail(`the manifests do not define the kind ${(create as KubeObject).kind}`));
+      store(subject);
+      known.set(identityOf(subject), subject);
+      return [creation(subject), ...statusUpdate(subject, statusOf(subject.object))];
+    }
+    const old = named("edit" in step ? step.edit : step.delete, existing, "that exists at this step");
+    if ("delete" in step) {
+      existing.delete(identityOf(old));
+      return deletion(old);
+    }
+    const object = mergePatch(old.object as unknown as Json, step.patch as Json) as unknown as KubeObject;
+    store({ ...old, object });
+    const ofStatus = statusUpdate(old, statusOf(step.patch));
+    const isOnlyStatus = ofStatus.length > 0 && Object.keys(step.patch).length === 1;
+    return [...(isOnlyStatus ? [] : [update(old, object, step.patch as Json)]), ...ofStatus];
+  });
+}
+
+function statusOf(object: object): Json | undefined {
+  return (object as { readonly status?: Json }).status;
+}
+
+function slashed({ kind, metadata }: KubeObject): string {
+  return `${kind}/${metadata.name}`;
+}

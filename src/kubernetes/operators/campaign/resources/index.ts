@@ -1,0 +1,169 @@
+/** What users do with custom resources: they create, edit, delete and re-create them. */
+import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { joinNames } from "../../../../engine/narration/text.ts";
+import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import { describeEdit, EDIT_KINDS, type Edit, editsOf } from "./edits.ts";
+import { operationsOf } from "./given.ts";
+import { creation, deletion, specOf, stepsOfEdit } from "./steps.ts";
+import {
+  identityOf,
+  isInStoredVersion,
+  labelOf,
+  referencesOf,
+  refusalOf,
+  type Subject,
+  schemaOfSpec,
+  subjectOf,
+} from "./subjects.ts";
+
+/** Commands of one user, in order. They have no times yet. */
+export interface ResourceWorkload {
+  readonly name: string;
+  readonly steps: readonly ClusterOperation[];
+}
+
+export interface ResourceWorkloads {
+  /** Those of the user. Otherwise a few short ones for each custom resource, the most promising first. */
+  readonly listed: readonly ResourceWorkload[];
+  /** Null if the user lists workloads, or no sample is valid. */
+  readonly generated: Arbitrary<ResourceWorkload> | null;
+  /** What the workloads leave out. */
+  readonly remarks: readonly string[];
+}
+
+/** How many edits of one resource get a listed workload. */
+const LISTED_EDITS_MAX = 5;
+const GENERATED_ACTIONS_MAX = 3;
+
+/**
+ * The workloads of a simulation. Null: it has no custom resources.
+ *
+ * @param given the option `resources`
+ * @param first the objects with which the cluster begins, with the definitions
+ * @param samples custom resources that only workloads create
+ * @param namespace that of samples and of the user's objects that name none
+ * @throws Error for a mistake in `given`
+ */
+export function resourceWorkloads(
+  given: Readonly<Record<string, readonly ResourceStep[]>> | undefined,
+  first: readonly unknown[] = [],
+  samples: readonly unknown[] = [],
+  namespace = "default",
+): ResourceWorkloads | null {
+  const objects = first as readonly KubeObject[];
+  const subjectsIn = (all: readonly unknown[]) =>
+    all.flatMap((object) => subjectOf(object as KubeObject, objects, namespace) ?? []);
+  const sampled = withoutOtherVersions(subjectsIn(samples));
+  if (given !== undefined) {
+    const start = { objects, samples: sampled, namespace };
+    const listed = Object.entries(given).map(([name, steps]) => ({ name, steps: operationsOf(name, steps, start) }));
+    return listed.length === 0 ? null : { listed, generated: null, remarks: [] };
+  }
+  const existing = subjectsIn(objects).map((subject) => ({ ...subject, existsAtStart: true }));
+  const all = withoutOtherVersions([...existing, ...sampled]);
+  if (all.length === 0) return null;
+  const refusals = new Map(all.map((subject) => [subject, refusalOf(subject)]));
+  const subjects = all.filter((subject) => refusals.get(subject) === null);
+  const remarks = [
+    ...[...refusals].flatMap(([one, why]) =>
+      why === null ? [] : `no workload has the invalid ${labelOf(one)}: ${why}`,
+    ),
+    ...objects
+      .filter((one) => one.kind === "CustomResourceDefinition" && !all.some(({ definition }) => definition === one))
+      .map(({ metadata }) => `no workload creates ${metadata.name}, of which there is no sample`),
+  ];
+  const generated = subjects.length === 0 ? null : generatedWorkload(subjects);
+  return { listed: listedWorkloads(subjects), generated, remarks };
+}
+
+/** kubebuilder writes a sample for each version of a kind, all with one name. The stored version counts. */
+function withoutOtherVersions(subjects: readonly Subject[]): readonly Subject[] {
+  return subjects.filter((subject) => {
+    const same = subjects.filter((other) => identityOf(other) === identityOf(subject));
+    return subject === (same.find(isInStoredVersion) ?? same[0]);
+  });
+}
+
+/** A part of a workload. */
+interface Action {
+  readonly text: string;
+  readonly steps: readonly ClusterOperation[];
+  /** The resource afterwards. */
+  readonly after: Subject;
+}
+
+function workloadOf(subject: Subject, all: readonly Subject[], actions: readonly Action[]): ResourceWorkload {
+  // Applying an object again would undo the defaults that a webhook has put into its lists.
+  const missing = [...referencesOf(subject, all), subject].filter(({ existsAtStart }) => !existsAtStart);
+  return {
+    name: `${labelOf(subject)}: ${["create", ...actions.map(({ text }) => text)].join(", ")}`,
+    steps: [...missing.map(creation), ...actions.flatMap(({ steps }) => steps)],
+  };
+}
+
+function recreation(subject: Subject): Action {
+  return { text: "delete, re-create", steps: [deletion(subject), creation(subject)], after: subject };
+}
+
+/** Objects that exist from the start never reach the operator one after the other, unless all are created again. */
+function recreationWithReferences(subject: Subject, all: readonly Subject[]): readonly Action[] {
+  const named = referencesOf(subject, all);
+  if (!named.some(({ existsAtStart }) => existsAtStart)) return [];
+  const both = [...named, subject];
+  const steps = [...both.toReversed().map(deletion), ...both.map(creation)];
+  return [{ text: `delete and re-create with ${joinNames(named.map(labelOf))}`, steps, after: subject }];
+}
+
+/** The first of these edits that the API server would accept. */
+function firstValid(subject: Subject, edits: readonly Edit[]): Action | null {
+  for (const edit of edits) {
+    const { steps, after } = stepsOfEdit(subject, edit);
+    if (steps.length > 0)
+      return { text: describeEdit({ ...edit, values: edit.values.slice(0, steps.length) }), steps, after };
+  }
+  return null;
+}
+
+/** The edits of a resource, in one list for each kind of edit that it has. */
+function editsByKind(subject: Subject): readonly (readonly Edit[])[] {
+  const edits = editsOf(specOf(subject), schemaOfSpec(subject));
+  return EDIT_KINDS.map((kind) => edits.filter((edit) => edit.kind === kind)).filter(({ length }) => length > 0);
+}
+
+function listedWorkloads(subjects: readonly Subject[]): readonly ResourceWorkload[] {
+  const ranked = subjects.flatMap((subject) => {
+    const edits = editsByKind(subject).flatMap((ofKind) => firstValid(subject, ofKind) ?? []);
+    const recreations = [recreation(subject), ...recreationWithReferences(subject, subjects)];
+    const actions = [...recreations, ...edits.slice(0, LISTED_EDITS_MAX)];
+    // Otherwise, a project with dozens of samples of one kind would never get to an edit.
+    const alike = subjects.filter(({ definition }) => definition === subject.definition).indexOf(subject);
+    return actions.map((action, i) => ({ rank: i + 2 * alike, workload: workloadOf(subject, subjects, [action]) }));
+  });
+  return ranked.toSorted((a, b) => a.rank - b.rank).map(({ workload }) => workload);
+}
+
+function generatedWorkload(subjects: readonly Subject[]): Arbitrary<ResourceWorkload> {
+  const index = fc.nat(2 ** 20);
+  const choice = fc.record({ recreates: fc.nat(4).map((n) => n === 4), kind: index, edit: index, stays: fc.boolean() });
+  const plan = fc.record({
+    subject: fc.constantFrom(...subjects),
+    choices: fc.array(choice, { minLength: 1, maxLength: GENERATED_ACTIONS_MAX }),
+    deletes: fc.nat(3).map((n) => n === 3),
+  });
+  return fc.noBias(plan).map(({ subject, choices, deletes }) => {
+    const actions: Action[] = [];
+    for (const { recreates, kind, edit, stays } of choices) {
+      const current = actions.at(-1)?.after ?? subject;
+      const kinds = recreates ? [] : editsByKind(current);
+      const edits = (kinds[kind % kinds.length] ?? []).map((one) =>
+        stays ? { ...one, values: [one.values[0]] } : one,
+      );
+      const from = edit % edits.length;
+      actions.push(firstValid(current, [...edits.slice(from), ...edits.slice(0, from)]) ?? recreation(current));
+    }
+    if (deletes) actions.push({ text: "delete", steps: [deletion(subject)], after: subject });
+    return workloadOf(subject, subjects, actions);
+  });
+}

@@ -1,0 +1,114 @@
+import { describe, expect, test } from "vitest";
+import { sampleArbitrary } from "../../../../engine/harness/fast-check.ts";
+import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import { editsOf } from "./edits.ts";
+import { resourceWorkloads } from "./index.ts";
+
+function definition(kind: string, plural: string, properties: object) {
+  const openAPIV3Schema = { type: "object", properties: { spec: { type: "object", properties } } };
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.example.com` },
+    spec: {
+      group: "example.com",
+      scope: "Namespaced",
+      names: { kind, plural },
+      versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }],
+    },
+  };
+}
+
+const DEFINITIONS = [
+  definition("Store", "stores", {
+    replicas: { type: "integer", minimum: 3, maximum: 4 },
+    disk: { type: "object", default: { size: "10Gi" }, properties: { size: { type: "string" } } },
+    proxy: { type: "object", properties: { enabled: { type: "boolean" } } },
+    engine: { type: "string", enum: ["a", "b"], "x-kubernetes-validations": [{ rule: "self == oldSelf" }] },
+    port: { type: "integer" },
+  }),
+  definition("Backup", "backups", { store: { type: "string" } }),
+];
+const resource = (kind: string, name: string, spec: object) => ({
+  apiVersion: "example.com/v1",
+  kind,
+  metadata: { name },
+  spec,
+});
+const STORE = resource("Store", "main", { replicas: 3, engine: "a", port: 80 });
+
+describe("workloads from samples", () => {
+  test("each kind of edit that the schema and its rules allow gets a workload", () => {
+    const { listed, remarks } = resourceWorkloads(undefined, DEFINITIONS, [STORE])!;
+    expect(listed.map(({ name }) => name)).toEqual([
+      "Store main: create, delete, re-create",
+      "Store main: create, set spec.replicas to 4 and back",
+      'Store main: create, set spec.disk.size to "20Gi"',
+      "Store main: create, set spec.proxy.enabled to true and back",
+      "Store main: create, set spec.proxy to {} and back",
+    ]);
+    expect(listed[3]!.steps.slice(1)).toMatchObject([
+      { resource: "stores.example.com", namespace: "default", patch: { spec: { proxy: { enabled: true } } } },
+      { patch: { spec: { proxy: null } } },
+    ]);
+    expect(remarks).toEqual(["no workload creates backups.example.com, of which there is no sample"]);
+  });
+
+  test("generated workloads vary, and keep to limits, rules and ports", () => {
+    const { generated } = resourceWorkloads(undefined, DEFINITIONS, [STORE])!;
+    const names = Array.from({ length: 40 }, (_, i) => sampleArbitrary(generated!, 1, i).name);
+    expect(new Set(names).size).toBeGreaterThan(20);
+    expect(names.filter((name) => /engine|port|replicas to [^34]/.test(name))).toEqual([]);
+  });
+
+  test("a resource that exists from the start is not applied again", () => {
+    const { listed } = resourceWorkloads(undefined, [...DEFINITIONS, STORE])!;
+    expect(listed[0]!.steps).toMatchObject([{ kind: "delete" }, { kind: "apply" }]);
+  });
+
+  test("one that names another is also created again after it, if that exists from the start", () => {
+    const backup = resource("Backup", "daily", { store: "main" });
+    const together = (first: readonly object[], samples: readonly object[]) =>
+      resourceWorkloads(undefined, [...DEFINITIONS, ...first], samples)!.listed.filter(({ name }) => /with/.test(name));
+    expect(together([STORE, backup], [])).toMatchObject([
+      { steps: [{ kind: "delete", name: "daily" }, { name: "main" }, { objects: [STORE] }, { objects: [backup] }] },
+    ]);
+    expect(together([], [STORE, backup])).toEqual([]);
+  });
+
+  test.each([
+    [{ image: "example.com:5000/db:1.2.9-alpine3" }, ["example.com:5000/db:1.2.10-alpine3"]],
+    [{ template: { spec: { containers: [{ image: "web:v2" }] } }, version: "8.0" }, ["web:v3", "8.1"]],
+    [{ image: "example.com:5000/db", initImage: "db@sha256:12", apiVersion: "v1", labels: { version: "1" } }, []],
+  ])("images and versions are upgraded: %j", (spec, expected) => {
+    expect(editsOf(spec, {}).flatMap(({ values }) => values)).toEqual(expected);
+  });
+
+  test("a sample comes after the one that it names, and an invalid one is named", () => {
+    const samples = [resource("Backup", "daily", { store: "main" }), STORE, resource("Store", "big", { replicas: 9 })];
+    const { listed, remarks } = resourceWorkloads(undefined, DEFINITIONS, samples)!;
+    expect(listed[0]!.steps.slice(0, 2)).toMatchObject([{ objects: [STORE] }, { objects: [samples[0]] }]);
+    expect(remarks).toEqual([expect.stringMatching(/invalid Store big: spec.replicas: .* less than or equal to 4/)]);
+  });
+});
+
+describe("the user's workloads", () => {
+  const listed = (...steps: ResourceStep[]) => resourceWorkloads({ w: steps }, DEFINITIONS, [STORE], "team")!.listed;
+
+  test("steps become operations", () => {
+    const patch = { spec: { replicas: 4 } };
+    expect(listed({ create: "main" }, { edit: "Store/main", patch }, { delete: "main" })[0]!.steps).toMatchObject([
+      { kind: "apply", objects: [{ metadata: { namespace: "team" } }] },
+      { kind: "patch", namespace: "team", patch },
+      { kind: "delete", name: "main", wait: true },
+    ]);
+  });
+
+  test.each<[ResourceStep, RegExp]>([
+    [{ delete: "mian" }, /"mian" is no custom resource that exists at this step; there is Store\/main/],
+    [{ edit: "main", patch: { spec: { engine: "b" } } }, /resources\["w"\]\[1\]: Store main is invalid: spec.engine/],
+    [{ create: resource("Shop", "a", {}) }, /do not define the kind Shop/],
+  ])("a mistake is named: %j", (step, message) => {
+    expect(() => listed({ create: "main" }, step)).toThrow(message);
+  });
+});

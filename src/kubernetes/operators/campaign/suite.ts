@@ -1,0 +1,128 @@
+/** The suite of an operator that needs no property of its own. */
+import * as Schema from "effect/Schema";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { Property } from "../../../engine/checkers/property.ts";
+import { decode, withDefault } from "../../../engine/harness/schema.ts";
+import type { AnySuite, FaultPlan, Profile } from "../../../engine/harness/suite.ts";
+import { quoteValue } from "../../../engine/narration/text.ts";
+import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
+import { FAULTS, smallCluster } from "../cluster/generate.ts";
+import { type ClusterSimulation, clusterParts } from "../cluster/suite.ts";
+import type { OperatorTypes } from "../cluster/system.ts";
+import { WriteFaultSchema } from "./faults.ts";
+import { parseIgnore } from "./ignore.ts";
+import { Planner } from "./plan.ts";
+import { BUILT_IN, type BuiltInName, type CheckedRun } from "./properties.ts";
+import { type ClusterParts, type RecordingSuite, recordingSuite } from "./recording.ts";
+import { type Reference, References } from "./references.ts";
+import { resourceWorkloads } from "./resources/index.ts";
+import { isStep, type Scenario } from "./scenario.ts";
+
+/** A workload gets more nodes only if its pods need them. */
+const NODE_COUNTS = [1, 3, 5];
+const NO_RESOURCES =
+  "the operator has nothing to do: add a valid custom resource to `cluster.manifests` or `resources`";
+
+/**
+ * A program gets the built-in properties unless it has its own. It gets both if it has an option or an installation
+ * that released simulations could not have: these keep their properties, and the faults of a whole cluster.
+ */
+export function suiteWithCluster(name: string, simulation: ClusterSimulation): AnySuite {
+  const { program, properties, resources, ignore, skip, request } = simulation;
+  const parts = clusterParts(name, simulation, ({ objects, samples, namespace }) => {
+    namesWithout(skip ?? []);
+    parseIgnore(ignore ?? []);
+    if (resources !== undefined) resourceWorkloads(resources, objects, samples, namespace);
+  });
+  const isAsked = properties === undefined || (resources ?? ignore ?? skip) !== undefined;
+  if (isAsked && request !== undefined)
+    throw new Error("request: does not go with the built-in properties, because a lost request changes the outcome");
+  const isInstalled = parts.installation.settingsOf !== null && request === undefined;
+  return program !== undefined && (isAsked || isInstalled) ? operatorSuite(name, simulation, parts) : parts.suite;
+}
+
+function operatorSuite(name: string, simulation: ClusterSimulation, parts: ClusterParts): RecordingSuite {
+  const { properties = [], skip = [], resources, faults: kinds = FAULTS, settleMs = 120_000 } = simulation;
+  const names = namesWithout(skip);
+  const ignored = parseIgnore(simulation.ignore ?? []);
+  const { installation, ids } = parts;
+  const references = new References(parts, ignored, settleMs);
+  const workloadsOf = (objects?: readonly unknown[]) =>
+    resourceWorkloads(resources, objects, installation.samples, installation.namespace);
+  const ownWorkloads = workloadsOf(installation.objects);
+  const isDefinition = (object: unknown) => (object as KubeObject).kind === "CustomResourceDefinition";
+  const lacksResources = !ownWorkloads?.listed.length && installation.objects?.some(isDefinition) === true;
+  const failureOf = ({ failure }: Reference) =>
+    (names.includes("reconciles") ? failure : null) ?? (lacksResources ? NO_RESOURCES : null);
+  const runs = new WeakMap<object, CheckedRun>();
+  const recording = recordingSuite(parts, ignored, (recorder, scenario, world) => {
+    const first = references.first(scenario);
+    const obstacle = failureOf(first[0]!) ?? first[0]!.idleness;
+    runs.set(world.processes, { scenario, recorder, references, first, obstacle });
+    return () => obstacle === null && !recorder.isLeading;
+  });
+  const builtIn = names.map(
+    (id): Property<OperatorTypes> => ({
+      ...BUILT_IN[id],
+      id,
+      monitor: (context) => BUILT_IN[id].monitor(runs.get(context.processes)!, context),
+    }),
+  );
+  const operations = Schema.Union([...parts.operations, ...WriteFaultSchema.members]);
+  const schema = Schema.Struct({ ...parts.fields, workload: withDefault(Schema.Array(operations), []) });
+
+  const makePlan = (seed: number, profile: Profile, given?: readonly unknown[]) => {
+    const workloads = given === undefined ? ownWorkloads : workloadsOf(given);
+    const setup = { ...parts, objects: given ?? installation.objects, hasAccount: installation.account !== null };
+    const bases = (parts.options.nodes === undefined ? NODE_COUNTS : [parts.spec.nodes]).map((nodes) => {
+      const system = smallCluster(setup, nodes);
+      const fields = {
+        suite: recording.name,
+        system,
+        phases: { chaosMs: 0, settleMs },
+        calendarStartMs: CALENDAR_START_MS,
+      };
+      return decode(schema, fields, `a scenario of ${name}`) as Scenario;
+    });
+    const areOwn = resources !== undefined;
+    const planner = new Planner({ bases, workloads, areOwn, ids, kinds, references, failureOf }, seed, profile);
+    const remarks = workloads?.remarks ?? ["no user edits anything, because there is no custom resource"];
+    return { planner, remarks: [...remarks, ...skip.map((id) => `the property ${id} is skipped`)] };
+  };
+  let last: ({ readonly key: string } & ReturnType<typeof makePlan>) | null = null;
+  const planOf = (
+    seed: number,
+    profile: Profile,
+    given?: readonly unknown[],
+    run = profile.runs,
+  ): FaultPlan<Scenario> => {
+    const key = JSON.stringify([seed, profile, given]);
+    const current = last?.key === key ? last : { key, ...makePlan(seed, profile, given) };
+    // A planner that has thrown would leave out its other workloads.
+    last = null;
+    const plan = current.planner.upTo(run);
+    last = current;
+    return { ...plan, remarks: [...plan.remarks, ...current.remarks] };
+  };
+  return {
+    ...recording,
+    schema: schema as unknown as RecordingSuite["schema"],
+    properties: parts.adapt([...builtIn, ...properties]),
+    planFaults: planOf,
+    arbitrary: (profile, given) => planOf(1, profile, given).random,
+    // The cluster is as small as it can be, and each other one would need references of its own.
+    simplify: () => [],
+    *simplifyOperation(operation) {
+      if (!isStep(operation) && "write" in operation && operation.write.nth > 1)
+        yield { ...operation, write: { ...operation.write, nth: 1 } };
+    },
+  };
+}
+
+/** @throws Error if `skip` names no built-in property */
+function namesWithout(skip: readonly string[]): readonly BuiltInName[] {
+  const all = Object.keys(BUILT_IN);
+  const wrong = skip.findIndex((name) => !all.includes(name));
+  if (wrong >= 0) throw new Error(`skip[${wrong}]: expected one of ${all.join(", ")}; got ${quoteValue(skip[wrong])}`);
+  return all.filter((name) => !skip.includes(name)) as BuiltInName[];
+}

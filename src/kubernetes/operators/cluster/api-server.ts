@@ -1,0 +1,461 @@
+import { notReady } from "../../../../models/apiserver/cacher/watches.ts";
+import type { ApiServerState, ApiServerTypes } from "../../../../models/apiserver/types.ts";
+import {
+  type ClockReading,
+  type DiskFormat,
+  type Effect,
+  emptyOrderedMap,
+  type Machine,
+  mapDelete,
+  mapEntries,
+  mapFirst,
+  mapGet,
+  mapSet,
+  type OrderedMap,
+  type ProcessId,
+  type Step,
+} from "../../../../models/kernel/index.ts";
+import type { ApiServerMessage, ReviewOutcome, UserName } from "../../../../models/machinery/api.ts";
+import { DEFINITIONS, RESOURCES } from "../../../../models/machinery/resources.ts";
+import { objectOf } from "../../../../models/machinery/status.ts";
+import { watchHeaders } from "../../cluster/http/answers.ts";
+import { bearerTokenOf } from "../../cluster/http/auth/filters.ts";
+import { cachedObjects } from "../../cluster/http/auth/readers.ts";
+import { isWebToken } from "../../cluster/http/auth/tokens.ts";
+import {
+  type ApiCall,
+  type ApiWatch,
+  customResources,
+  type HttpRequest,
+  isWatchErrorEvent,
+  type ParsedApiRequest,
+  parseApiRequest,
+  type ServedResource,
+  toHttpResponse,
+  toStatusResponse,
+  undefinedResource,
+  watchErrorLine,
+  watchLines,
+} from "../../cluster/http/index.ts";
+import { bodyEncoding } from "../../cluster/http/protobuf-writer.ts";
+import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
+import { chunkText, closesConnection, parseRequest, responseText, streamHead } from "./connections.ts";
+import type { Line, RunAnswers, Stream } from "./pods/answers.ts";
+import { startInContainer } from "./pods/exec.ts";
+import { logOf } from "./pods/logs.ts";
+import { openPort } from "./pods/ports.ts";
+import { authOf, DEFAULT_USER, SIMULATED } from "./service-account.ts";
+import {
+  WEBHOOK_PROCESS,
+  type WebhookAddress,
+  type WebhookCall,
+  type WebhookReview,
+  webhookAddresses,
+  webhookAnswer,
+  webhookFailure,
+  webhookRequest,
+} from "./webhook-calls.ts";
+
+/** The request whose answer a client waits for on a connection. */
+type Waiting =
+  | { readonly kind: "call"; readonly http: HttpRequest; readonly asked: ApiCall }
+  | {
+      readonly kind: "watch";
+      readonly http: HttpRequest;
+      readonly asked: ApiWatch;
+      readonly isOpen: boolean;
+      /** Whether it has got events. */
+      readonly isTold: boolean;
+    };
+
+interface Connection {
+  readonly client: ProcessId;
+  /** Text that has arrived and is not read yet. */
+  readonly text: string;
+  /** How many requests were made on it. */
+  readonly requests: number;
+  readonly waiting: Waiting | null;
+  /** Takes all its bytes, if it leads to a container. */
+  readonly stream?: Stream;
+}
+
+interface ServedState extends ApiServerState {
+  /** The connections of programs. */
+  readonly connections: OrderedMap<Connection>;
+  /** The webhooks that are being called, by the connection. */
+  readonly webhooks: OrderedMap<WebhookCall>;
+}
+
+/** An API server that programs reach by TLS, and all others by the messages of the models. */
+export interface HttpApiTypes extends Omit<ApiServerTypes, "message" | "state"> {
+  readonly state: ServedState;
+  readonly message: ApiServerTypes["message"] | ProgramTypes["message"];
+}
+
+/** What the API servers know of the programs of a run. */
+interface Clients {
+  readonly programs: ReadonlySet<ProcessId>;
+  readonly hasAccount: boolean;
+  readonly namespace: string;
+  readonly answers: RunAnswers;
+}
+
+/** The timers of webhooks begin with this. */
+const WEBHOOK = "webhook ";
+const NOT_IMPLEMENTED = 501;
+
+/**
+ * An API server that also speaks http. Both are one process: when it ends, so do the connections of its clients. It
+ * also carries their connections to containers, because its caches tell where an address leads.
+ *
+ * @param programs the processes that may connect
+ * @param hasAccount whether they have a service account. Otherwise they are administrators
+ * @param namespace that of the programs
+ */
+export function withHttpApi(
+  server: Machine<ApiServerTypes>,
+  programs: readonly ProcessId[],
+  hasAccount = false,
+  answers: RunAnswers = { state: {}, unanswered: new Set() },
+  namespace = "default",
+): Machine<HttpApiTypes> {
+  const isProgram = new Set(programs);
+  const clients = { programs: isProgram, hasAccount, namespace, answers };
+  return {
+    boot(durable, config, reading) {
+      const { state, effects } = server.boot(durable, config, reading);
+      // Whoever was connected when the power failed learns of it.
+      const gone = reading.hostBoots === 1 ? [] : programs.map((to) => send(to, { kind: "gone" }));
+      const open = { connections: emptyOrderedMap<Connection>(), webhooks: emptyOrderedMap<WebhookCall>() };
+      return { state: { ...state, ...open }, effects: [...effects, ...gone] };
+    },
+    step(state, input) {
+      if (input.kind === "receive" && isProgram.has(input.from)) {
+        const turn = new HttpTurn(server, clients, state, input);
+        turn.receive(input.from, input.message as ProgramTypes["message"]);
+        return turn.done();
+      }
+      if (input.kind === "timer" && input.name.startsWith(WEBHOOK)) {
+        const turn = new HttpTurn(server, clients, state, input);
+        turn.endWebhook(input.name.slice(WEBHOOK.length), webhookFailure("context deadline exceeded"));
+        return turn.done();
+      }
+      const step = server.step(state, input as never);
+      const after = joined(step.state, state);
+      if (state.connections.size === 0 && !step.effects.some(isReview)) return { state: after, effects: step.effects };
+      const turn = new HttpTurn(server, clients, after, input);
+      turn.carryOut(step.effects);
+      return turn.done();
+    },
+    // It keeps nothing on disk.
+    disk: server.disk as unknown as DiskFormat<HttpApiTypes>,
+  };
+}
+
+function isReview(effect: Effect<ApiServerTypes>): boolean {
+  return effect.kind === "send" && effect.to === WEBHOOK_PROCESS;
+}
+
+function send(to: ProcessId, message: ProgramTypes["message"]): Effect<HttpApiTypes> {
+  return { kind: "send", to, message };
+}
+
+/** The state after a step of the API server, with the connections as they were before. */
+function joined(after: ApiServerState, before: ServedState): ServedState {
+  if (after === before) return before;
+  // Nobody else has the new state yet, so it needs no copy.
+  return Object.assign(after, { connections: before.connections, webhooks: before.webhooks });
+}
+
+/** One step, in which the API server itself may take several. */
+class HttpTurn {
+  state: ServedState;
+  readonly #server: Machine<ApiServerTypes>;
+  readonly #clients: Clients;
+  readonly #clock: ClockReading;
+  readonly #effects: Effect<HttpApiTypes>[] = [];
+
+  constructor(server: Machine<ApiServerTypes>, clients: Clients, state: ServedState, { now, wall }: ClockReading) {
+    this.#server = server;
+    this.#clients = clients;
+    this.state = state;
+    this.#clock = { now, wall };
+  }
+
+  done(): Step<HttpApiTypes> {
+    return { state: this.state, effects: this.#effects };
+  }
+
+  /** A packet of a program arrives. */
+  receive(from: ProcessId, packet: ProgramTypes["message"]): void {
+    const { kind, connection: id = "", text = "" } = packet;
+    const webhook = mapGet(this.state.webhooks, id);
+    if (webhook !== undefined) {
+      this.#hearWebhook(id, webhook, kind, text);
+      return;
+    }
+    if (kind === "gone") {
+      for (const [id, { to }] of mapEntries(this.state.webhooks))
+        if (to === from) this.endWebhook(id, webhookFailure("connection reset by peer"));
+      for (const [id, { client }] of mapEntries(this.state.connections)) if (client === from) this.#forget(id);
+      return;
+    }
+    if (kind === "connect") {
+      this.#accept(from, id, packet);
+      return;
+    }
+    const connection = mapGet(this.state.connections, id);
+    if (connection === undefined) {
+      if (kind === "data") this.#effects.push(send(from, { kind: "reset", connection: id, side: "client" }));
+    } else if (kind === "data") {
+      if (connection.stream !== undefined) this.#continue(id, connection.stream(text, this.#line(id)));
+      else {
+        this.#keep(id, { ...connection, text: connection.text + text });
+        this.#read(id);
+      }
+    } else {
+      // The client wants no answer any more.
+      if (kind === "end") this.#close(id);
+      this.#forget(id);
+    }
+  }
+
+  /** Carries out what the API server does. Its answers to programs go over their connections. */
+  carryOut(effects: readonly Effect<ApiServerTypes>[]): void {
+    for (const effect of effects) {
+      if (isReview(effect)) {
+        this.#callWebhook((effect as { readonly message: unknown }).message as WebhookReview);
+        continue;
+      }
+      const asked = effect.kind === "send" ? askedOf(effect.message as ApiServerMessage) : "";
+      const id = asked.slice(0, Math.max(0, asked.lastIndexOf("#")));
+      const connection = id === "" ? undefined : mapGet(this.state.connections, id);
+      if (connection !== undefined && askedId(id, connection) === asked)
+        this.#answer(id, connection, (effect as { readonly message: ApiServerMessage }).message);
+      else if (id === "") this.#effects.push(effect);
+    }
+  }
+
+  /** A connection that names a host is meant for that one, and not for the API. */
+  #accept(from: ProcessId, id: string, packet: object): void {
+    const { host, port } = packet as { readonly host?: string; readonly port: number };
+    const { namespace } = this.#clients;
+    const stream = host === undefined ? undefined : openPort({ connection: id, host, port, namespace }, this.#line(id));
+    this.#effects.push(send(from, { kind: stream === null ? "refused" : "accept", connection: id, side: "client" }));
+    if (stream === null) return;
+    this.#keep(id, { client: from, text: "", requests: 0, waiting: null });
+    if (stream !== undefined) this.#continue(id, stream("", this.#line(id)));
+  }
+
+  // ---- Connections to containers
+
+  #line(id: string): Line {
+    const write = (bytes: string) => void (bytes !== "" && this.#write(id, bytes));
+    return { answers: this.#clients.answers, objects: cachedObjects(this.state), write };
+  }
+
+  #continue(id: string, stream: Stream | null): void {
+    if (stream !== null) {
+      this.#keep(id, { ...mapGet(this.state.connections, id)!, stream });
+      return;
+    }
+    this.#close(id);
+    this.#forget(id);
+  }
+
+  // ---- Admission webhooks that the programs serve
+
+  #callWebhook(review: WebhookReview): void {
+    const { id, call } = review;
+    const all = webhookAddresses(review, cachedObjects(this.state));
+    const addresses = all.filter(({ host }) => this.#clients.programs.has(host));
+    if (addresses.length === 0) {
+      this.#tellReview(review, webhookFailure(`no program has the address ${call.url}`));
+      return;
+    }
+    this.#dialWebhook(review, addresses);
+    const us = call.timeoutSeconds * 1_000_000;
+    this.#effects.push({ kind: "setTimer", name: WEBHOOK + id, minUs: us, maxUs: us });
+  }
+
+  #dialWebhook(review: WebhookReview, [first, ...others]: readonly WebhookAddress[]): void {
+    const { host: to, port } = first!;
+    const { id } = review;
+    this.state = { ...this.state, webhooks: mapSet(this.state.webhooks, id, { to, others, review, text: "" }) };
+    const connect = { kind: "connect", connection: id, side: "server", port, from: 1 };
+    this.#effects.push(send(to, connect));
+  }
+
+  #hearWebhook(id: string, webhook: WebhookCall, kind: string, text: string): void {
+    const { to, review } = webhook;
+    if (kind === "accept") {
+      this.#effects.push(send(to, { kind: "data", connection: id, side: "server", text: webhookRequest(review) }));
+    } else if (kind === "data") {
+      const all = webhook.text + text;
+      const outcome = webhookAnswer(all);
+      if (outcome !== null) this.endWebhook(id, outcome);
+      else this.state = { ...this.state, webhooks: mapSet(this.state.webhooks, id, { ...webhook, text: all }) };
+    } else if (kind === "refused" && webhook.others.length > 0) this.#dialWebhook(review, webhook.others);
+    else this.endWebhook(id, webhookFailure(kind === "refused" ? "connection refused" : "EOF"));
+  }
+
+  /** The call of a webhook is over, one way or another. */
+  endWebhook(id: string, outcome: ReviewOutcome): void {
+    const webhook = mapGet(this.state.webhooks, id);
+    if (webhook === undefined) return;
+    this.state = { ...this.state, webhooks: mapDelete(this.state.webhooks, id) };
+    this.#effects.push({ kind: "cancelTimer", name: WEBHOOK + id });
+    this.#effects.push(send(webhook.to, { kind: "end", connection: id, side: "server" }));
+    this.#tellReview(webhook.review, outcome);
+  }
+
+  #tellReview({ id, flight }: WebhookReview, outcome: ReviewOutcome): void {
+    this.#ask(WEBHOOK_PROCESS, { kind: "apiReviewed", id, flight, outcome });
+  }
+
+  /** Reads the next request of a connection, unless the client still waits for the answer to the last one. */
+  #read(id: string): void {
+    const connection = mapGet(this.state.connections, id);
+    if (connection === undefined || connection.waiting !== null) return;
+    const read = parseRequest(connection.text);
+    if (read === null) return;
+    const http = read.request;
+    const next = { ...connection, text: read.rest, requests: connection.requests + 1 };
+    const { asked, user } = this.#parse(http);
+    if (asked.kind === "answered") {
+      this.#keep(id, next);
+      // The API has authorised the request, and cannot carry it out.
+      const started = asked.response.status === NOT_IMPLEMENTED ? startInContainer(http, this.#line(id)) : null;
+      if (typeof started === "function") this.#continue(id, started);
+      else this.#respond(id, http, responseText(started === null ? asked.response : toStatusResponse(started), http));
+      return;
+    }
+    if (asked.kind === "call") {
+      this.#keep(id, { ...next, waiting: { kind: "call", http, asked } });
+      this.#ask(next.client, { kind: "apiCall", id: askedId(id, next), user, request: asked.request });
+      return;
+    }
+    this.#keep(id, { ...next, waiting: { kind: "watch", http, asked, isOpen: false, isTold: false } });
+    this.#ask(next.client, { kind: "apiWatch", watchId: askedId(id, next), user, request: asked.request });
+    this.#open(id);
+  }
+
+  /** The meaning of a request, and the user that the API server itself hears it from. */
+  #parse(http: HttpRequest): { readonly asked: ParsedApiRequest; readonly user: UserName } {
+    const custom = this.#custom();
+    const { hasAccount } = this.#clients;
+    if (!hasAccount && http.headers["authorization"] === undefined)
+      return { asked: parseApiRequest(http, custom, DEFAULT_USER), user: "system:anonymous" };
+    // Without a service account, any credentials other than the token of an account are the administrator's.
+    const isOwn = hasAccount || isWebToken(bearerTokenOf(http));
+    const sent = isOwn ? http : { ...http, headers: { ...http.headers, authorization: `Bearer ${SIMULATED}` } };
+    // A server that has just started does not know the accounts and their roles yet.
+    if (isOwn && this.state.reflector.revision === 0)
+      return { asked: { kind: "answered", response: toStatusResponse(notReady()) }, user: DEFAULT_USER };
+    const auth = authOf(this.state, this.#clock.wall, hasAccount);
+    return { asked: parseApiRequest(sent, custom, auth), user: DEFAULT_USER };
+  }
+
+  #answer(id: string, connection: Connection, message: ApiServerMessage): void {
+    const { waiting } = connection;
+    if (message.kind === "apiAnswer" && waiting?.kind === "call") {
+      const { http, asked } = waiting;
+      let response = toHttpResponse(asked, message.response, this.#clock.wall);
+      if (asked.form.kind === "log" && response.status === 200)
+        response = { ...response, body: logOf(objectOf(message.response)!, asked.form.container, this.#line(id)) };
+      this.#respond(id, http, responseText(response, http));
+    } else if (message.kind === "apiWatchEvents" && waiting?.kind === "watch") {
+      this.#open(id);
+      if (message.events.length === 0) return;
+      this.#write(
+        id,
+        watchChunk(waiting.asked, watchLines(waiting.asked, message.events, !waiting.isTold, this.#clock.wall)),
+      );
+      const told = mapGet(this.state.connections, id)!;
+      this.#keep(id, { ...told, waiting: { ...waiting, isOpen: true, isTold: true } });
+    } else if (message.kind === "apiWatchEnd" && waiting?.kind === "watch") {
+      const { status } = message;
+      if (status !== null && !waiting.isOpen && !isWatchErrorEvent(status)) {
+        this.#respond(id, waiting.http, responseText(toStatusResponse(status), waiting.http));
+        return;
+      }
+      this.#open(id);
+      const last = status === null ? "" : watchChunk(waiting.asked, watchErrorLine(status, waiting.asked));
+      this.#respond(id, waiting.http, last + chunkText(""));
+    }
+  }
+
+  /** Begins the answer to a watch, if it has not begun or ended yet. */
+  #open(id: string): void {
+    const connection = mapGet(this.state.connections, id);
+    if (connection?.waiting?.kind !== "watch" || connection.waiting.isOpen) return;
+    this.#keep(id, { ...connection, waiting: { ...connection.waiting, isOpen: true } });
+    this.#write(id, streamHead(watchHeaders(connection.waiting.asked)));
+  }
+
+  /** Sends the end of an answer, and reads the next request. */
+  #respond(id: string, http: HttpRequest, text: string): void {
+    this.#write(id, text);
+    this.#keep(id, { ...mapGet(this.state.connections, id)!, waiting: null });
+    if (closesConnection(http)) {
+      this.#close(id);
+      this.#forget(id);
+    } else this.#read(id);
+  }
+
+  #write(id: string, text: string): void {
+    const { client } = mapGet(this.state.connections, id)!;
+    this.#effects.push(send(client, { kind: "data", text, connection: id, side: "client" }));
+  }
+
+  #close(id: string): void {
+    const { client } = mapGet(this.state.connections, id)!;
+    this.#effects.push(send(client, { kind: "end", connection: id, side: "client" }));
+  }
+
+  #keep(id: string, connection: Connection): void {
+    this.state = { ...this.state, connections: mapSet(this.state.connections, id, connection) };
+  }
+
+  #forget(id: string): void {
+    const connection = mapGet(this.state.connections, id)!;
+    this.state = { ...this.state, connections: mapDelete(this.state.connections, id) };
+    if (connection.waiting?.kind === "watch")
+      this.#ask(connection.client, { kind: "apiWatchStop", watchId: askedId(id, connection) });
+  }
+
+  /** Hands a message to the API server itself. */
+  #ask(from: ProcessId, message: ApiServerTypes["message"]): void {
+    const { state, effects } = this.#server.step(this.state, { kind: "receive", from, message, ...this.#clock });
+    this.state = joined(state, this.state);
+    this.carryOut(effects);
+  }
+
+  #custom(): readonly ServedResource[] {
+    const { caches } = this.state;
+    const definitions = caches.find(({ resource }) => resource === DEFINITIONS)?.objects;
+    const defined = definitions === undefined ? [] : customResources(mapEntries(definitions).map(([, one]) => one));
+    // A cluster may begin with custom resources that nobody has defined.
+    const others = caches.slice(RESOURCES.length).flatMap(({ resource, objects }) => {
+      const first = resource.includes(".") ? mapFirst(objects, "") : undefined;
+      const isKnown = first === undefined || defined.some(({ name }) => name === resource);
+      return isKnown ? [] : [undefinedResource(resource, first[1])];
+    });
+    return [...defined, ...others];
+  }
+}
+
+function watchChunk(watch: ApiWatch, content: string): string {
+  return chunkText(content, bodyEncoding(watchHeaders(watch)));
+}
+
+/** The id of the last request of a connection: that of the connection, and a number. */
+function askedId(id: string, { requests }: Connection): string {
+  return `${id}#${requests}`;
+}
+
+/** The id of the request or watch that a message answers, or empty. Only those of programs have a `#`. */
+function askedOf(message: ApiServerMessage): string {
+  if (message.kind === "apiAnswer") return message.id;
+  return message.kind === "apiWatchEvents" || message.kind === "apiWatchEnd" ? message.watchId : "";
+}

@@ -1,0 +1,152 @@
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
+import { type ClusterSpec, clusterWith } from "../../cluster/scenario/schema.ts";
+import { planUserObjects } from "../../cluster/scenario/user-manifests.ts";
+import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
+import { withAllKinds } from "../../cluster/system/all-kinds.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import { EPISODE_KINDS } from "../../suites/shared/episodes.ts";
+import { overlay } from "../../suites/shared/overlay.ts";
+import { type ClusterShape, clusterScenario, LARGE_NODE } from "../../suites/shared/scenario.ts";
+import { quietSettings, SHORT_TIMINGS } from "../../suites/shared/timings.ts";
+import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
+import type { ClientRequest } from "../../../api/clients/requests.ts";
+import type { FaultFreeRun } from "../../../api/fault-points.ts";
+import { requestsAndFaults } from "../../../api/faults.ts";
+import { apiFaultEpisode } from "./api-faults.ts";
+import { withAccountSettings } from "./service-account.ts";
+import type { ClusterSetup, OperatorScenario } from "./suite.ts";
+
+/** The settings that all runs share. */
+export interface OperatorSetup {
+  readonly suite: string;
+  /** The cluster as the user describes it, and the same with defaults. */
+  readonly options: ClusterSetup;
+  readonly spec: ClusterSpec;
+  /** The user's objects. Undefined: each run has workloads of its own. */
+  readonly objects: readonly unknown[] | undefined;
+  /** The processes that run the user's program, and those that clients ask. */
+  readonly ids: readonly ProcessId[];
+  readonly asked: readonly ProcessId[];
+  readonly faults?: readonly Fault["kind"][];
+  readonly settleMs: number;
+  /** Whether the programs have a service account. */
+  readonly hasAccount?: boolean;
+}
+
+/** Kinds of fault for the programs and the API servers on which they depend. */
+export const FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
+
+/** Faults begin when a program has just sent something, and last about as long as the timers of controllers. */
+export const FAULT_POINTS: FaultFreeRun = {
+  points: [
+    { effect: "send", detail: "data" },
+    { effect: "send", detail: "connect" },
+  ],
+  timersMs: [100, 1000, 5000],
+};
+
+/** A cluster with people who use it, whose parts fail, and programs beside it that fail as well. */
+export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitrary<OperatorScenario> {
+  const { suite, options, spec, objects, ids, asked, faults, settleMs } = setup;
+  const flavour = {
+    workloads: WORKLOAD_KINDS,
+    episodes: EPISODE_KINDS,
+    sizes: sizesOf(options, spec),
+    pace: SHORT_TIMINGS,
+    ...(faults === undefined ? {} : { faults }),
+  };
+  return clusterScenario(profile, objects, flavour).chain((drawn) => {
+    const { chaosMs, stayDown } = drawn.phases;
+    // The generated workloads need the programs in their images.
+    const images = [...spec.images, ...drawn.system.images];
+    const stored = [...drawn.system.objects, ...drawn.workload.flatMap(objectsStoredBy)];
+    const given = withAllKinds({ ...drawn.system, ...givenFields(options, spec), images }, stored);
+    const system = ids.length === 0 || setup.hasAccount === true ? given : withAdmission(given);
+    const { apiServers, nodes } = topologyOf(system);
+    const scenario: OperatorScenario = {
+      ...drawn,
+      suite,
+      system,
+      // An operator may wait forever for the answer of a master that is gone.
+      phases: { ...drawn.phases, settleMs, stayDown: stayDown.filter((name) => nodes.includes(name)) },
+    };
+    if (ids.length === 0) return fc.constant(scenario);
+    const targets = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: FAULT_POINTS };
+    // Stale servers and gaps in watches are messages that are held back, so they come with `clog`.
+    const episode = apiFaultEpisode(targets.kinds.includes("clog") ? ids : [], chaosMs);
+    return fc.tuple(requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, targets), episode).map(([more, api]) => {
+      const { workload, faults } = more as Pick<OperatorScenario, "faults"> & { readonly workload: ClientRequest[] };
+      return {
+        ...scenario,
+        workload: inTimeOrder([...scenario.workload, ...workload, ...api.workload], chaosMs),
+        faults: inTimeOrder([...scenario.faults, ...faults, ...api.faults], chaosMs),
+      };
+    });
+  });
+}
+
+/** A cluster for an operator's workloads: one master, the real durations, and little traffic while nothing happens. */
+export function smallCluster(
+  { options, spec, objects = [], hasAccount }: Pick<OperatorSetup, "options" | "spec" | "objects" | "hasAccount">,
+  nodes: number,
+): ClusterSpec {
+  const own = planUserObjects(objects);
+  const count = options.nodes ?? Math.max(nodes, own.nodesMin);
+  const { store } = quietSettings(spec.masters, spec.etcdMembers || spec.masters);
+  const quiet = { store, kubelet: { reportsDigests: true }, ...(spec.masters === 1 && { election: SOLE_CANDIDATE }) };
+  const small = clusterWith({
+    nodes: count,
+    zones: Math.max(1, Math.min(3, count)),
+    runtime: "containerd",
+    node: LARGE_NODE,
+    ...options,
+    config: overlay(quiet, options.config ?? {}),
+    objects: own.objects,
+  });
+  const system = withAllKinds(small, own.objects);
+  return hasAccount === true ? system : withAdmission(system);
+}
+
+/** The only controller manager or scheduler renews its lease less often. Its start may take as long. */
+const SOLE_CANDIDATE = { retryPeriodMs: 4000 };
+
+/** These plugins need accounts and classes that clusters usually have beside the user's manifests. */
+export const DISABLED_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PersistentVolumeClaimResize"];
+
+/** Turns on the default admission plugins, unless the user has chosen them. */
+function withAdmission(system: ClusterSpec): ClusterSpec {
+  const { config } = system;
+  const apiServer = { disableAdmissionPlugins: DISABLED_PLUGINS, ...config.apiServer };
+  const mountsTokens = !apiServer.disableAdmissionPlugins.some((name) => name.startsWith("ServiceAccount"));
+  const changed = { ...system, config: { ...config, apiServer } };
+  return mountsTokens ? withAccountSettings(changed) : changed;
+}
+
+/** The size of a cluster, as far as the user has not decided it. */
+function sizesOf(options: ClusterSetup, spec: ClusterSpec): Arbitrary<ClusterShape> {
+  const or = <K extends Exclude<keyof ClusterShape, "snapshots">>(
+    field: K,
+    drawn: Arbitrary<ClusterShape[K]>,
+  ): Arbitrary<ClusterShape[K]> =>
+    options[field] === undefined ? drawn : fc.constant((spec as unknown as ClusterShape)[field]);
+  return fc.record({
+    masters: or("masters", weighted([2, 1], [1, 3])),
+    nodes: or("nodes", fc.constantFrom(1, 2, 3)),
+    etcd: or("etcd", fc.constant("stacked")),
+    etcdMembers: or("etcdMembers", fc.constant(1)),
+    zones: or("zones", fc.constant(1)),
+    runtime: or("runtime", fc.constant("containerd")),
+    liveRestore: or("liveRestore", fc.constant(false)),
+    snapshots: fc.constant(false),
+  });
+}
+
+/** The fields that the user has given, with defaults inside them. Objects are those of the run. */
+function givenFields(options: ClusterSetup, spec: ClusterSpec): Partial<ClusterSpec> {
+  const names = Object.keys(options).filter((name) => name !== "objects" && name !== "manifests");
+  return Object.fromEntries(names.map((name) => [name, spec[name as keyof ClusterSpec]]));
+}

@@ -1,0 +1,56 @@
+/** Does what cert-manager would do for the operator. */
+
+import type { ClientConfig } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import type { KubeObject, StringMap } from "../../../../../models/machinery/kinds/index.ts";
+import { valueAt } from "../../../../../models/machinery/meta.ts";
+import { TLS_SECRET_TYPE } from "../../../../../models/machinery/well-known.ts";
+import { withoutSecrets } from "../../../cluster/scenario/secrets.ts";
+import { simulatedCertificate } from "../../../../programs/sandbox/certificates.ts";
+
+/** Where controller-runtime looks for certificates. Without one for metrics, it spends seconds on an RSA key. */
+export const DEFAULT_CERTIFICATE_FOLDERS = ["webhook", "metrics"].map(
+  (server) => `/tmp/k8s-${server}-server/serving-certs`,
+);
+
+/** The content of a Secret with a certificate for all Services among the objects. */
+export function certificateFiles(objects: readonly KubeObject[]): StringMap {
+  const services = objects.filter(({ kind }) => kind === "Service").slice(0, SERVICES_MAX);
+  const names = services.map(({ metadata }) => `${metadata.name}.${metadata.namespace}.svc`);
+  const { key, certificate, authority } = simulatedCertificate([
+    "localhost",
+    ...names.flatMap((name) => [name, `${name}.cluster.local`]),
+  ]);
+  return { "tls.key": key, "tls.crt": certificate, "ca.crt": authority };
+}
+
+/** More names would not fit into a certificate. */
+const SERVICES_MAX = 100;
+
+/** The Secrets that the Certificates among the objects ask for. Like all Secrets of a scenario, they have no values. */
+export function issuedSecrets(objects: readonly KubeObject[], files: StringMap): readonly KubeObject[] {
+  return objects
+    .filter(({ apiVersion, kind }) => kind === "Certificate" && apiVersion.startsWith("cert-manager.io/"))
+    .map((certificate) => {
+      const metadata = { name: valueAt(certificate, ".spec.secretName"), namespace: certificate.metadata.namespace };
+      const secret = { apiVersion: "v1", kind: "Secret", type: TLS_SECRET_TYPE, metadata, stringData: files };
+      return withoutSecrets(secret as KubeObject);
+    });
+}
+
+/** The object with the authority in each of its webhooks that is behind a Service. */
+export function withAuthority(object: KubeObject, authority: string): KubeObject {
+  type Webhook = { readonly clientConfig?: ClientConfig };
+  const injected = (webhook: Webhook): Webhook =>
+    webhook.clientConfig?.service === undefined
+      ? webhook
+      : { ...webhook, clientConfig: { ...webhook.clientConfig, caBundle: btoa(authority) } };
+  const { webhooks, spec } = object as { webhooks?: readonly Webhook[]; spec?: { conversion?: { webhook?: Webhook } } };
+  if (object.kind.endsWith("WebhookConfiguration") && webhooks !== undefined)
+    return { ...object, webhooks: webhooks.map(injected) } as KubeObject;
+  const conversion = object.kind === "CustomResourceDefinition" ? spec?.conversion : undefined;
+  if (conversion?.webhook === undefined) return object;
+  return {
+    ...object,
+    spec: { ...spec, conversion: { ...conversion, webhook: injected(conversion.webhook) } },
+  } as KubeObject;
+}

@@ -1,0 +1,54 @@
+import { spawnSync } from "node:child_process";
+import { X509Certificate } from "node:crypto";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { installOperator } from "./index.ts";
+
+const CONFIG = new URL("../../../../../examples/go/operator/config", import.meta.url);
+const canRender = ["kustomize", "kubectl"].some((tool) => spawnSync(tool, ["--help"]).status === 0);
+
+describe.runIf(canRender)("a kubebuilder config folder", () => {
+  const install = (options = {}, ...objects: object[]) =>
+    installOperator("vaults", { objects, manifests: [CONFIG] }, options, "go");
+
+  test("gives the account, the arguments, a certificate and the samples", () => {
+    const monitor = { apiVersion: "monitoring.coreos.com/v1", kind: "ServiceMonitor", metadata: { name: "a" } };
+    const vault = { apiVersion: "example.com/v1", kind: "Vault", metadata: { name: "a" }, storageClass: "fast" };
+    const { account, objects = [], samples, settingsOf, remarks } = install({}, monitor, vault);
+    const { args, files, authority } = settingsOf!("operator-1");
+    expect(account).toEqual({ namespace: "vaults-system", name: "vaults-controller-manager" });
+    expect(args).toEqual(["--leader-elect", "--health-probe-bind-address=:8081"]);
+    expect(samples).toMatchObject([{ kind: "Vault", metadata: { name: "sample" } }]);
+    const namesOf = (pattern: RegExp) =>
+      objects.flatMap(({ kind, metadata }) => (pattern.test(kind) ? metadata.name : []));
+    expect(namesOf(/Deployment|Certificate|Issuer|Monitor/)).toEqual([]);
+    expect(namesOf(/Secret|StorageClass/)).toEqual(["webhook-server-cert", "standard", "fast"]);
+    expect(remarks).toEqual(["the cluster has no Prometheus operator, and so no ServiceMonitor"]);
+    const certificate = new X509Certificate(files["/tmp/k8s-webhook-server/serving-certs/tls.crt"]!);
+    expect(certificate.verify(new X509Certificate(authority).publicKey)).toBe(true);
+    expect(certificate.checkHost("vaults-webhook-service.vaults-system.svc")).toBeDefined();
+    expect(JSON.stringify(objects)).toContain(`"caBundle":"${btoa(authority)}"`);
+    expect(JSON.stringify(objects)).not.toContain("PRIVATE KEY");
+  });
+
+  test("has its samples even if their kustomization is broken", () => {
+    const config = mkdtempSync(join(tmpdir(), "seatrial-config-"));
+    onTestFinished(() => rmSync(config, { recursive: true }));
+    cpSync(CONFIG, config, { recursive: true });
+    writeFileSync(join(config, "samples/kustomization.yaml"), "resources: [missing.yaml]");
+    writeFileSync(join(config, "samples/wrong.yaml"), "kind: [");
+    expect(installOperator("vaults", { objects: [], manifests: [config] }, {}, "go")).toMatchObject({
+      samples: [{ kind: "Vault" }],
+      remarks: [expect.stringMatching("read file by file"), expect.stringMatching("left out: .*wrong.yaml")],
+    });
+  });
+
+  test("the option deployment names a Deployment, or none", () => {
+    expect(() => install({ deployment: "manager" })).toThrow(
+      "deployment: the manifests have no Deployment manager; they have vaults-system/vaults-controller-manager",
+    );
+    expect(install({ deployment: false })).toMatchObject({ account: null, podOf: null });
+  });
+});

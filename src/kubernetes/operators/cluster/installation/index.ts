@@ -1,0 +1,180 @@
+/** What an operator finds when it starts: the objects of its manifests, its account, arguments, variables and files. */
+import type { Definition } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import type { ProcessId } from "../../../../../models/kernel/index.ts";
+import type { Deployment, KubeObject, Pod, StringMap } from "../../../../../models/machinery/kinds/index.ts";
+import { annotationOf, keyOf, valueAt, withMeta } from "../../../../../models/machinery/meta.ts";
+import { parseApiVersion } from "../../../../../models/machinery/resources.ts";
+import type { AccountName } from "../../../../../models/machinery/users.ts";
+import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
+import { storageClass } from "../../../cluster/manifests/index.ts";
+import { joinNames } from "../../../../engine/narration/text.ts";
+import { parseServiceAccount } from "../service-account.ts";
+import { certificateFiles, DEFAULT_CERTIFICATE_FOLDERS, issuedSecrets, withAuthority } from "./certificates.ts";
+import { type ContainerSettings, containerSettings } from "./container-settings.ts";
+import { accountOf, findDeployment, podOf, remarksOfChoice } from "./deployment.ts";
+import { type ReadManifests, readSimulationManifests } from "./manifests.ts";
+
+export { RULES } from "./manifests.ts";
+
+/** The options of a simulation that say how its program is installed. */
+export interface InstallationOptions {
+  /**
+   * The service account of the program, as `name` or `namespace/name`. It has to be among the cluster's objects, and the
+   * program may do only what its roles allow. Left out: that of `deployment`, or else the program is an administrator.
+   */
+  readonly serviceAccount?: string;
+  /**
+   * The operator's own Deployment among the manifests, as `name` or `namespace/name`. The program runs in place of its
+   * pods, with their arguments, variables, files and service account. False: there is none. Left out: it is looked for
+   * if the program is in Go, or the manifests are a kubebuilder project's.
+   */
+  readonly deployment?: string | false;
+}
+
+export interface Installation {
+  /** Those with which the cluster begins. Undefined: the simulation names none. */
+  readonly objects: readonly KubeObject[] | undefined;
+  /** Custom resources that workloads create. They are not among `objects`. */
+  readonly samples: readonly KubeObject[];
+  /** The namespace for custom resources that name none: one that the operator watches. */
+  readonly namespace: string;
+  /** Null: the program is an administrator. */
+  readonly account: AccountName | null;
+  /** Null: the program stands for no Deployment. */
+  readonly podOf: ((id: ProcessId) => Pod) | null;
+  /** What a host gets beside the options of the simulation. Null: nothing. */
+  readonly settingsOf: ((id: ProcessId) => Pick<ContainerSettings, "args" | "env" | "files"> & Authority) | null;
+  readonly remarks: readonly string[];
+}
+
+interface Authority {
+  /** The certificate of the cluster's authority. */
+  readonly authority: string;
+}
+
+/** The objects of these groups need controllers that the cluster lacks. */
+const ADD_ONS = ["cert-manager.io", "monitoring.coreos.com"];
+
+/**
+ * @param name that of the simulation
+ * @param language that of the program; null: there is none
+ * @throws Error for a mistake in the manifests or the options
+ */
+export function installOperator(
+  name: string,
+  cluster: { readonly objects: readonly unknown[]; readonly manifests: readonly (string | URL)[] },
+  { serviceAccount, deployment: wanted }: InstallationOptions,
+  language: "go" | "node" | null,
+): Installation {
+  const read = readSimulationManifests(name, cluster.objects, cluster.manifests);
+  const { objects = [] } = read;
+  const isFitted = language === "go" || (language !== null && (read.isKubebuilder || typeof wanted === "string"));
+  const deployment = isFitted && wanted !== false ? findDeployment(objects, wanted) : null;
+  const own = deployment === null ? null : accountOf(deployment);
+  const accountName = serviceAccount ?? (own === null ? undefined : `${own.namespace}/${own.name}`);
+  const account = accountName === undefined ? null : parseServiceAccount(accountName, objects);
+  const ofChoice = deployment === null || wanted !== undefined ? [] : remarksOfChoice(objects, deployment);
+  if (isFitted) return { ...fitted({ ...read, remarks: [...read.remarks, ...ofChoice] }, deployment), account };
+  return { ...read, namespace: "default", account, podOf: null, settingsOf: null };
+}
+
+/** The installation with what a real cluster would add: certificates and StorageClasses. */
+function fitted(read: ReadManifests, deployment: Deployment | null): Omit<Installation, "account"> {
+  const { objects: given = [] } = read;
+  const certificate = certificateFiles(given);
+  const authority = certificate["ca.crt"]!;
+  const issued = issuedSecrets(given, certificate);
+  const isAddOn = (object: KubeObject) => ADD_ONS.includes(groupOf(object)) && !isDefined(object, given);
+  const kept = given.filter((object) => object !== deployment && !isAddOn(object));
+  const settingsOf = (id: ProcessId) => {
+    const settings = deployment === null ? NO_SETTINGS : settingsIn(podOf(deployment, id), kept, issued, certificate);
+    return { ...settings, files: { ...defaultFiles(settings, certificate), ...settings.files }, authority };
+  };
+  const settings = settingsOf("operator-1");
+  const namespace = deployment === null ? "default" : watchedNamespace(deployment, settings.env, kept);
+  const samples = read.samples.map((one) =>
+    one.metadata.namespace === "default" ? withMeta(one, { namespace }) : one,
+  );
+  const hasClass = kept.some((one) => annotationOf(one, DEFAULT_STORAGE_CLASS_ANNOTATION) === "true");
+  const objects = withoutDuplicates([
+    ...kept.map((object) => withAuthority(object, authority)),
+    ...issued,
+    ...samples.filter((one) => !isDefined(one, kept) && !isAddOn(one)),
+    ...(hasClass ? [] : [storageClass("standard", true)]),
+    ...classesNamedIn([...kept, ...samples].filter((one) => isDefined(one, kept))),
+    ...(namespace === "default" ? [] : [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }]),
+  ]);
+  const leftOut = [
+    ...new Set(given.filter((one) => isAddOn(one) && groupOf(one) !== ADD_ONS[0]).map(({ kind }) => kind)),
+  ];
+  return {
+    objects: read.objects === undefined ? undefined : objects,
+    samples: samples.filter((one) => isDefined(one, kept)),
+    namespace,
+    podOf: deployment === null ? null : (id) => podOf(deployment, id),
+    settingsOf,
+    remarks: [
+      ...read.remarks,
+      ...new Set(settings.remarks),
+      ...(leftOut.length === 0 ? [] : [`the cluster has no Prometheus operator, and so no ${joinNames(leftOut)}`]),
+    ],
+  };
+}
+
+const NO_SETTINGS: ContainerSettings = { args: [], env: {}, files: {}, mountPaths: [], remarks: [] };
+
+/** A Secret of certificates is filled by cert-manager, by a job, or by the operator itself. */
+function settingsIn(pod: Pod, objects: readonly KubeObject[], issued: readonly KubeObject[], certificate: StringMap) {
+  return containerSettings(pod, objects, (name, mountPath) =>
+    issued.some(({ metadata }) => metadata.name === name) || /cert|tls|webhook/i.test(`${name} ${mountPath}`)
+      ? certificate
+      : null,
+  );
+}
+
+/** A program that has a volume at such a folder is meant to find or write its certificates there. */
+function defaultFiles({ mountPaths }: ContainerSettings, certificate: StringMap): StringMap {
+  const folders = DEFAULT_CERTIFICATE_FOLDERS.filter((folder) => !mountPaths.includes(folder));
+  return Object.fromEntries(
+    folders.flatMap((folder) => Object.entries(certificate).map(([name, text]) => [`${folder}/${name}`, text])),
+  );
+}
+
+/** An operator without a ClusterRole for its own resources can only watch its own namespace. */
+function watchedNamespace({ metadata }: Deployment, env: StringMap, objects: readonly KubeObject[]): string {
+  const named = (env["WATCH_NAMESPACE"] ?? env["WATCH_NAMESPACES"] ?? "").split(",")[0]!.trim();
+  if (/^[a-z0-9-]+$/.test(named)) return named;
+  const groups = ["*", ...definitionsIn(objects).map(({ spec }) => spec.group)];
+  const isBound = ({ kind, metadata }: KubeObject) =>
+    kind === "ClusterRole" &&
+    objects.some((one) => one.kind === "ClusterRoleBinding" && valueAt(one, ".roleRef.name") === metadata.name);
+  const isClusterWide = objects.filter(isBound).some((role) => {
+    const rules = (valueAt(role, ".rules") ?? []) as readonly { readonly apiGroups?: readonly string[] }[];
+    return rules.some(({ apiGroups = [] }) => apiGroups.some((group) => groups.includes(group)));
+  });
+  return isClusterWide ? "default" : (metadata.namespace ?? "default");
+}
+
+/** The StorageClasses that custom resources name. Without them, the operator's claims would stay pending. */
+function classesNamedIn(resources: readonly KubeObject[]): readonly KubeObject[] {
+  const named = JSON.stringify(resources).matchAll(/"storageClass(?:Name)?":"([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)"/g);
+  return Array.from(named, ([, name]) => storageClass(name!, false));
+}
+
+function groupOf({ apiVersion }: KubeObject): string {
+  return parseApiVersion(apiVersion).group;
+}
+
+function definitionsIn(objects: readonly KubeObject[]): readonly Definition[] {
+  return (objects as readonly Definition[]).filter(({ kind }) => kind === "CustomResourceDefinition");
+}
+
+function isDefined(object: KubeObject, objects: readonly KubeObject[]): boolean {
+  return definitionsIn(objects).some(({ spec }) => spec.group === groupOf(object) && spec.names.kind === object.kind);
+}
+
+/** Of two objects with one name, the first counts: the user's comes before ours. */
+function withoutDuplicates(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const identities = objects.map((object) => `${groupOf(object)} ${object.kind} ${keyOf(object)}`);
+  return objects.filter((_, i) => identities.indexOf(identities[i]!) === i);
+}

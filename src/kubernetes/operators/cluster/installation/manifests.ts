@@ -1,0 +1,93 @@
+import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { withoutMeta } from "../../../../../models/machinery/meta.ts";
+import { rulesWithCel } from "../../../cluster/http/admission-rules.ts";
+import { displayPath, readManifestPaths } from "../../../cluster/manifests/files.ts";
+import { JSON_CHARACTERS_MAX, type ManifestFile } from "../../../cluster/manifests/index.ts";
+import {
+  type KubebuilderConfig,
+  kubebuilderConfigAt,
+  sampleFilesIn,
+} from "../../../cluster/manifests/rendering/kubebuilder.ts";
+import { kustomizationIn } from "../../../cluster/manifests/rendering/kustomize.ts";
+import { readUserManifests } from "../../../cluster/scenario/user-manifests.ts";
+
+export const RULES = rulesWithCel(true);
+
+/** The manifests of a simulation. */
+export interface ReadManifests {
+  /** Undefined: the simulation names none. */
+  readonly objects: readonly KubeObject[] | undefined;
+  /** What the folders `samples` of kubebuilder projects have. */
+  readonly samples: readonly KubeObject[];
+  readonly isKubebuilder: boolean;
+  readonly remarks: readonly string[];
+}
+
+/** @throws Error that names the mistakes in them, as the API server would. A sample with a mistake is only left out */
+export function readSimulationManifests(
+  name: string,
+  inCode: readonly unknown[],
+  paths: readonly (string | URL)[],
+): ReadManifests {
+  const projects = paths.map(kubebuilderConfigAt);
+  const remarks: string[] = [];
+  const files = [
+    ...inCode.map((object, i) => ({ path: `objects[${i}]`, text: JSON.stringify(object, null, 2) })),
+    ...paths.flatMap((path, i) =>
+      projects[i] ? filesOfProject(projects[i], remarks) : readManifestPaths([path], BYTES_MAX),
+    ),
+  ];
+  const objects = files.length === 0 ? undefined : objectsIn(files, `the cluster of ${JSON.stringify(name)}:\n`);
+  const samples = [...new Set(projects.flatMap((project) => project?.samples ?? []))].flatMap((path) =>
+    samplesAt(path, remarks),
+  );
+  return { objects, samples, isKubebuilder: projects.some((project) => project !== null), remarks };
+}
+
+const BYTES_MAX = JSON_CHARACTERS_MAX * 2;
+
+/** Few projects ever build the kustomization of their samples. If it is broken, each file counts by itself. */
+function samplesAt(path: string, remarks: string[]): readonly KubeObject[] {
+  try {
+    // A sample that was copied from a cluster has owners that do not exist here, and would be collected at once.
+    return objectsIn(filesAt(path), "").map((sample) => withoutMeta(sample, "ownerReferences"));
+  } catch (error) {
+    const files = kustomizationIn(path) === null ? [] : sampleFilesIn(path);
+    remarks.push(
+      `samples are ${files.length > 0 ? "read file by file" : "left out"}: ${(error as Error).message.split("\n")[0]}`,
+    );
+    return files.flatMap((file) => samplesAt(file, remarks));
+  }
+}
+
+/** The first installation that the API server would accept. If there is none, the first, so that its mistakes are named. */
+function filesOfProject({ installations, definitions }: KubebuilderConfig, remarks: string[]): readonly ManifestFile[] {
+  const isValid = (path: string) => {
+    try {
+      return objectsIn(filesAt(path), "").length > 0;
+    } catch {
+      return false;
+    }
+  };
+  const first = installations[0]!;
+  const chosen = (installations.length > 1 ? installations.find(isValid) : first) ?? first;
+  if (chosen !== first)
+    remarks.push(
+      `the operator is installed from ${displayPath(chosen)}, because ${displayPath(first)} cannot be applied`,
+    );
+  const files = filesAt(chosen);
+  // Some projects install their definitions in a step of their own.
+  const hasDefinitions = files.some(({ text }) => /^kind: CustomResourceDefinition$/m.test(text));
+  return hasDefinitions || definitions === null ? files : [...filesAt(definitions), ...files];
+}
+
+/** The Makefiles of operators often let kustomize read files outside a kustomization's folder. */
+function filesAt(path: string): readonly ManifestFile[] {
+  return readManifestPaths([path], BYTES_MAX, { readsOutside: true });
+}
+
+function objectsIn(files: readonly ManifestFile[], heading: string): readonly KubeObject[] {
+  const { objects, flaws } = readUserManifests(files, undefined, RULES.strategyFor);
+  if (flaws.length > 0) throw new Error(heading + flaws.join("\n"));
+  return objects as readonly KubeObject[];
+}

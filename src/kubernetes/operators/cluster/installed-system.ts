@@ -1,0 +1,54 @@
+import type { ClusterSpec, ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
+import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
+import type { ProgramConfig } from "../../../programs/sandbox/node/machine.ts";
+import type { System } from "../../../engine/simulator/system.ts";
+import { inClusterConfig } from "./container.ts";
+import type { Installation } from "./installation/index.ts";
+import type { PodAnswers } from "./pods/answers.ts";
+import { type OperatorTypes, operatorSystem, type ServerWrapper } from "./system.ts";
+
+/** What all runs of a simulation have in common. */
+interface Surroundings {
+  readonly installation: Installation;
+  readonly answers: PodAnswers;
+  readonly wrap?: ServerWrapper;
+}
+
+/**
+ * The cluster of a scenario, with programs that are installed as their manifests say.
+ *
+ * @param programs their configs as the options give them, which count more than the manifests
+ */
+export function installedSystem(
+  { system, calendarStartMs }: { readonly system: ClusterSpec; readonly calendarStartMs?: number },
+  programs: readonly ProgramConfig[],
+  { installation, answers: { exec, logs, ports }, wrap }: Surroundings,
+): System<OperatorTypes> {
+  const { account, podOf, settingsOf } = installation;
+  const { apiServers } = topologyOf(system);
+  const startMs = calendarStartMs ?? (settingsOf === null ? 0 : CALENDAR_START_MS);
+  const configs = programs.map((given) => {
+    const settings = settingsOf?.(given.id);
+    const config = {
+      ...(settings && { args: settings.args, files: settings.files }),
+      ...given,
+      env: { ...settings?.env, ...given.env },
+      ...((settings !== undefined || ports !== undefined) && { gateway: apiServers }),
+      calendarStartMs: startMs,
+    };
+    return inClusterConfig(config, apiServers, account, settings?.authority);
+  });
+  const pods = podOf === null ? [] : programs.map(({ id }) => podOf(id) as unknown as ManifestSpec);
+  const surroundings = { ...(exec && { exec }), ...(logs && { logs }), ...(ports && { ports }), ...(wrap && { wrap }) };
+  const namespace = account?.namespace ?? "default";
+  return operatorSystem(withPods(system, pods), configs, account !== null, { ...surroundings, namespace });
+}
+
+/** The webhooks of an operator are registered last, because they cannot answer before it has started. */
+function withPods(system: ClusterSpec, pods: readonly ManifestSpec[]): ClusterSpec {
+  if (pods.length === 0) return system;
+  const isWebhook = ({ kind }: ManifestSpec) => String(kind).endsWith("WebhookConfiguration");
+  const first = system.objects.findIndex(isWebhook);
+  return { ...system, objects: system.objects.toSpliced(first < 0 ? system.objects.length : first, 0, ...pods) };
+}

@@ -1,0 +1,59 @@
+import type { WatchEvent } from "../../../../models/machinery/api.ts";
+import { fromProtobufFrames } from "../../cluster/http/protobuf.ts";
+import { aliasesOfKey, objectLabel, relatedNames } from "../../cluster/narration/objects.ts";
+import { type NarratedLine, WEIGHT } from "../../../engine/narration/narrator.ts";
+
+type Line = Pick<NarratedLine, "what" | "weight" | "about">;
+type StreamedEvent = WatchEvent | { readonly type: "ERROR"; readonly object: object };
+
+/**
+ * Narrates what an API server sends to a program. Successful writes have a line when they are committed.
+ *
+ * @param request the last one on the connection: `GET /api/v1/pods`
+ * @param text a packet. One character stands for one byte
+ */
+export function narrateAnswer(request: string, text: string): readonly Line[] {
+  const [, status = "", body = ""] = /^HTTP\/1.1 (\d+).*?\r\n\r\n(.*)$/s.exec(text) ?? [];
+  if (status === "") return /[?&]watch=|\/watch\//.test(request) ? eventsIn(text).flatMap(narrateEvent) : [];
+  const about = namesIn(request);
+  if (Number(status) < 400) return [{ what: `answers ${request}: ${status}`, weight: WEIGHT.plumbing, about }];
+  // Clients expect that an object may not exist.
+  const weight = status === "404" ? WEIGHT.detail : WEIGHT.change;
+  return [{ what: `refuses ${request}: ${status}${reasonIn(body)}`, weight, about }];
+}
+
+/** The answers of pods have no `Status`. */
+function reasonIn(body: string): string {
+  try {
+    const { reason = "", message = "" } = JSON.parse(body) as { readonly reason?: string; readonly message?: string };
+    return ` ${reason}, ${message}`;
+  } catch {
+    return "";
+  }
+}
+
+/** The object that a request names: `/apis/apps/v1/namespaces/default/deployments/web` is about `default/web`. */
+function namesIn(request: string): readonly string[] {
+  const [, namespace, name] = /\/namespaces\/([^/?]+)\/[^/?]+\/([^/?]+)/.exec(request) ?? [];
+  return name === undefined ? [] : aliasesOfKey(`${namespace}/${name}`);
+}
+
+/** The events in a chunk of a watch: lines of JSON, or frames of protobuf, which Go's clients ask for. */
+function eventsIn(chunk: string): readonly StreamedEvent[] {
+  const start = chunk.indexOf("\r\n") + 2;
+  const content = Buffer.from(chunk.slice(start, start + Number.parseInt(chunk, 16)), "latin1");
+  const text = content.toString();
+  if (!text.startsWith("{")) return fromProtobufFrames(content) as readonly StreamedEvent[];
+  return text
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+}
+
+function narrateEvent({ type, object }: StreamedEvent): readonly Line[] {
+  if (type === "ERROR")
+    return [{ what: `ends its watch: ${JSON.stringify(object)}`, weight: WEIGHT.change, about: [] }];
+  // A bookmark has only a version, and a table has only rows.
+  if (object.metadata.name === undefined) return [];
+  return [{ what: `watch: ${type} ${objectLabel(object)}`, weight: WEIGHT.detail, about: relatedNames(object) }];
+}

@@ -1,0 +1,53 @@
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
+import type { NarratedLine, Narrator } from "../../../engine/narration/narrator.ts";
+import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
+import type { TraceEntry } from "../../../engine/simulator/trace.ts";
+import { ProgramNarrator } from "../../../programs/program-narrator.ts";
+import { narrateAnswer } from "./narrate-answer.ts";
+import { isPacket, isProgram, type OperatorTypes } from "./system.ts";
+
+const ASKED_MAX = 5000;
+
+/** Tells a run of a cluster and the programs beside it. */
+export class OperatorNarrator implements Narrator<OperatorTypes> {
+  readonly #cluster = new ClusterNarrator();
+  readonly #programs = new ProgramNarrator({});
+  /** The last request on each connection: `GET /api/v1/pods`. */
+  readonly #asked = new Map<string, string>();
+
+  tell(entry: TraceEntry<OperatorTypes>): readonly NarratedLine[] {
+    const { process, what } = entry;
+    if (process === null) return [];
+    const packet = what.kind === "step" && what.input.kind === "receive" ? what.input.message : null;
+    const isOfProgram = isProgram(process.state);
+    if (packet !== null && isPacket(packet) && packet.kind === "data") {
+      const { connection = "", text = "" } = packet;
+      if (!isOfProgram) this.#remember(connection, text);
+      else if (this.#asked.has(connection)) {
+        const { from } = (what as { readonly input: { readonly from: string } }).input;
+        const heard = narrateAnswer(this.#asked.get(connection)!, text).map(
+          (one): NarratedLine => ({ who: from, whom: process.id, ...one }),
+        );
+        // What it prints in this step.
+        const printed = this.#programs.tell(entry as unknown as TraceEntry<ProgramTypes>).filter(({ whom }) => !whom);
+        return [...heard, ...printed];
+      }
+    }
+    return isOfProgram
+      ? this.#programs.tell(entry as unknown as TraceEntry<ProgramTypes>)
+      : this.#cluster.tell(entry as unknown as TraceEntry<ClusterTypes>);
+  }
+
+  tellStart(entry: TraceEntry<OperatorTypes>): readonly NarratedLine[] {
+    const isOfProgram = entry.process !== null && isProgram(entry.process.state);
+    return isOfProgram ? this.#programs.tellStart(entry as unknown as TraceEntry<ProgramTypes>) : [];
+  }
+
+  #remember(connection: string, text: string): void {
+    const request = /^([A-Z]+ \S+) HTTP/.exec(text)?.[1];
+    if (request === undefined) return;
+    this.#asked.set(connection, request);
+    if (this.#asked.size > ASKED_MAX) this.#asked.delete(this.#asked.keys().next().value!);
+  }
+}

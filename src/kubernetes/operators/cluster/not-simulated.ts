@@ -1,0 +1,87 @@
+/** What has no effect in the cluster of a simulation, so that its verdict says nothing about it. */
+
+import { programUrl } from "../../../../models/apiserver/admission/dynamic/services.ts";
+import { REGISTERED, type WebhookConfiguration } from "../../../../models/apiserver/admission/dynamic/types.ts";
+import { conversionService } from "../../../../models/apiserver/kinds/custom/conversion.ts";
+import type { ServiceReference } from "../../../../models/apiserver/kinds/custom/schema.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { DEFINITIONS } from "../../../../models/machinery/resources.ts";
+import { POD_SECURITY_ENFORCE_LABEL } from "../../../../models/machinery/well-known.ts";
+import {
+  type IgnoredField,
+  ignoredFieldsIn,
+  ignoredInClientManifests,
+  uncalledWebhooksIn,
+} from "../../cluster/manifests/index.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { DISABLED_PLUGINS } from "./generate.ts";
+import type { ClusterView } from "./view.ts";
+
+type Finder = (object: KubeObject) => readonly IgnoredField[];
+
+const ROLES = ["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
+const ADMINISTRATOR = "the program is an administrator, unless the option serviceAccount names its account";
+
+/** The admission plugin that gives a kind or a field its effect. */
+const PLUGINS: Readonly<Record<string, string>> = {
+  RuntimeClass: "RuntimeClass",
+  runtimeClassName: "RuntimeClass",
+  [POD_SECURITY_ENFORCE_LABEL]: "PodSecurity",
+  ValidatingAdmissionPolicy: "ValidatingAdmissionPolicy",
+  ValidatingAdmissionPolicyBinding: "ValidatingAdmissionPolicy",
+  MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
+  MutatingAdmissionPolicyBinding: "MutatingAdmissionPolicy",
+};
+
+/** Finds what has no effect in a simulation with these options. */
+export function ignoredBySimulation({ config }: ClusterSpec, hasProgram: boolean, hasAccount: boolean): Finder {
+  const usual = hasAccount ? [] : hasProgram ? DISABLED_PLUGINS : Object.values(PLUGINS);
+  const disabled: readonly string[] = config.apiServer.disableAdmissionPlugins ?? usual;
+  return (object) => {
+    const always = ignoredInClientManifests(object);
+    const here = ignoredFieldsIn(object).flatMap((ignored) => {
+      if (always.some(({ what }) => what === ignored.what)) return [];
+      if (ROLES.includes(ignored.what))
+        return hasAccount ? [] : hasProgram ? { ...ignored, why: ADMINISTRATOR } : ignored;
+      return disabled.includes(PLUGINS[ignored.what.split(" ").at(-1)!] ?? "") ? ignored : [];
+    });
+    return [...always, ...here];
+  };
+}
+
+/** Remarks on the objects with which a run begins. Webhooks have remarks of their own. */
+export function remarksOnObjects(objects: readonly object[], ignoredIn: Finder): readonly string[] {
+  return (objects as readonly KubeObject[]).flatMap((object) =>
+    uncalledWebhooksIn(object).length > 0
+      ? []
+      : ignoredIn(object).map(({ what, why }) => `${what} has no effect: ${why}`),
+  );
+}
+
+/** Remarks on the webhooks that a run has at its end, and that are not called. A program may have registered them. */
+export function remarksOnWebhooks(cluster: ClusterView): readonly string[] {
+  const reader = {
+    get: (resource: string, namespace: string, name: string) => cluster.get(resource, name, namespace) ?? null,
+    list: (resource: string, namespace: string) =>
+      cluster.list<KubeObject>(resource).filter(({ metadata }) => metadata.namespace === namespace),
+  };
+  const isOfProgram = (service: ServiceReference = {}) => programUrl(reader, service) !== null;
+  const isCalled = (definition: KubeObject) => {
+    const service = conversionService(definition) ?? {};
+    const { name = "", namespace } = service;
+    return cluster.get("services", name, namespace)?.spec.externalName !== undefined || isOfProgram(service);
+  };
+  const withoutCalled = (configuration: WebhookConfiguration) => ({
+    ...configuration,
+    webhooks: configuration.webhooks?.filter(({ clientConfig }) => !isOfProgram(clientConfig.service)),
+  });
+  const objects = [
+    ...cluster.list<KubeObject>(DEFINITIONS).filter((definition) => !isCalled(definition)),
+    ...Object.values(REGISTERED).flatMap(({ webhooks }) =>
+      cluster.list<WebhookConfiguration>(webhooks).map(withoutCalled),
+    ),
+  ];
+  return objects.flatMap((object) =>
+    uncalledWebhooksIn(object).map(({ why }) => `${object.kind} ${object.metadata.name}: ${why}`),
+  );
+}

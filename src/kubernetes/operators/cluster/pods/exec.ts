@@ -1,0 +1,77 @@
+import type { Status } from "../../../../../models/machinery/api.ts";
+import type { Pod } from "../../../../../models/machinery/kinds/index.ts";
+import { badRequest, internalError, notFound } from "../../../../../models/machinery/status.ts";
+import type { HttpRequest } from "../../../cluster/http/index.ts";
+import { isTrue } from "../../../cluster/http/status-errors.ts";
+import { truncate } from "../../../../engine/narration/text.ts";
+import { askUser, bytesOf, type ExecAnswer, type Line, type Stream, textOf } from "./answers.ts";
+import { type Channel, upgrade } from "./exec-protocols.ts";
+
+const TO_CONTAINER =
+  /^\/api\/v1\/namespaces\/([^/]+)\/(pods|services)\/([^/]+)\/(exec|attach|portforward|proxy)\b[^?]*\??(.*)$/;
+const COMMAND_LENGTH_MAX = 100;
+
+/**
+ * Begins an authorised request that needs a program in a container. Returns the rest of its connection, or why it is
+ * refused. Null: it cannot be simulated, and that is recorded.
+ */
+export function startInContainer(http: HttpRequest, line: Line): Stream | Status | null {
+  const [, namespace = "", resource, name = "", subresource, search] = TO_CONTAINER.exec(http.url) ?? [];
+  if (subresource === undefined) return null;
+  const { exec, unanswered } = line.answers;
+  if (subresource !== "exec") {
+    unanswered.add(`${resource}/${subresource} cannot be simulated`);
+    return null;
+  }
+  const query = new URLSearchParams(search);
+  const command = query.getAll("command");
+  const what = `the command ${JSON.stringify(truncate(command.join(" "), COMMAND_LENGTH_MAX))} in a pod`;
+  if (exec === undefined) return askUser(line, "exec", what, () => undefined) ?? null;
+  const pod = line.objects.get("pods", namespace, name) as Pod | null;
+  if (pod === null) return notFound("pods", name);
+  const container = query.get("container") || pod.spec.containers[0]!.name;
+  const refusal = refusalOf(pod, container, query.has("container"));
+  if (refusal !== null) return refusal;
+  const asks = (option: string) => isTrue(query.get(option));
+  // A terminal has one output.
+  const wanted = { stdin: asks("stdin"), stdout: asks("stdout"), stderr: asks("stderr") && !asks("tty") };
+  const channels = Object.entries({ ...wanted, error: true, resize: asks("tty") }).flatMap(([one, is]) =>
+    is ? one : [],
+  );
+  const run = (stdin: string, now: Line) =>
+    outputOf(
+      askUser(now, "exec", what, (call) => exec({ ...call, pod, container, command, stdin: textOf(stdin) })),
+      asks("tty"),
+    );
+  return upgrade(http, { channels: channels as Channel[], run }, line) ?? badRequest("Upgrade request required");
+}
+
+/** registry/core/pod/strategy.go, streamLocation; and the kubelet's getExec. */
+function refusalOf({ metadata, spec, status }: Pod, container: string, isNamed: boolean): Status | null {
+  const names = [...(spec.initContainers ?? []), ...spec.containers].map(({ name }) => name);
+  if (!isNamed && spec.containers.length > 1)
+    return badRequest(
+      `a container name must be specified for pod ${metadata.name}, choose one of: [${names.join(" ")}]`,
+    );
+  if (!names.includes(container)) return badRequest(`container ${container} is not valid for pod ${metadata.name}`);
+  if (!spec.nodeName) return badRequest(`pod ${metadata.name} does not have a host assigned`);
+  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const isRunning = statuses.some(({ name, state }) => name === container && state?.running !== undefined);
+  return isRunning ? null : internalError(`container not found (${JSON.stringify(container)})`);
+}
+
+function outputOf(answer: ExecAnswer | undefined, isTerminal: boolean): Partial<Record<Channel, string>> {
+  const failure = (fields: object) => JSON.stringify({ metadata: {}, status: "Failure", ...fields });
+  if (answer === undefined)
+    return { error: failure({ message: "seatrial: the option exec has no answer to this command" }) };
+  const { stdout = "", stderr = "", exitCode = 0 } = typeof answer === "string" ? { stdout: answer } : answer;
+  const error =
+    exitCode === 0
+      ? JSON.stringify({ metadata: {}, status: "Success" })
+      : failure({
+          message: `command terminated with non-zero exit code: ${exitCode}`,
+          reason: "NonZeroExitCode",
+          details: { causes: [{ reason: "ExitCode", message: String(exitCode) }] },
+        });
+  return { stdout: bytesOf(`${stdout}${isTerminal ? stderr : ""}`), stderr: bytesOf(String(stderr)), error };
+}

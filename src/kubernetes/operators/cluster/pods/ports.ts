@@ -1,0 +1,96 @@
+import type { Pod } from "../../../../../models/machinery/kinds/index.ts";
+import type { HttpRequest } from "../../../cluster/http/index.ts";
+import { truncate } from "../../../../engine/narration/text.ts";
+import { hashText } from "../../../../engine/simulator/hash.ts";
+import { closesConnection, parseRequest, responseText } from "../connections.ts";
+import { endpointsAt } from "./addresses.ts";
+import { askUser, bytesOf, type Line, type PortAnswer, type PortResponse, type Stream, textOf } from "./answers.ts";
+
+/** A connection that a program opens to something other than an API server or a program. */
+export interface Dial {
+  readonly connection: string;
+  readonly host: string;
+  readonly port: number;
+  /** That of the program. */
+  readonly namespace: string;
+}
+
+interface Server {
+  /** `port 80 of a pod`. */
+  readonly label: string;
+  readonly pod: Pod | null;
+}
+
+/** The server of a connection, which first gets no bytes. Null: the connection is refused. */
+export function openPort({ connection, host, port, namespace }: Dial, line: Line): Stream | null {
+  const endpoints = endpointsAt(line.objects, host, port, namespace);
+  if (endpoints?.length === 0) return null;
+  const endpoint = endpoints?.[(hashText(connection) >>> 0) % endpoints.length];
+  const key = endpoint?.port ?? `${host}:${port}`;
+  const server = { label: endpoint === undefined ? String(key) : `port ${key} of a pod`, pod: endpoint?.pod ?? null };
+  const answer = line.answers.ports?.[key];
+  if (answer === undefined) return askUser(line, "ports", `a connection to ${server.label}`, () => undefined) ?? null;
+  if (answer === null) return null;
+  return typeof answer === "function" ? httpStream(server, answer, "") : tcpStream(server, answer, connection);
+}
+
+/** The pod as it is now. Undefined: it is gone, and its connections with it. */
+function podNow({ pod }: Server, { objects }: Line): Pod | null | undefined {
+  if (pod === null) return null;
+  const now = objects.get("pods", pod.metadata.namespace ?? "", pod.metadata.name);
+  return now !== null && now.metadata.uid === pod.metadata.uid ? (now as Pod) : undefined;
+}
+
+function httpStream(server: Server, answer: Extract<PortAnswer, (request: never) => unknown>, before: string): Stream {
+  return (bytes, line) => {
+    const pod = podNow(server, line);
+    if (pod === undefined) return null;
+    let text = before + bytes;
+    if (!/^[A-Z]*( |$)/.test(text) || text.startsWith("PRI * HTTP/2")) {
+      line.answers.unanswered.add(
+        `${server.label} gets data that is not HTTP/1.1: answer it with { tcp } in the option ports`,
+      );
+      return null;
+    }
+    for (let read = parseRequest(text); read !== null; read = parseRequest(text)) {
+      const { method, url: path, headers, body } = read.request;
+      const what = `${method} ${truncate(path.split("?")[0]!)} on ${server.label}`;
+      const response = askUser(line, "ports", what, (call) =>
+        answer({ ...call, pod, method, path, headers, body: textOf(body) }),
+      );
+      if (response === undefined) return null;
+      line.write(textOfResponse(response, read.request));
+      if (closesConnection(read.request)) return null;
+      text = read.rest;
+    }
+    return httpStream(server, answer, text);
+  };
+}
+
+function textOfResponse({ status = 200, headers, body = "" }: PortResponse, request: HttpRequest): string {
+  const isText = typeof body === "string";
+  const given = Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]);
+  const all = { "content-type": isText ? "text/plain" : "application/json", ...Object.fromEntries(given) };
+  return responseText({ status, headers: all, body: isText ? body : JSON.stringify(body) }, request);
+}
+
+function tcpStream(server: Server, answer: Extract<PortAnswer, { tcp: unknown }>, connection: string): Stream {
+  const stream: Stream = (bytes, line) => {
+    const pod = podNow(server, line);
+    if (pod === undefined) return null;
+    let isOpen = true;
+    const close = () => {
+      isOpen = false;
+    };
+    const write = (data: string | Uint8Array) => line.write(bytesOf(data));
+    const data = Buffer.from(bytes, "latin1");
+    const result = askUser(
+      line,
+      "ports",
+      `data on ${server.label}`,
+      (call) => answer.tcp({ ...call, pod, connection, data, write, close }) ?? true,
+    );
+    return isOpen && result !== undefined ? stream : null;
+  };
+  return stream;
+}

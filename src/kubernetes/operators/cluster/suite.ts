@@ -1,0 +1,263 @@
+import * as Schema from "effect/Schema";
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import { clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
+import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
+import { combineMonitors } from "../../../engine/checkers/shared-monitor.ts";
+import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
+import { type ClusterScenario, clusterFields } from "../../cluster/scenario/scenario.ts";
+import { type ClusterSpec, SystemSchema } from "../../cluster/scenario/schema.ts";
+import { readUserManifests, remarksOnRefusals } from "../../cluster/scenario/user-manifests.ts";
+import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
+import { performOperation } from "../../cluster/system/requests.ts";
+import type { ClusterOptions } from "../../cluster/system/system.ts";
+import { findScenarioError } from "../../cluster/system/validation.ts";
+import { requestId } from "../../../engine/harness/run.ts";
+import type { Scenario } from "../../../engine/harness/scenario.ts";
+import { integer, renderPath, validate, withDefault } from "../../../engine/harness/schema.ts";
+import type { Profile, Suite } from "../../../engine/harness/suite.ts";
+import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
+import type { HttpRequest } from "../../../programs/sandbox/node/machine.ts";
+import { checkPlatform } from "../../../programs/sandbox/node/self-test.ts";
+import { languageOf, prepareProgram } from "../../../programs/sandbox/programs.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../../suites/shared/suite-base.ts";
+import { type ClientRequest, requestSchema } from "../../../api/clients/requests.ts";
+import { assertionsIn, binariesOf, remarksOnBuilds } from "../../../programs/go-programs.ts";
+import { toKebabCase } from "../../../api/names.ts";
+import { applySettings, type ProgramSettings } from "../../../programs/program-settings.ts";
+import { type ConditionContext, runningProcesses } from "../../../api/properties.ts";
+import { guardProperties } from "../../../programs/sandbox-limits.ts";
+import { type ApiFaultOperation, ApiFaultOperationSchema, isApiFault, performApiFault } from "./api-faults.ts";
+import type { ContainerTypes } from "./container.ts";
+import { operatorScenario } from "./generate.ts";
+import { type Installation, type InstallationOptions, installOperator, RULES } from "./installation/index.ts";
+import { installedSystem } from "./installed-system.ts";
+import { OperatorNarrator } from "./narrator.ts";
+import { ignoredBySimulation, remarksOnObjects, remarksOnWebhooks } from "./not-simulated.ts";
+import type { PodAnswers } from "./pods/answers.ts";
+import { guardUnanswered } from "./pods/unanswered.ts";
+import type { ResourceStep } from "./resource-steps.ts";
+import { permissionObjectsIn } from "./service-account.ts";
+import { isProgram, type OperatorTypes, PROGRAM_FIELD, type ServerWrapper } from "./system.ts";
+import { clusterViewOf } from "./view.ts";
+
+/** The options of a cluster. Those that are left out differ from run to run. */
+export interface ClusterSetup extends Omit<ClusterOptions, "manifests"> {
+  /** Manifests, or directories with manifests: paths from the directory in which the command runs, or URLs. */
+  readonly manifests?: string | URL | readonly (string | URL)[];
+}
+
+/** A Kubernetes cluster, and optionally the user's program beside it, such as an operator. */
+export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes>
+  extends ProgramSettings,
+    InstallationOptions,
+    PodAnswers {
+  /** `nodes`, `masters`, `manifests`, and whatever else the field `system` of a scenario has. */
+  readonly cluster: ClusterSetup;
+  /**
+   * Safety and liveness properties. Conditions see the objects of the cluster, and the programs. Left out: the
+   * built-in properties of operators.
+   */
+  readonly properties?: readonly Property<T>[];
+  /**
+   * What users do with custom resources: lists of steps, by their names. Left out: the steps follow from the samples
+   * and the schema.
+   */
+  readonly resources?: Readonly<Record<string, readonly ResourceStep[]>>;
+  /** Objects and fields that the built-in properties do not compare: `resource`, `resource/name` or `resource:path`. */
+  readonly ignore?: readonly string[];
+  /** Built-in properties that are not checked. */
+  readonly skip?: readonly string[];
+  /**
+   * A program that uses the API, as a path or a URL: its main file in JavaScript or TypeScript, the folder of a Go main
+   * package, or a module from `seatrial build`.
+   */
+  readonly program?: string | URL;
+  /** How many hosts run it [1]. They are called `operator-1`, `operator-2`, …, and find each other by these names. */
+  readonly nodes?: number;
+  /** The n-th request of a client, from 0, to the program's `port`. Left out: there are no requests. */
+  readonly request?: (n: number) => HttpRequest;
+  /** The hosts that clients ask. Left out: all that run the program. */
+  readonly requestTo?: readonly ProcessId[];
+  /** Kinds of fault to inject (`seatrial list` shows them). Left out: all that every system supports. */
+  readonly faults?: readonly Fault["kind"][];
+  /** How long faults, requests and people with kubectl go on at most, in milliseconds of virtual time [30,000]. */
+  readonly chaosMs?: number;
+  /** How long after the faults everything that must eventually hold has to do so, in milliseconds [120,000]. */
+  readonly settleMs?: number;
+}
+
+export type OperatorOperation = ClusterOperation | ClientRequest | ApiFaultOperation;
+export type OperatorScenario = Scenario<ClusterSpec, OperatorOperation> & {
+  /** The programs' calendar time at the start, in milliseconds since 1970. Older files lack it. */
+  readonly calendarStartMs?: number;
+};
+export type OperatorSuite = Suite<OperatorTypes, ClusterSpec, OperatorOperation, OperatorScenario>;
+
+export function clusterSuite(name: string, simulation: ClusterSimulation): OperatorSuite {
+  return clusterParts(name, simulation).suite;
+}
+
+/**
+ * The suite of a simulation with a cluster, and what a suite with other scenarios and properties needs of it.
+ *
+ * @param check throws for mistakes in further options. It runs before the build, which may take minutes
+ */
+export function clusterParts(
+  name: string,
+  simulation: ClusterSimulation,
+  check?: (installation: Installation) => void,
+) {
+  const { cluster, program, nodes = 1, request, look, faults, chaosMs = 30_000, settleMs = 120_000 } = simulation;
+  const id = toKebabCase(name);
+  const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
+  const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
+  // Mistakes show at once, and not in the first run.
+  const { manifests = [], objects = [], ...options } = cluster;
+  const spec = specOf(options);
+  if (program !== undefined) checkPlatform();
+  const language = program === undefined ? null : languageOf(program);
+  const installation = installOperator(name, { objects, manifests: [manifests].flat() }, simulation, language);
+  check?.(installation);
+  const bundle = program === undefined ? null : prepareProgram(program, simulation.go);
+  const bundles = bundle === null ? [] : [bundle];
+  const { objects: own, samples, account } = installation;
+  /** The properties as the suite needs them. */
+  const adapt = (given: readonly Property<OperatorTypes>[]): readonly Property<OperatorTypes>[] => {
+    const seeing = given.map(
+      (property): Property<OperatorTypes> => ({ ...property, monitor: (context) => clusterMonitor(property, context) }),
+    );
+    const assertions = bundles.flatMap(assertionsIn) as unknown as readonly Property<OperatorTypes>[];
+    const guarded = bundle === null ? seeing : guardProperties([...seeing, ...assertions].map(guardUnanswered));
+    return guarded.map((property) => ({ ...property, id: `${id}/${toKebabCase(property.id)}` }));
+  };
+  const systemOf = (scenario: OperatorScenario, hosts: readonly ProcessId[] = ids, wrap?: ServerWrapper) => {
+    const programs = hosts.map((host) => ({
+      id: host,
+      program: bundle!.file,
+      root: bundle!.root,
+      seed: scenario.seed,
+      peers: hosts,
+      ...(language === "go" && { goPeers: hosts }),
+      ...applySettings(simulation, host, hosts),
+    }));
+    return installedSystem(scenario, programs, { installation, answers: simulation, ...(wrap && { wrap }) });
+  };
+  const setup = {
+    suite: id,
+    options,
+    spec,
+    ids,
+    asked,
+    settleMs,
+    hasAccount: account !== null,
+    ...(faults && { faults }),
+  };
+  const fields = {
+    ...clusterFields,
+    suite: Schema.Literal(id),
+    calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
+  };
+  const operations = [OperationSchema, requestSchema(asked), ...ApiFaultOperationSchema.members];
+  const schema = Schema.Struct({ ...fields, workload: withDefault(Schema.Array(Schema.Union(operations)), []) });
+  const base = CLUSTER_SUITE_BASE as unknown as OperatorSuite;
+  const ignoredIn = ignoredBySimulation(spec, ids.length > 0, account !== null);
+  const suite: OperatorSuite = {
+    ...base,
+    ...binariesOf(bundles),
+    manifests: {
+      ...CLUSTER_SUITE_BASE.manifests,
+      read: (files) => readUserManifests(files, ignoredIn, RULES.strategyFor),
+    },
+    remarks: ({ system }) => [
+      ...remarksOnRefusals(system.objects, RULES.strategyFor),
+      // Generated workloads are not the user's concern.
+      ...(own === undefined ? [] : remarksOnObjects(system.objects, ignoredIn)),
+      ...installation.remarks,
+      ...remarksOnBuilds(bundles),
+    ],
+    name: id,
+    summary: name,
+    schema: schema as unknown as OperatorSuite["schema"],
+    profiles: profilesOf(chaosMs),
+    properties: adapt(simulation.properties ?? []),
+    rules: [],
+    settle: { pollMs: 1000, stayPolls: 10 },
+    arbitrary: (profile, given = own && [...own, ...samples]) =>
+      operatorScenario(profile, { ...setup, objects: given }).map((scenario) =>
+        ids.length === 0 ? scenario : { ...scenario, calendarStartMs: CALENDAR_START_MS },
+      ),
+    contradiction: (scenario) => findScenarioError(ofCluster(scenario), ids),
+    system: (scenario) => systemOf(scenario),
+    *simplify(scenario) {
+      // Without its roles or the rest of its installation, a program would fail for another reason.
+      const count = ({ system }: OperatorScenario) =>
+        installation.podOf !== null ? system.objects.length : account === null ? 0 : permissionObjectsIn(system);
+      for (const simpler of base.simplify(scenario)) if (count(simpler) === count(scenario)) yield simpler;
+    },
+    perform(world, operation, index) {
+      if (operation.kind === "request") world.request(operation.to, requestId(index, 0), request!(operation.n));
+      else if (isApiFault(operation)) performApiFault(world as unknown as World<ClusterTypes>, operation, index);
+      else performOperation(world as unknown as World<ClusterTypes>, operation, index);
+    },
+    probe(world, poll) {
+      CLUSTER_SUITE_BASE.probe(world as unknown as World<ClusterTypes>, poll);
+      if (look !== undefined) for (const own of ids) world.request(own, `look${poll}.${own}`, { look });
+    },
+    excuse: (world) => lostProcessExemption(world.processes as unknown as readonly ProcessView<ClusterTypes>[]),
+    narrator: () => new OperatorNarrator(),
+  };
+  return { suite, installation, ids, options, spec, fields, operations, systemOf, adapt };
+}
+
+/** The cluster that the options describe, with defaults. Throws an error that names the first mistake in them. */
+function specOf(options: Omit<ClusterSetup, "manifests" | "objects">): ClusterSpec {
+  const checked = validate(SystemSchema, options);
+  if (checked.kind === "fits") return checked.value;
+  const { path, message } = checked.flaws[0]!;
+  throw new Error(`${renderPath(["cluster", ...path])}: ${message}`);
+}
+
+/** The scenario without the operations that concern programs. */
+function ofCluster(scenario: OperatorScenario): ClusterScenario {
+  const isOfCluster = (operation: OperatorOperation): operation is ClusterOperation =>
+    operation.kind !== "request" && !isApiFault(operation);
+  return { ...scenario, workload: scenario.workload.filter(isOfCluster) };
+}
+
+/** The monitor of a property whose condition sees the cluster. */
+function clusterMonitor(
+  property: Property<OperatorTypes>,
+  context: MonitorContext<OperatorTypes>,
+): Monitor<OperatorTypes> {
+  // The ledger only looks at members of the store.
+  const ledger = clusterLedgerOf(context as unknown as MonitorContext<ClusterTypes>);
+  const programs = () =>
+    runningProcesses(
+      context.processes.filter(
+        ({ state }) => state !== null && isProgram(state),
+      ) as unknown as readonly ProcessView<ContainerTypes>[],
+    );
+  const view = { content: clusterViewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
+  const seen: ConditionContext<OperatorTypes> = { ...context, view };
+  const own = property.monitor(seen);
+  const monitor = ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatorTypes>;
+  return combineMonitors(monitor, { remarks: () => remarksOnWebhooks(view.content) });
+}
+
+function profilesOf(chaosMsMax: number): ClusterSuite["profiles"] {
+  const profile = (
+    name: string,
+    runs: number,
+    ...[operationsMax, faultsMax, episodesMax]: [number, number, number]
+  ): Profile => ({ name, runs, chaosMsMax, operationsMax, faultsMax, episodesMax });
+  return {
+    smoke: profile("smoke", 30, 8, 4, 2),
+    quick: profile("quick", 300, 8, 4, 2),
+    ci: profile("ci", 1000, 12, 6, 3),
+    long: profile("long", 20_000, 30, 15, 8),
+  };
+}

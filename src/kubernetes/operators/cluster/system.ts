@@ -1,0 +1,97 @@
+import type { ApiServerTypes } from "../../../../models/apiserver/types.ts";
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { Machine, MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
+import { withApiFaults } from "../../cluster/api-faults/machine.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { apiServerWith } from "../../cluster/system/api-server-machine.ts";
+import { clusterWithGuests } from "../../cluster/system/guests.ts";
+import type { ProgramConfig, ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
+import { connectionRefusal } from "../../../programs/sandbox/node/machine.ts";
+import { hashData } from "../../../engine/simulator/hash.ts";
+import type { System } from "../../../engine/simulator/system.ts";
+import { withHttpApi } from "./api-server.ts";
+import { type ContainerState, containerMachine, digestContainer } from "./container.ts";
+import { RULES } from "./installation/index.ts";
+import type { PodAnswers } from "./pods/answers.ts";
+import { answersFor } from "./pods/unanswered.ts";
+import { withAccountSettings } from "./service-account.ts";
+import type { ClusterView } from "./view.ts";
+import { WEBHOOK_PROCESS } from "./webhook-calls.ts";
+
+/** The types of all processes of a cluster, and of the programs beside it. */
+export interface OperatorTypes extends MachineTypes {
+  readonly state: ClusterTypes["state"] | ContainerState;
+  readonly message: ClusterTypes["message"] | ProgramTypes["message"];
+  readonly request: ClusterTypes["request"] | ProgramTypes["request"];
+  readonly response: ClusterTypes["response"] | ProgramTypes["response"];
+  readonly record: ClusterTypes["record"] | ProgramTypes["record"];
+  readonly durable: ClusterTypes["durable"] | ProgramTypes["durable"];
+  readonly config: ClusterTypes["config"] | ProgramConfig;
+  /** The argument of conditions. */
+  readonly view: ClusterView;
+}
+
+/** The field whose changes are those of programs. */
+export const PROGRAM_FIELD = "program";
+
+export function isProgram(state: OperatorTypes["state"]): state is ContainerState {
+  return state.kind === "program";
+}
+
+/** The packets of programs. Messages of the models have other kinds. */
+const PACKETS: ReadonlySet<string> = new Set([
+  ..."connect accept refused data end reset gone durable datagram".split(" "),
+] satisfies string[]);
+
+export function isPacket(message: OperatorTypes["message"]): message is ProgramTypes["message"] {
+  return PACKETS.has(message.kind);
+}
+
+const SERVER = apiServerWith(RULES);
+
+/** Changes how API servers behave. It sees the requests of programs as messages from them. */
+export type ServerWrapper = (server: Machine<ApiServerTypes>) => Machine<ApiServerTypes>;
+
+interface Surroundings extends PodAnswers {
+  /** That of the programs. */
+  readonly namespace?: string;
+  readonly wrap?: ServerWrapper;
+}
+
+/**
+ * A cluster whose API servers also speak http, and programs on hosts of their own.
+ *
+ * @param hasAccount whether the programs have a service account
+ */
+export function operatorSystem(
+  spec: ClusterSpec,
+  programs: readonly ProgramConfig[],
+  hasAccount = false,
+  { namespace, wrap = (server) => server, ...answers }: Surroundings = {},
+): System<OperatorTypes> {
+  const ids = programs.map(({ id }) => id);
+  const isOfProgram = new Set<ProcessId>(ids);
+  const machine = containerMachine as unknown as Machine<OperatorTypes>;
+  const guests = programs.map((config) => ({ id: config.id, host: config.id, machine, config }));
+  const server = wrap(withApiFaults(SERVER, (client) => isOfProgram.has(client)));
+  const served = withHttpApi(server, ids, hasAccount, answersFor(programs, answers), namespace);
+  const api = { machine: served, webhooks: WEBHOOK_PROCESS };
+  const cluster = clusterWithGuests<OperatorTypes>(hasAccount ? withAccountSettings(spec) : spec, api, guests);
+  const fields = [...cluster.fields!, PROGRAM_FIELD];
+  const programBit = 1 << (fields.length - 1);
+  const isTcp = (from: ProcessId, to: ProcessId) => isOfProgram.has(from) || isOfProgram.has(to);
+  return {
+    ...cluster,
+    connected: (from, to) => isTcp(from, to) || cluster.connected!(from, to),
+    retransmits: isTcp,
+    isDatagram: ({ kind }) => kind === "datagram",
+    refusal: (message) => (isPacket(message) ? connectionRefusal(message) : cluster.refusal!(message)),
+    reset: (ended, told) => (isTcp(ended, told) ? { kind: "gone" } : cluster.reset!(ended, told)),
+    passesDisk: (message) => !isPacket(message) && cluster.passesDisk!(message),
+    digestMessage: (message) => (isPacket(message) ? hashData(message) : cluster.digestMessage(message)),
+    digestState: (state) => (isProgram(state) ? digestContainer(state) : cluster.digestState(state)),
+    fields,
+    changed: (before, after) =>
+      isProgram(after) ? (before === after ? 0 : programBit) : cluster.changed!(before, after),
+  };
+}

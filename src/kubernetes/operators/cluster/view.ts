@@ -1,0 +1,82 @@
+import type * as kinds from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { keyFor } from "../../../../models/machinery/meta.ts";
+import { resourceNamed } from "../../../../models/machinery/resources.ts";
+import type { ClusterLedger, Stored } from "../../../../properties/cluster/ledger.ts";
+import type { RunningProcess } from "../../../api/properties.ts";
+import type { ContainerTypes } from "./container.ts";
+
+/** A cluster as conditions see it: its objects as they are in the store, and the programs beside it. */
+export interface ClusterView {
+  /** The user's programs that are running. */
+  readonly programs: readonly RunningProcess<ContainerTypes>[];
+  /** All objects of a resource: `deployments`, `pods`, `widgets.example.com`. */
+  list<R extends keyof ObjectsByResource>(resource: R): readonly ObjectsByResource[R][];
+  // biome-ignore lint/suspicious/noExplicitAny: a custom resource has the type that its user gives it
+  list<O = any>(resource: string): readonly O[];
+  /** One object, or undefined. */
+  get<R extends keyof ObjectsByResource>(
+    resource: R,
+    name: string,
+    namespace?: string,
+  ): ObjectsByResource[R] | undefined;
+  // biome-ignore lint/suspicious/noExplicitAny: see above
+  get<O = any>(resource: string, name: string, namespace?: string): O | undefined;
+}
+
+const objects = new WeakMap<Stored, KubeObject>();
+
+/** The object with its version, which is not a part of what the store has. */
+function objectOf(stored: Stored): KubeObject {
+  const known = objects.get(stored);
+  if (known !== undefined) return known;
+  const { object, revision } = stored;
+  const made = { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } };
+  objects.set(stored, made);
+  return made;
+}
+
+export function clusterViewOf(
+  ledger: ClusterLedger,
+  programs: () => readonly RunningProcess<ContainerTypes>[],
+): ClusterView {
+  const list = (resource: string): readonly KubeObject[] => Array.from(ledger.all(resource).values(), objectOf);
+  const get = (resource: string, name: string, namespace = "default"): KubeObject | undefined => {
+    const stored =
+      ledger.get(resource, keyFor(resourceNamed(resource).namespaced ? namespace : "", name)) ??
+      ledger.get(resource, name);
+    return stored === undefined ? undefined : objectOf(stored);
+  };
+  return {
+    get programs() {
+      return programs();
+    },
+    list: list as ClusterView["list"],
+    get: get as ClusterView["get"],
+  };
+}
+
+/** The types of the objects of each resource that the models know. */
+export interface ObjectsByResource {
+  readonly configmaps: kinds.ConfigMap;
+  readonly controllerrevisions: kinds.ControllerRevision;
+  readonly cronjobs: kinds.CronJob;
+  readonly daemonsets: kinds.DaemonSet;
+  readonly deployments: kinds.Deployment;
+  readonly endpointslices: kinds.EndpointSlice;
+  readonly events: kinds.Event;
+  readonly jobs: kinds.Job;
+  readonly leases: kinds.Lease;
+  readonly namespaces: kinds.Namespace;
+  readonly nodes: kinds.Node;
+  readonly persistentvolumeclaims: kinds.PersistentVolumeClaim;
+  readonly persistentvolumes: kinds.PersistentVolume;
+  readonly poddisruptionbudgets: kinds.PodDisruptionBudget;
+  readonly pods: kinds.Pod;
+  readonly priorityclasses: kinds.PriorityClass;
+  readonly replicasets: kinds.ReplicaSet;
+  readonly secrets: kinds.Secret;
+  readonly services: kinds.Service;
+  readonly statefulsets: kinds.StatefulSet;
+  readonly storageclasses: kinds.StorageClass;
+}

@@ -1,0 +1,75 @@
+import type { ObjectReader } from "../../../../models/apiserver/authorization/authorizer.ts";
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import type { ApiServerMessage, ReviewOutcome } from "../../../../models/machinery/api.ts";
+import type { Service } from "../../../../models/machinery/kinds/index.ts";
+import { hashText } from "../../../engine/simulator/hash.ts";
+import { parseRequest } from "./connections.ts";
+import { selectedEndpoints } from "./pods/addresses.ts";
+
+/** An API server asks for the call of an admission webhook. */
+export type WebhookReview = Extract<ApiServerMessage, { readonly kind: "apiReview" }>;
+
+/** The call of a webhook that one of the user's programs serves: a connection on which the API server is the client. */
+export interface WebhookCall {
+  readonly to: ProcessId;
+  /** Where to try next if it refuses the connection. */
+  readonly others: readonly WebhookAddress[];
+  readonly review: WebhookReview;
+  /** The part of the answer that has arrived. */
+  readonly text: string;
+}
+
+/** The process that the messages of webhooks are for. There is none: the API server calls them itself. */
+export const WEBHOOK_PROCESS: ProcessId = "webhooks";
+
+export interface WebhookAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The host of a webhook, and its port. Null: the address is not valid. */
+export function webhookAddress({ call: { url } }: WebhookReview): WebhookAddress | null {
+  if (!URL.canParse(url)) return null;
+  const { hostname, port, protocol } = new URL(url);
+  return { host: hostname, port: Number(port) || (protocol === "https:" ? 443 : 80) };
+}
+
+/** The hosts that may serve a webhook, in the order in which to try them. Behind a Service, pods have their names. */
+export function webhookAddresses(review: WebhookReview, objects: ObjectReader): readonly WebhookAddress[] {
+  const address = webhookAddress(review);
+  if (address === null) return [];
+  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc$/.exec(address.host) ?? [];
+  const service = name === undefined ? null : (objects.get("services", namespace!, name) as Service | null);
+  if (service === null) return [address];
+  const all = selectedEndpoints(objects, service, address.port).map(({ pod, port }) => ({
+    host: pod.metadata.name,
+    port,
+  }));
+  const first = (hashText(review.id) >>> 0) % all.length;
+  return [...all.slice(first), ...all.slice(0, first)];
+}
+
+export function webhookRequest({ call: { url }, review }: WebhookReview): string {
+  const { pathname, search, host } = new URL(url);
+  const body = Buffer.from(JSON.stringify(review), "utf8").toString("latin1");
+  const headers = [`host: ${host}`, "content-type: application/json", `content-length: ${body.length}`];
+  return `POST ${pathname}${search} HTTP/1.1\r\n${headers.join("\r\n")}\r\nconnection: close\r\n\r\n${body}`;
+}
+
+/** Parses the answer of a webhook. Null: the rest of it is still to come. */
+export function webhookAnswer(text: string): ReviewOutcome | null {
+  // An answer has the form of a request, with its status in the place of the path.
+  const read = parseRequest(text);
+  if (read === null) return null;
+  const { url: status, body } = read.request;
+  if (status !== "200") return webhookFailure(`the webhook answered with status ${status}`);
+  try {
+    return { kind: "answered", review: JSON.parse(Buffer.from(body, "latin1").toString("utf8")) };
+  } catch {
+    return webhookFailure("the answer of the webhook is no JSON");
+  }
+}
+
+export function webhookFailure(why: string): ReviewOutcome {
+  return { kind: "failed", message: `failed to call webhook: ${why}` };
+}

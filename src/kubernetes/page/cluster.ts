@@ -1,0 +1,159 @@
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { EndpointSlice, Node, Pod, Service } from "../../../models/machinery/kinds/index.ts";
+import { cachedObjects } from "../cluster/system/objects.ts";
+import type { ProcessView } from "../../engine/simulator/system.ts";
+import {
+  nodeStatusOf,
+  podStatusOf,
+  type Status,
+  type StatusHistory,
+  StatusRecorder,
+  serviceStatusOf,
+} from "../cluster/driver/status-history.ts";
+import { countUpTo, type Recording, stateAfter } from "../../runner/web/recording.ts";
+
+/** The objects of a cluster that its operator looks at first. */
+export interface ClusterObjects {
+  readonly nodes: readonly Node[];
+  readonly pods: readonly Pod[];
+  readonly services: readonly Service[];
+  readonly slices: readonly EndpointSlice[];
+}
+
+/** The objects of the API after an event, and the nodes and pods that really run then. */
+export interface ClusterSnapshot extends ClusterObjects {
+  /** The nodes that are up. */
+  readonly up: ReadonlySet<string>;
+  /** The UIDs of the pods whose programs run. */
+  readonly running: ReadonlySet<string>;
+}
+
+type View = ProcessView<ClusterTypes>;
+
+/** All processes after an event. */
+export function processesAt(recording: Recording, event: number): readonly View[] {
+  return recording.processes.map((id) => {
+    const { now } = stateAfter(recording, id, event);
+    return { id, status: now === null ? "down" : "up", state: now } as View;
+  });
+}
+
+/** The cluster after an event. Null for a run without an API server. */
+export function clusterAt(recording: Recording, event: number): ClusterSnapshot | null {
+  const views = processesAt(recording, event);
+  if (!views.some(({ state }) => state?.kind === "apiServer")) return null;
+  const runtimes = views.flatMap(({ state }) => (state?.kind === "runtime" ? [state] : []));
+  const containers = runtimes.flatMap((runtime) => runtime.containers);
+  return {
+    nodes: cachedObjects<Node>(views, "nodes"),
+    pods: cachedObjects<Pod>(views, "pods"),
+    services: cachedObjects<Service>(views, "services"),
+    slices: cachedObjects<EndpointSlice>(views, "endpointslices"),
+    up: new Set(runtimes.map(({ config }) => config.node)),
+    running: new Set(containers.filter(({ state }) => state === "running").map(({ podUid }) => podUid)),
+  };
+}
+
+/** How many moments of a run are looked at: as many as a screen can show. */
+const SAMPLES = 500;
+
+const WATCHED: readonly string[] = ["nodes", "pods", "services", "endpointslices"];
+
+/** The status of services, nodes and pods over a whole run. Null for a run without an API server. */
+export function statusHistoryOf(recording: Recording): StatusHistory | null {
+  const recorder = new StatusRecorder();
+  const requests = requestsIn(recording);
+  const shares = new Map<string, number>();
+  const untilUs = recording.result.virtualUs;
+  const events = [...changesIn(recording), ...requests.map(({ event }) => event)].sort((a, b) => a - b);
+  const columnOf = (event: number) => Math.floor((recording.times[event]! / Math.max(1, untilUs)) * SAMPLES);
+  let seen = 0;
+  let isCluster = false;
+  for (const [i, event] of events.entries()) {
+    const next = events[i + 1];
+    if (next !== undefined && columnOf(next) === columnOf(event)) continue;
+    const cluster = clusterAt(recording, event);
+    if (cluster === null) continue;
+    isCluster = true;
+    const until = countUpTo(requests, event, (request) => request.event);
+    for (const [service, share] of answeredIn(requests.slice(seen, until))) shares.set(service, share);
+    seen = until;
+    recorder.take(recording.times[event]! / 1e6, statusesOf(cluster, shares));
+  }
+  return isCluster ? recorder.film(untilUs / 1e6) : null;
+}
+
+function statusesOf(cluster: ClusterSnapshot, shares: ReadonlyMap<string, number>): readonly Status[] {
+  const { nodes, pods, services, slices, up, running } = cluster;
+  return [
+    ...services.map((service) => {
+      const { namespace = "default", name } = service.metadata;
+      return serviceStatusOf(service, slices, shares.get(`${namespace}/${name}`) ?? null);
+    }),
+    ...nodes.map((node) => nodeStatusOf(node, up.has(node.metadata.name))),
+    ...pods.map((pod) => podStatusOf(pod, running.has(pod.metadata.uid ?? ""))),
+  ];
+}
+
+/** The events at which an API server learned of a change to a watched resource, or a node went down or came back. */
+function changesIn(recording: Recording): readonly number[] {
+  const events = new Set<number>();
+  for (const snapshots of recording.states.values()) {
+    let before: readonly unknown[] = [];
+    let wasUp = false;
+    for (const { event, state } of snapshots) {
+      const view = state as View["state"] | null;
+      if (view?.kind === "runtime" || (view === null && wasUp)) {
+        if (wasUp !== (view !== null)) events.add(event);
+        wasUp = view !== null;
+        continue;
+      }
+      if (view !== null && view.kind !== "apiServer") break;
+      const now = (view?.caches ?? []).flatMap(({ resource, objects }) =>
+        WATCHED.includes(resource) ? [objects] : [],
+      );
+      if (now.length !== before.length || now.some((objects, i) => objects !== before[i])) events.add(event);
+      before = now;
+    }
+  }
+  return [...events];
+}
+
+interface Request {
+  readonly event: number;
+  /** `default/web` */
+  readonly service: string;
+  readonly isAnswered: boolean;
+}
+
+/** The requests of simulated clients to services, in the order of their ends. */
+function requestsIn(recording: Recording): readonly Request[] {
+  const requests: Request[] = [];
+  for (const snapshots of recording.states.values()) {
+    let last = 0;
+    for (const { event, state } of snapshots) {
+      const client = state as View["state"] | null;
+      if (client === null) last = 0;
+      else if (client.kind !== "trafficClient") break;
+      else
+        for (const { number, plan, outcome } of client.results) {
+          if (number <= last) continue;
+          last = number;
+          const target = client.config.plans.find(({ name }) => name === plan)?.target;
+          if (target?.kind !== "service") continue;
+          requests.push({ event, service: `${target.namespace}/${target.name}`, isAnswered: outcome === "answered" });
+        }
+    }
+  }
+  return requests.sort((a, b) => a.event - b.event);
+}
+
+/** The share of answered requests, by service. */
+function answeredIn(requests: readonly Request[]): ReadonlyMap<string, number> {
+  const counts = new Map<string, { all: number; answered: number }>();
+  for (const { service, isAnswered } of requests) {
+    const count = counts.get(service) ?? { all: 0, answered: 0 };
+    counts.set(service, { all: count.all + 1, answered: count.answered + Number(isAnswered) });
+  }
+  return new Map([...counts].map(([service, { all, answered }]) => [service, answered / all]));
+}

@@ -1,0 +1,34 @@
+import { useState } from "preact/hooks";
+import { stringifyYaml } from "../cluster/manifests/yaml.ts";
+import type { ObjectLine } from "./objects.ts";
+import { manifestLabel } from "../../runner/web/scenario-parts.ts";
+
+/** Objects below their owners, each with the columns of `kubectl get`, and as YAML on request. */
+export function ObjectsView({ lines }: { readonly lines: readonly ObjectLine[] }) {
+  return (
+    <ul class="objects" aria-label="Objects">
+      {lines.map((line) => (
+        <ObjectItem key={manifestLabel(line.object)} {...line} />
+      ))}
+    </ul>
+  );
+}
+
+function ObjectItem({ object, depth, isNamed, figures }: ObjectLine) {
+  const [isOpen, setIsOpen] = useState(false);
+  return (
+    <li class={isNamed ? "named" : ""} style={{ marginLeft: `${depth * 16}px` }}>
+      <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
+        <summary>
+          <b>{manifestLabel(object)?.replace(" default/", " ")}</b>{" "}
+          {figures.map(([column, value]) => (
+            <span key={column} class="figure">
+              <small>{column}</small> {value}{" "}
+            </span>
+          ))}
+        </summary>
+        {isOpen && <pre>{stringifyYaml(object)}</pre>}
+      </details>
+    </li>
+  );
+}

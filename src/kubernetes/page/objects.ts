@@ -1,0 +1,87 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { controllerOf } from "../../../models/machinery/meta.ts";
+import { wallOf } from "../../../models/machinery/time.ts";
+import { tableOf } from "../cluster/http/tables/index.ts";
+import { redactingReplacer } from "../cluster/scenario/secrets.ts";
+import { WORKLOAD_KINDS, type WorkloadKind } from "../cluster/scenario/workload-plan.ts";
+import { cachedObjects } from "../cluster/system/objects.ts";
+import { processesAt } from "./cluster.ts";
+import type { Recording } from "../../runner/web/recording.ts";
+
+/** An object in a tree of owners. */
+export interface ObjectLine {
+  /** Without the values of a Secret. */
+  readonly object: KubeObject;
+  /** The number of its owners above it. */
+  readonly depth: number;
+  /** Whether the text names it. */
+  readonly isNamed: boolean;
+  /** The columns of `kubectl get`, without name and age. */
+  readonly figures: readonly (readonly [column: string, value: string])[];
+}
+
+/** Kinds whose objects are named after something else, and matter only if a text names the kind, too. */
+const NAMED_AFTER_OTHERS: readonly string[] = ["Lease", "CSINode", "Namespace", "ServiceAccount", "Event"];
+
+const OBJECTS_MAX = 40;
+
+/**
+ * The objects that a text names, as the API has them after an event, with their owners and the workloads that those
+ * own. If it names none, all workloads.
+ */
+export function objectsNamedIn(text: string, recording: Recording, event: number): readonly ObjectLine[] {
+  const all = objectsAt(recording, event);
+  const words = new Set(text.split(/[^\w./-]+/).map((word) => word.replace(/\.$/, "")));
+  const named = new Set(all.filter((object) => isNamed(object, words)));
+  const byUid = new Map(all.map((object) => [object.metadata.uid, object]));
+  const ownerOf = (object: KubeObject) => byUid.get(controllerOf(object)?.uid ?? "");
+  // Owner references may form a circle.
+  const ownersOf = (object: KubeObject, below: readonly KubeObject[] = []): readonly KubeObject[] => {
+    const owner = ownerOf(object);
+    return owner === undefined || owner === object || below.includes(owner)
+      ? [object]
+      : [...ownersOf(owner, [...below, object]), object];
+  };
+  const chains = [...named].map((object) => ownersOf(object));
+  const [needed, roots] = [new Set(chains.flat()), new Set(chains.map(([root]) => root))];
+  const pathOf = (chain: readonly KubeObject[]) =>
+    [roots.has(chain[0]) ? 0 : 1, ...chain.map(({ kind, metadata }) => `${kind} ${metadata.name}`)].join("\0");
+  return all
+    .filter((object) => needed.has(object) || WORKLOAD_KINDS.includes(object.kind as WorkloadKind))
+    .map((object) => ownersOf(object))
+    .filter(([root]) => named.size === 0 || roots.has(root))
+    .sort((a, b) => (pathOf(a) < pathOf(b) ? -1 : 1))
+    .slice(0, OBJECTS_MAX)
+    .map((chain) => {
+      const object = JSON.parse(JSON.stringify(chain.at(-1), redactingReplacer)) as KubeObject;
+      return { object, depth: chain.length - 1, isNamed: named.has(chain.at(-1)!), figures: figuresOf(object) };
+    });
+}
+
+function objectsAt(recording: Recording, event: number): readonly KubeObject[] {
+  const processes = processesAt(recording, event);
+  const caches = processes.flatMap(({ state }) => (state?.kind === "apiServer" ? state.caches : []));
+  const resources = new Set(caches.flatMap(({ resource, objects }) => (objects.size > 0 ? [resource] : [])));
+  return [...resources].flatMap((resource) => cachedObjects(processes, resource));
+}
+
+function isNamed({ kind, metadata: { name, namespace } }: KubeObject, words: ReadonlySet<string>): boolean {
+  if (NAMED_AFTER_OTHERS.includes(kind) && !words.has(kind)) return false;
+  // A name such as `a` or `web` may be an ordinary word.
+  return words.has(`${namespace}/${name}`) || (words.has(name) && (words.has(kind) || /[-\d]/.test(name)));
+}
+
+function figuresOf(object: KubeObject): ObjectLine["figures"] {
+  const { apiVersion, kind, metadata } = object;
+  const wallUs = wallOf(metadata.creationTimestamp ?? "");
+  const { columnDefinitions, rows } = tableOf([object], { apiVersion, kind, wallUs, includeObject: "None" });
+  return (columnDefinitions ?? []).flatMap(({ name, priority }, i) => {
+    const value = String(rows[0]?.cells[i] ?? "");
+    // These depend on the time at which somebody asks.
+    const isTime = /^(Age|Created At|Duration|Last S\w+)$/.test(name);
+    const isEmpty = value === "" || value === "<none>";
+    return name === "Name" || priority > 0 || isTime || isEmpty
+      ? []
+      : [[name.toLowerCase(), value.replace(/ \(.* ago\)$/, "")] as const];
+  });
+}

@@ -1,0 +1,74 @@
+import { BROKEN_REGISTRY } from "../cluster/driver/images.ts";
+import type { Incident } from "./incidents.ts";
+import type { ClusterSummary } from "./protocol.ts";
+
+/** An action on the page: typing a line, or beginning an incident. */
+export type UserAction = { readonly line: string } | { readonly incident: Incident };
+
+/** A question that the cluster answers. */
+export interface Experiment {
+  readonly question: string;
+  readonly speed: number;
+  /** The actions that answer it in this cluster; none if the cluster has no target for them. */
+  deedsIn(summary: ClusterSummary): readonly UserAction[];
+}
+
+/** A node with pods that run, and one of them. */
+function busyNode({ nodes }: ClusterSummary) {
+  for (const { name, pods } of nodes) {
+    const pod = pods.find(({ tone }) => tone === "good");
+    if (pod !== undefined) return { node: name, pod };
+  }
+  return null;
+}
+
+/** Breaks something of the first busy node. */
+const onNode = (incidentOf: (host: string) => Incident) => (summary: ClusterSummary) => {
+  const busy = busyNode(summary);
+  return busy === null ? [] : [{ incident: incidentOf(busy.node) }];
+};
+
+const processNamed = (summary: ClusterSummary, beginning: string) =>
+  summary.masters.filter(({ id, isUp }) => isUp && id.startsWith(beginning));
+
+export const EXPERIMENTS: readonly Experiment[] = [
+  {
+    question: "A node loses its power. When do its pods run elsewhere?",
+    speed: 60,
+    deedsIn: onNode((host) => ({ kind: "power", host })),
+  },
+  {
+    question: "A node is cut off, and its programs go on. Who notices what, and when?",
+    speed: 60,
+    deedsIn: onNode((host) => ({ kind: "network", host })),
+  },
+  {
+    question: "A version is rolled out whose image does not exist. Do requests fail?",
+    speed: 10,
+    deedsIn({ workloads }) {
+      const one = workloads.find(({ ready }) => ready > 0);
+      if (one === undefined) return [];
+      const name = `${one.kind.toLowerCase()}/${one.name} -n ${one.namespace}`;
+      return [{ line: `set image ${name} *=${BROKEN_REGISTRY}/app:2` }];
+    },
+  },
+  {
+    question: "The API server stops. Do services still answer?",
+    speed: 10,
+    deedsIn: (summary) =>
+      processNamed(summary, "api-").map(({ id }) => ({ incident: { kind: "process", process: id } })),
+  },
+  {
+    question: "A pod is deleted while no controller runs. Who replaces it?",
+    speed: 10,
+    deedsIn(summary) {
+      const busy = busyNode(summary);
+      if (busy === null) return [];
+      const managers = processNamed(summary, "controller-manager-");
+      return [
+        ...managers.map(({ id }) => ({ incident: { kind: "process", process: id } }) as const),
+        { line: `delete pod ${busy.pod.name} -n ${busy.pod.namespace} --wait=false` },
+      ];
+    },
+  },
+];

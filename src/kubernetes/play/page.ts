@@ -1,0 +1,83 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Cluster } from "../cluster/driver/cluster.ts";
+import { KubectlConsole } from "../cluster/driver/console.ts";
+import { type ClusterHealth, controlPlaneSummary, workloadsOf } from "../cluster/driver/health.ts";
+import { StatusChangeNarrator } from "./events.ts";
+import type { Incident } from "./incidents.ts";
+import {
+  type AvailabilitySample,
+  appendSample,
+  type ClusterSummary,
+  type FeedEvent,
+  type PageRequest,
+  type PageUpdate,
+} from "./protocol.ts";
+
+/** A command that takes no longer ends before the page gets its update. */
+const AT_ONCE_US = 1_000_000;
+const STEP_US = 50_000;
+
+/** The protocol between a page and its cluster: the console, the event feed and the history of services. */
+export abstract class ClusterPage {
+  protected readonly cluster: Cluster;
+  protected readonly console: KubectlConsole;
+  protected readonly feed: FeedEvent[] = [];
+  readonly #narrator = new StatusChangeNarrator();
+  readonly #histories = new Map<string, readonly AvailabilitySample[]>();
+  /** Null: the page has the last one. */
+  #summary: Omit<ClusterSummary, "incidents"> | null = null;
+  #editor = "";
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.console = new KubectlConsole(cluster, (path) =>
+      path === "editor.yaml" || path === "-" ? this.#editor : null,
+    );
+  }
+
+  protected abstract advance(untilUs: Micros): void;
+
+  /** Injects an incident, or heals it if it is active. */
+  protected abstract toggle(incident: Incident): void;
+
+  /** Called before each update. It may call {@link show}, and returns the active faults. */
+  protected abstract refresh(): Pick<ClusterSummary, "incidents" | "faults">;
+
+  /** Carries out a request of the page, and returns the update for it. */
+  handle(request: PageRequest): PageUpdate {
+    const { world } = this.cluster;
+    if (request.kind === "complete")
+      return { kind: "completions", text: request.text, words: this.console.complete(request.text) };
+    if (request.kind === "line") this.#runLine(request.id, request.text);
+    else if (request.kind === "stop") this.console.stop(request.id);
+    else if (request.kind === "edit") this.#editor = request.text;
+    else if (request.kind === "toggle") this.toggle(request.incident);
+    const faults = this.refresh();
+    // Leaders and the status of workloads also change between two samples.
+    const latest = () => ({ workloads: workloadsOf(this.cluster), masters: controlPlaneSummary(world.processes) });
+    const sight = this.#summary === null ? null : { ...this.#summary, ...latest(), ...faults };
+    this.#summary = null;
+    const [news, printed] = [this.feed.splice(0), this.console.taken()];
+    return { kind: "state", nowMs: this.cluster.nowMs, events: world.events, sight, news, printed };
+  }
+
+  /** Adds the health of this moment to the feed, the histories and the next update. */
+  protected show(health: ClusterHealth): void {
+    const { nowMs } = this.cluster;
+    const services = health.services.map((service) => {
+      const key = `${service.namespace}/${service.name}`;
+      const history = appendSample(this.#histories.get(key) ?? [], nowMs, service.share);
+      this.#histories.set(key, history);
+      return { ...service, history };
+    });
+    this.#summary = { ...health, services };
+    this.feed.push(...this.#narrator.compare(nowMs, health));
+  }
+
+  #runLine(id: number, text: string): void {
+    const { world } = this.cluster;
+    this.console.begin(id, text);
+    for (const end = world.now + AT_ONCE_US; this.console.isBusy(id) && world.now < end; this.console.goOn())
+      this.advance(world.now + STEP_US);
+  }
+}

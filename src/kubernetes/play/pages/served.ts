@@ -1,0 +1,54 @@
+import type { ServedCluster } from "../../serve/cluster.ts";
+import type { FaultController } from "../../serve/control/control.ts";
+import type { Listener } from "../../serve/server/server.ts";
+import { LiveCluster } from "../live.ts";
+import type { PageRequest } from "../protocol.ts";
+
+const PAGES_MAX = 10;
+
+/** Answers the page that shows a served cluster: GET has the page itself, and POST what the page asks for. */
+export function pageListener(cluster: ServedCluster, control: FaultController): Listener {
+  /** By the names that pages give themselves, the one that was heard of last at the end. */
+  const pages = new Map<string, LiveCluster>();
+  const pageNamed = (name: string) => {
+    const live = pages.get(name) ?? new LiveCluster(cluster, control);
+    pages.delete(name);
+    pages.set(name, live);
+    const [oldest] = pages.keys();
+    if (pages.size > PAGES_MAX && oldest !== undefined) {
+      pages.get(oldest)!.close();
+      pages.delete(oldest);
+    }
+    return live;
+  };
+  let page: Promise<string> | null = null;
+  return (request, response) => {
+    const send = (status: number, type: string, text: string) => {
+      response.writeHead(status, { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" });
+      response.end(text);
+    };
+    const fail = (error: unknown) => send(500, "text/plain", String((error as Error)?.stack ?? error));
+    if (request.method === "GET") {
+      // It is made when somebody wants to see it.
+      page ??= import("../../../runner/pages/html.ts").then(({ renderServedPage }) => renderServedPage());
+      page.then((html) => send(200, "text/html", html), fail);
+      return;
+    }
+    let body = "";
+    request.setEncoding("utf8");
+    request.on("data", (text: string) => {
+      body += text;
+    });
+    request.on("end", () => {
+      try {
+        send(
+          200,
+          "application/json",
+          JSON.stringify(pageNamed(request.url ?? "").handle(JSON.parse(body) as PageRequest)),
+        );
+      } catch (error) {
+        fail(error);
+      }
+    });
+  };
+}

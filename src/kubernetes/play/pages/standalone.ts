@@ -1,0 +1,48 @@
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { interactiveClusterSpec } from "../../cluster/driver/sizing.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import { readManifests } from "../../cluster/manifests/index.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
+import { loadManifests } from "../../../runner/loader/manifests.ts";
+import { loadNodes } from "../../input/nodes.ts";
+import { assertWritable, writeAtomically } from "../../../runner/loader/writing.ts";
+import { networkSuite } from "../../suites/network/suite.ts";
+import { assertFewEnoughPods } from "../../check/index.ts";
+import { EXAMPLES } from "../examples.ts";
+import { renderPlayPage } from "../../../runner/pages/html.ts";
+
+/** The options of `play`. */
+export interface PlayCommandOptions {
+  readonly nodes?: readonly string[];
+  readonly masters: number;
+  readonly seed: number;
+  readonly html: string;
+  readonly open?: boolean;
+}
+
+/** Writes the page of `play`, with the objects of these manifests or else an example. */
+export async function writePlayPage(
+  paths: readonly string[],
+  options: PlayCommandOptions,
+  warn: (line: string) => void,
+): Promise<void> {
+  assertWritable({ "--html": options.html });
+  const objects =
+    paths.length === 0
+      ? exampleObjects()
+      : paths.flatMap((path) => loadManifests(networkSuite, path, warn) as readonly KubeObject[]);
+  assertFewEnoughPods(objects);
+  const title = paths.length === 0 ? "A cluster to play with" : paths.map(displayPath).join(", ");
+  const system = {
+    ...interactiveClusterSpec(objects, loadNodes(options.nodes ?? [])),
+    masters: options.masters,
+    objects: inInstallOrder(objects as unknown as readonly ManifestSpec[]),
+  };
+  writeAtomically(options.html, await renderPlayPage({ title, seed: options.seed, system }));
+}
+
+function exampleObjects(): readonly KubeObject[] {
+  const text = EXAMPLES["Deployment with a Service"]!;
+  return readManifests([{ path: "example.yaml", text }]).objects.map(({ object }) => object);
+}

@@ -1,0 +1,75 @@
+import type { ConsoleOutput } from "../cluster/driver/command-runner.ts";
+import type { ClusterHealth } from "../cluster/driver/health.ts";
+import type { Tone } from "../cluster/driver/status.ts";
+import type { NetworkScenarioSchema } from "../cluster/scenario/network.ts";
+import type { PageData } from "../../runner/web/data.ts";
+import type { Incident } from "./incidents.ts";
+
+/** A scenario without the actions of the user. Fields with their defaults may be left out. */
+export type InitialScenario = Pick<typeof NetworkScenarioSchema.Encoded, "title" | "seed" | "system">;
+
+/** A request of the page to its cluster. */
+export type PageRequest =
+  /** Lets time pass, but no more than this number of events: the page has to stay smooth. */
+  | { readonly kind: "advance"; readonly ms: number; readonly eventsMax: number }
+  /** A line of the console. `id` names its output. */
+  | { readonly kind: "line"; readonly id: number; readonly text: string }
+  /** Ends a command that goes on, such as `get -w`. */
+  | { readonly kind: "stop"; readonly id: number }
+  | { readonly kind: "complete"; readonly text: string }
+  /** The text of `editor.yaml`. */
+  | { readonly kind: "edit"; readonly text: string }
+  /** Begins an incident, or ends it if it lasts. */
+  | { readonly kind: "toggle"; readonly incident: Incident }
+  | { readonly kind: "save" }
+  /** Asks for what was done so far, to look at it again. */
+  | { readonly kind: "review" };
+
+/** A message of the cluster to the page. */
+export type PageUpdate =
+  | {
+      readonly kind: "state";
+      readonly nowMs: number;
+      readonly events: number;
+      /** Null: it is as before. */
+      readonly sight: ClusterSummary | null;
+      readonly news: readonly FeedEvent[];
+      readonly printed: readonly ConsoleOutput[];
+    }
+  | { readonly kind: "completions"; readonly text: string; readonly words: readonly string[] }
+  | { readonly kind: "saved"; readonly text: string; readonly outcome: string; readonly isSame: boolean }
+  | { readonly kind: "review"; readonly data: PageData }
+  | { readonly kind: "broken"; readonly message: string };
+
+/** Something that has happened, in words. */
+export interface FeedEvent {
+  readonly atMs: number;
+  readonly who: string;
+  readonly what: string;
+  readonly tone: Tone;
+}
+
+/** The share of requests that a service has answered from a time on. */
+export type AvailabilitySample = readonly [fromMs: number, share: number];
+
+export type ServiceSummary = ClusterHealth["services"][number] & { readonly history: readonly AvailabilitySample[] };
+
+/** The cluster at one moment, as the page shows it. */
+export interface ClusterSummary extends ClusterHealth {
+  readonly services: readonly ServiceSummary[];
+  /** The active incidents. */
+  readonly incidents: readonly Incident[];
+  /** The names of Faults that clients have created in a served cluster. */
+  readonly faults?: readonly string[];
+}
+
+/** Adds a share to a history, if it differs from the last one. Only the last changes are kept. */
+export function appendSample(
+  history: readonly AvailabilitySample[],
+  atMs: number,
+  share: number,
+): readonly AvailabilitySample[] {
+  return history.at(-1)?.[1] === share ? history : [...history.slice(-HISTORY_MAX), [atMs, share]];
+}
+
+const HISTORY_MAX = 500;

@@ -1,0 +1,44 @@
+import { stringify } from "yaml";
+import type { NetworkScenario } from "../cluster/scenario/network.ts";
+import { runScenario } from "../../engine/harness/run.ts";
+import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import { networkSuite } from "../suites/network/suite.ts";
+
+/** The result of a run of a saved scenario. */
+export interface SavedScenarioResult {
+  /** The verdict, in a sentence. */
+  readonly outcome: string;
+  /** As `seatrial replay` prints it. */
+  readonly hash: string;
+  /** The hash after the user's last action, before the heal. Null: a violation or a limit ended the run earlier. */
+  readonly hashThen: number | null;
+}
+
+/** The entry of the trace at which the faults end. */
+const HEAL = "heal";
+
+/** Runs a scenario as `seatrial replay` does. */
+export function replaySavedScenario(scenario: NetworkScenario): SavedScenarioResult {
+  let hashThen: number | null = null;
+  const tell = ({ what, hash, text }: TraceEntry) => {
+    if (hashThen === null && what.kind === "words" && text() === HEAL) hashThen = hash;
+  };
+  const { verdict, hash } = runScenario(networkSuite, scenario, { trace: { tell } });
+  const outcome =
+    verdict.kind === "holds"
+      ? "all properties hold"
+      : verdict.kind === "violated"
+        ? `${verdict.violation.property} is violated: ${verdict.violation.explanation}`
+        : `undecided: ${verdict.reason}`;
+  return { outcome, hash, hashThen };
+}
+
+/** A scenario file. */
+export function scenarioText(scenario: object, { outcome, hash }: SavedScenarioResult): string {
+  const head = [
+    "Recorded with seatrial play. To see it again:",
+    "  npx seatrial replay FILE --html page.html",
+    `With this version of seatrial, its run has the hash ${hash}, and ${outcome}.`,
+  ];
+  return `${head.map((line) => `# ${line}\n`).join("")}${stringify(scenario, { lineWidth: 0, aliasDuplicateObjects: false })}`;
+}

@@ -1,0 +1,29 @@
+/** The files of `seatrial schedule`. */
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { Profile } from "../../../models/scheduler/framework/profile.ts";
+import { readConfiguration } from "../../../models/scheduler/plugins/config.ts";
+import { defaultProfile } from "../../../models/scheduler/plugins/index.ts";
+import { formatDiagnostics, parseFieldPath, readStoredObjects } from "../cluster/manifests/index.ts";
+import { readDocument } from "../../runner/loader/document.ts";
+import { loadManifestFile } from "../../runner/loader/manifests.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { warn } from "../../runner/loader/writing.ts";
+
+/** The objects of the files, as the cluster stores them. An object that is given again replaces the earlier one. */
+export function loadStoredObjects(files: readonly string[]): readonly KubeObject[] {
+  const { objects, warnings, flaws } = readStoredObjects(files.map(loadManifestFile));
+  for (const line of formatDiagnostics(warnings)) warn(`warning: ${line}`);
+  if (flaws.length > 0) throw new UsageError(...formatDiagnostics(flaws));
+  const keyOf = ({ apiVersion, kind, metadata }: KubeObject) =>
+    `${apiVersion} ${kind}/${metadata.namespace ?? ""}/${metadata.name}`;
+  return [...new Map(objects.map(({ object }) => [keyOf(object), object])).values()];
+}
+
+/** The profiles in a KubeSchedulerConfiguration; without a file, the default profile. */
+export function loadSchedulerProfiles(file: string | undefined): readonly Profile[] {
+  if (file === undefined) return [defaultProfile()];
+  const document = readDocument(file);
+  const read = readConfiguration(document.value);
+  if (read.kind === "configuration") return read.configuration.profiles;
+  return document.reject(read.flaws.map(({ field, message }) => ({ path: [...parseFieldPath(field)], message })));
+}

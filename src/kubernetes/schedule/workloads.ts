@@ -1,0 +1,133 @@
+import { strategyFor } from "../../../models/apiserver/kinds/index.ts";
+import { daemonTolerations, fitnessOf, pinnedTo } from "../../../models/controllers/daemonset/nodes.ts";
+import { jobPod } from "../../../models/controllers/job/pods.ts";
+import { podFromTemplate } from "../../../models/controllers/shared/pod-control.ts";
+import { claimsOf, newPod } from "../../../models/controllers/statefulset/identity.ts";
+import type {
+  DaemonSet,
+  Deployment,
+  Job,
+  KubeObject,
+  Node,
+  Pod,
+  PodTemplateSpec,
+  ReplicaSet,
+  StatefulSet,
+} from "../../../models/machinery/kinds/index.ts";
+import { controllerOf } from "../../../models/machinery/meta.ts";
+import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { storageClass } from "../cluster/manifests/index.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { objectsOfKind } from "./admission.ts";
+
+/** It is used if the files have no class at all. */
+const STANDARD_CLASS = storageClass("standard", true);
+
+const PODS = strategyFor(resourceOfKind("v1", "Pod"));
+
+/** Adds the pods, and their claims, that controllers would create for workloads that have no pods yet. */
+export function withPodsOfWorkloads(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const owners = ownersOfPods(objects);
+  const nodes = objectsOfKind<Node>(objects, "Node");
+  const created = objects
+    .filter((object) => !owners.has(keyOf(object.kind, object.metadata)))
+    .flatMap((object) => (controllerOf(object) === null ? objectsCreatedFor(withUid(object), nodes) : []))
+    .map((object) => (object.kind === "Pod" ? PODS.defaults(object) : object));
+  if (created.length === 0) return objects;
+  const needsClass = created.some(({ kind }) => kind === "PersistentVolumeClaim") && !objects.some(isClass);
+  return [...objects, ...created, ...(needsClass ? [STANDARD_CLASS] : [])];
+}
+
+function isClass({ kind }: KubeObject): boolean {
+  return kind === "StorageClass";
+}
+
+function keyOf(kind: string, { namespace, name }: { readonly namespace?: string; readonly name: string }): string {
+  return `${kind}/${namespace ?? ""}/${name}`;
+}
+
+/** The workloads that have pods already, by themselves or through a ReplicaSet or a Job. */
+function ownersOfPods(objects: readonly KubeObject[]): ReadonlySet<string> {
+  const byKey = new Map(objects.map((object) => [keyOf(object.kind, object.metadata), object]));
+  const owners = new Set<string>();
+  for (const pod of objectsOfKind<Pod>(objects, "Pod"))
+    for (let at: KubeObject | undefined = pod; at !== undefined; ) {
+      const owner = controllerOf(at);
+      if (owner === null) break;
+      const key = keyOf(owner.kind, { ...at.metadata, name: owner.name });
+      owners.add(key);
+      at = byKey.get(key);
+    }
+  return owners;
+}
+
+function withUid(object: KubeObject): KubeObject {
+  const { metadata } = object;
+  return { ...object, metadata: { ...metadata, uid: metadata.uid ?? keyOf(object.kind, metadata) } } as KubeObject;
+}
+
+function objectsCreatedFor(workload: KubeObject, nodes: readonly Node[]): readonly KubeObject[] {
+  switch (workload.kind) {
+    case "Deployment": {
+      const { metadata, spec } = workload as Deployment;
+      const { replicas, selector, template } = spec;
+      const owned = { apiVersion: "apps/v1", kind: "ReplicaSet", metadata, spec: { replicas, selector, template } };
+      return [owned as ReplicaSet, ...replicated(owned as ReplicaSet)];
+    }
+    case "ReplicaSet":
+    case "ReplicationController":
+      return replicated(workload as ReplicaSet);
+    case "StatefulSet": {
+      const set = workload as StatefulSet;
+      const first = set.spec.ordinals?.start ?? 0;
+      return numbered(set.spec.replicas ?? 1).flatMap((i) => [
+        ...claimsOf(set, first + i),
+        newPod(set, set.spec.template, "1", first + i),
+      ]);
+    }
+    case "DaemonSet":
+      return nodes
+        .filter((node) => fitnessOf(node, workload as DaemonSet).shouldRun)
+        .map((node) => daemonPod(workload as DaemonSet, node.metadata.name));
+    case "Job": {
+      const job = workload as Job;
+      const { parallelism = 1, completions = parallelism, suspend, completionMode } = job.spec;
+      const isOver = (job.status?.conditions ?? []).some(
+        ({ type, status }) => (type === "Complete" || type === "Failed") && status === "True",
+      );
+      const count = isOver || suspend === true ? 0 : Math.min(parallelism, completions);
+      return numbered(count).map((i) => withNumberedName(jobPod(job, completionMode === "Indexed" ? i : null), i));
+    }
+    default:
+      return [];
+  }
+}
+
+/** Kubernetes is made for clusters of up to 150,000 pods. */
+const PODS_MAX = 150_000;
+
+function numbered(count: number): readonly number[] {
+  if (count > PODS_MAX) throw new UsageError(`a workload asks for ${count} pods: expected at most ${PODS_MAX}`);
+  return Array.from({ length: count }, (_, i) => i);
+}
+
+function replicated(set: ReplicaSet): readonly Pod[] {
+  return numbered(set.spec.replicas ?? 1).map((i) => withNumberedName(podFromTemplate(set.spec.template, set), i));
+}
+
+function daemonPod(set: DaemonSet, node: string): Pod {
+  const { template } = set.spec;
+  const spec = {
+    ...template.spec,
+    tolerations: daemonTolerations(template),
+    affinity: pinnedTo(template.spec.affinity, node),
+  };
+  const pod = podFromTemplate({ ...template, spec } as PodTemplateSpec, set);
+  return { ...pod, metadata: { ...pod.metadata, name: `${set.metadata.name}-${node}` } };
+}
+
+/** A real pod has a random end of its name. */
+function withNumberedName(pod: Pod, index: number): Pod {
+  const { generateName = "", ...metadata } = pod.metadata as Pod["metadata"] & { readonly generateName?: string };
+  return { ...pod, metadata: { ...metadata, name: `${generateName}${index + 1}` } };
+}

@@ -1,0 +1,28 @@
+import { RESULT_HEADER } from "../../runner/loader/project.ts";
+import { StreamedFile, warn } from "../../runner/loader/writing.ts";
+import type { PodResult } from "./result.ts";
+
+/** Writes a ScheduleResult pod by pod, because the result of many pods on many nodes may not fit into memory. */
+export class ResultWriter {
+  readonly #file: string;
+  readonly #output: StreamedFile;
+  #count = 0;
+
+  constructor(file: string) {
+    this.#file = file;
+    this.#output = new StreamedFile(file);
+    this.#output.write(`${JSON.stringify(RESULT_HEADER).slice(0, -1)},"pods":[`);
+  }
+
+  add(pod: PodResult): void {
+    this.#output.write(`${this.#count++ === 0 ? "" : ","}\n${JSON.stringify(pod, null, 1)}`);
+  }
+
+  /** Returns false after a write error, which is reported. */
+  end(): boolean {
+    this.#output.write("\n]}\n");
+    const error = this.#output.close();
+    if (error !== null) warn(`${this.#file}: cannot be written: ${error}`);
+    return error === null;
+  }
+}

@@ -1,0 +1,21 @@
+import { withServiceAccounts } from "../cluster/http/auth/settings.ts";
+import type { ClusterOptions } from "../cluster/system/system.ts";
+
+/**
+ * Gives a served cluster the admission plugins, the objects and the service accounts of a real one.
+ *
+ * @param authority the certificate of the cluster's authority, in PEM
+ * @param isBare whether pods need no service account and policies get no status, as in envtest
+ * @param key a random text for the tokens in Secrets
+ */
+export function withApiDefaults(system: ClusterOptions, authority: string, isBare: boolean, key = ""): ClusterOptions {
+  const disableAdmissionPlugins = isBare ? ["ServiceAccount"] : [];
+  const apiServer = {
+    ...system.config?.apiServer,
+    disableAdmissionPlugins,
+    protectsAttributesClasses: true,
+    ...(isBare && { skipsPolicyStatus: true }),
+  };
+  const controllers = { "volumeattributesclass-protection": {}, ...system.config?.controllers };
+  return withServiceAccounts({ ...system, config: { ...system.config, apiServer, controllers } }, { authority, key });
+}

@@ -1,0 +1,465 @@
+import type { ApiServerState } from "../../../models/apiserver/types.ts";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { Micros, RequestId } from "../../../models/kernel/index.ts";
+import type {
+  ApiMessage,
+  ApiRequest,
+  ApiResponse,
+  ApiWatchRequest,
+  ResourceName,
+  ReviewCall,
+  ReviewOutcome,
+} from "../../../models/machinery/api.ts";
+import type { Event, Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { timeOf } from "../../../models/machinery/time.ts";
+import { beginsWithState } from "../cluster/api-faults/machine.ts";
+import { Cluster, startWorld } from "../cluster/driver/cluster.ts";
+import { DirectInput } from "../cluster/driver/events.ts";
+import {
+  type ApiBackend,
+  customResources,
+  type HttpRequest,
+  type ServedResource,
+  type Watcher,
+} from "../cluster/http/index.ts";
+import { isServing } from "../cluster/system/objects.ts";
+import { KUBECTL } from "../cluster/system/process-ids.ts";
+import { requestId } from "../../engine/harness/run.ts";
+import type { Observer, ProcessView, System } from "../../engine/simulator/system.ts";
+import type { World } from "../../engine/simulator/world.ts";
+import { type ApiActivity, activityIn, CONTROL_API_GROUP, isClientVisible, isWriteRequest } from "./changes.ts";
+import type { ClientRequest, ClientResponse } from "./clients.ts";
+import { EventWriter, MANAGER } from "./events.ts";
+import { applyServedEvent, type ServedEvent, type ServedScenario } from "./suite.ts";
+import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
+import { ClientWatches } from "./watches.ts";
+
+/** An event without its time, which is that of the moment at which it happens. */
+type UntimedEvent = ServedEvent extends infer Event ? (Event extends unknown ? Omit<Event, "atMs"> : never) : never;
+
+/** The header in which the server says on which connection a request came. */
+export const CONNECTION_HEADER = "x-seatrial-connection";
+
+/** The sender of all requests. One that another client has made names that client too (`onBehalfOf`). */
+const USER = "kubernetes-admin";
+
+/** After how many events a recording has another hash, so that a replay that differs says where. */
+const CHECKPOINT_EVENTS = 1000;
+const CHECKPOINT_US = 250_000;
+
+/** How long an answer usually takes; until then, nothing else comes between. */
+const ANSWER_US = 50_000;
+const ANSWER_STEP_US = 500;
+/** Well below the number of requests that an API server handles at a time. */
+const QUEUED_MAX = 64;
+/** How long it takes until all API servers, and those who watch, know of a change. */
+const KNOWN_US = 5000;
+/** A watch ends by the client's clock, and not by that of the cluster. */
+const WATCH_SECONDS = 10_000_000;
+const WATCH_SECONDS_DEFAULT = 3600;
+
+/** Calls an admission webhook. It never fails, but tells how the call has ended. */
+export type WebhookCaller = (call: ReviewCall, review: Json) => Promise<ReviewOutcome>;
+
+/** A fault in the requests or watches of clients. */
+export interface Interceptor {
+  /** The number of requests that it has affected. */
+  readonly times: number;
+  readonly isOver: boolean;
+  before(request: ApiRequest, proceed: () => void): void;
+  during(id: RequestId, request: ApiRequest): void;
+  after(request: ApiRequest, answer: ApiResponse | null): void;
+  lagUs(resource: string): Micros;
+  delayed(resource: string, events: number): void;
+}
+
+/** Keeps the time of a cluster in step with that of its clients. */
+interface Pacing {
+  /** Something is about to come from a client, so the cluster has to be at the clients' time. */
+  catchUp(): void;
+  /** A client is about to make this request. */
+  asked(request: ApiRequest): void;
+  /** Time is about to pass, so that a request gets its answer. */
+  answering(): void;
+  /** The caches of an API server have changed. */
+  changed(before: ApiServerState, after: ApiServerState): void;
+}
+
+/**
+ * The outside clients of a simulated cluster. Their requests arrive at the cluster's present time, and are recorded, so
+ * that a run of the recording does the same.
+ */
+export class ServedCluster implements ApiBackend {
+  readonly driver: Cluster;
+  readonly world: World<ServedTypes>;
+  /** When anything of interest has last changed, in virtual time. */
+  changedAt: Micros = 0;
+  /** When a client has last changed anything. */
+  causedAt: Micros = 0;
+  /** Whether there are Events about what happens. */
+  hasEvents = false;
+  /** How many requests clients have made. */
+  requests = 0;
+  /** When a client was last at work, by its own clock. */
+  busyAtUs: Micros = 0;
+  /** The active faults in the requests of clients. */
+  meddlings: () => readonly Interceptor[] = () => [];
+  /** Called when the kubectl of the simulation has an answer. */
+  readonly whenCommanded: Cluster["onAnswer"];
+  /** Called when a client has changed a Fault or a Clock, before it gets its answer. */
+  whenControlled: () => void = () => {};
+  /** Called before a client hears that its write is done. */
+  whenWritten: () => void = () => {};
+  /**
+   * If it is set, requests are only queued, and it has to see to a call of {@link answerQueued}. Requests that arrive
+   * together then pass each stage together, and share their writes to the log and to the recording.
+   */
+  whenQueued: (() => void) | null = null;
+  /** Null: nobody compares the cluster's time with another. */
+  pacing: Pacing | null = null;
+  isCalendarHeld = false;
+  readonly #record: (event: ServedEvent) => void;
+  /** The monotonic clock of the clients. */
+  readonly clockUs: () => Micros;
+  readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
+  /** The requests of clients that faults may affect, while they have no answer. */
+  readonly #intercepted = new Map<RequestId, () => void>();
+  #queued: (() => RequestId)[] = [];
+  readonly #watches = new ClientWatches();
+  readonly #lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
+  /** How many admission webhooks are being called. */
+  reviewing = 0;
+  /** Calls admission webhooks. Left out: all calls fail. */
+  reviewer: WebhookCaller = async () => ({ kind: "failed", message: "nobody calls webhooks" });
+  /** The calendar time of the clients. Left out: they have the cluster's. */
+  clientsWallUs = (): Micros => this.wallUs();
+  readonly #writer = new EventWriter();
+  /** Events that are not in the cluster yet. */
+  readonly #written: Event[] = [];
+  readonly #replies: { readonly id: RequestId; readonly response: ClientResponse }[] = [];
+  #events = 0;
+  /** The number of events and the virtual time at the last checkpoint, and the time of the clients. */
+  #checked = { events: 0, atUs: 0, ownUs: Number.NEGATIVE_INFINITY };
+  /** The definitions of custom resources, and what they define. */
+  #custom: { readonly definitions: readonly KubeObject[]; readonly resources: readonly ServedResource[] } = {
+    definitions: [],
+    resources: [],
+  };
+
+  /**
+   * @param record gets everything that comes from outside
+   * @param clockUs the monotonic clock of the clients
+   */
+  constructor(scenario: ServedScenario, record: (event: ServedEvent) => void, clockUs: () => Micros) {
+    this.#record = record;
+    this.clockUs = clockUs;
+    const system = servedSystem(scenario.system, scenario.runsByCalendar);
+    // The types of the cluster's own processes are among those of all.
+    const world = startWorld(scenario, system as unknown as System<ClusterTypes>);
+    this.world = world as unknown as World<ServedTypes>;
+    this.driver = new Cluster({ ...scenario, workload: [] }, world, {
+      isOnlyClient: false,
+      send: (_, event) => this.happen(event),
+      copy: () => new DirectInput(),
+    });
+    this.whenCommanded = this.driver.onAnswer;
+    this.driver.observe([
+      {
+        onReply: ({ id: process }, id, response) => {
+          if (process !== KUBECTL) this.#replies.push({ id, response: response as unknown as ClientResponse });
+        },
+      },
+      {
+        concerns: { changes: ["caches"] },
+        onStep: (_process, before, after) => {
+          if (before.kind !== "apiServer" || after.kind !== "apiServer") return;
+          if (activityIn(before, after) !== "nothing") this.changedAt = this.world.now;
+          if (this.hasEvents) this.#written.push(...this.#writer.about(before, after, timeOf(this.wallUs())));
+          this.pacing?.changed(before, after);
+        },
+      },
+      {
+        concerns: { messages: ["apiCall", "apiAnswer"] },
+        onSend: (_process, _to, message) => {
+          const event = this.#writer.aboutMessage(message as ApiMessage, () => timeOf(this.wallUs()));
+          if (event !== null && this.hasEvents) this.#written.push(event);
+        },
+      },
+    ]);
+  }
+
+  /** The cluster's own processes. */
+  get processes(): readonly ProcessView<ClusterTypes>[] {
+    return this.driver.world.processes.slice(0, -1);
+  }
+
+  objects<O extends KubeObject>(resource: string): readonly O[] {
+    return this.driver.objects<O>(resource);
+  }
+
+  /** Whether an API server answers, so that the objects are known. */
+  get isReachable(): boolean {
+    return this.driver.world.processes.some(isServing);
+  }
+
+  /** Whether a client waits for an answer, or for the beginning of a watch. */
+  get isAsked(): boolean {
+    return this.#calls.size > 0 || this.#watches.isAnySilent;
+  }
+
+  /** Lets time pass. False: there was too much to do on the way, and it has not got there yet. */
+  pass(untilUs: Micros, eventsMax = Number.POSITIVE_INFINITY): boolean {
+    this.driver.runTo(untilUs, eventsMax);
+    this.#tell();
+    return this.world.now >= untilUs;
+  }
+
+  /** Something comes from outside. */
+  happen(event: UntimedEvent): RequestId {
+    const index = this.#events++;
+    const timed = Object.assign({ kind: event.kind, atMs: 0 }, event);
+    timed.atMs = this.world.act(() => applyServedEvent(this.world, timed, index)) / 1000;
+    this.#record(timed);
+    if (this.#events % CHECKPOINT_EVENTS === 0) this.checkpoint();
+    return requestId(index, 0);
+  }
+
+  /** The calendar time of all hosts, unless a fault has changed their clocks. */
+  get calendarUs(): Micros {
+    return this.world.process(CLIENTS).clock.read(this.world.now).wall;
+  }
+
+  /** Holds the calendar clocks, so that virtual time passes without them, or releases them. */
+  holdCalendar(held: boolean): void {
+    if (held === this.isCalendarHeld) return;
+    this.isCalendarHeld = held;
+    this.happen({ kind: "calendar", held });
+  }
+
+  /** Lets a moment pass for the sake of a request. */
+  hurry(us: Micros): void {
+    this.pacing?.answering();
+    this.pass(this.world.now + us);
+  }
+
+  /** Notes the hash of everything that has happened. */
+  checkpoint(): void {
+    const index = this.#events++;
+    let hash = "";
+    const atUs = this.world.act(() => {
+      hash = this.world.hash.digest();
+      applyServedEvent(this.world, { kind: "checkpoint", atMs: 0, hash }, index);
+    });
+    this.#record({ kind: "checkpoint", atMs: atUs / 1000, hash });
+    this.#checked = { events: this.#events, atUs, ownUs: this.clockUs() };
+  }
+
+  /** Notes the hash soon after anything has changed, so that a recording that breaks off has that, and is verified. */
+  checkpointIfDue(): void {
+    const { events, atUs, ownUs } = this.#checked;
+    if ((this.#events > events || this.changedAt > atUs) && this.clockUs() >= ownUs + CHECKPOINT_US) this.checkpoint();
+  }
+
+  /** Makes a request, and lets time pass until there is an answer. */
+  ask(request: ApiRequest): ApiResponse {
+    for (;;) {
+      let answer: ApiResponse | null | undefined;
+      this.note(request, (response) => {
+        answer = response;
+      });
+      while (answer === undefined) this.pass(this.world.now + ANSWER_US);
+      if (answer !== null) return answer;
+      this.pass(this.world.now + ANSWER_US);
+    }
+  }
+
+  /** Makes a request, and does not wait longer than usual for its answer. */
+  note(request: ApiRequest, answer: (response: ApiResponse | null) => void = () => {}): void {
+    this.#await([this.#send("own", request, answer)]);
+  }
+
+  call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void {
+    this.requests++;
+    const connection = String(http.headers[CONNECTION_HEADER]);
+    const interceptors = this.meddlings();
+    const isControl = isWriteRequest(request) && request.resource.endsWith(`.${CONTROL_API_GROUP}`);
+    const done = (response: ApiResponse | null) => {
+      for (const interceptor of interceptors) interceptor.after(request, response);
+      // Until then, the caches of the API servers have the object, too.
+      if (isControl) this.hurry(KNOWN_US);
+      if (isControl) this.whenControlled();
+      if (isWriteRequest(request)) this.whenWritten();
+      answer(response);
+    };
+    if (this.whenQueued !== null && interceptors.length === 0 && !isControl) {
+      this.#queued.push(() => {
+        this.pacing?.asked(request);
+        return this.#send(connection, request, done);
+      });
+      if (this.#queued.length === QUEUED_MAX) this.answerQueued();
+      else if (this.#queued.length === 1) this.whenQueued();
+      return;
+    }
+    this.answerQueued();
+    this.pacing?.catchUp();
+    this.pacing?.asked(request);
+    const proceed = (from: number): void => {
+      if (from < interceptors.length) interceptors[from]!.before(request, () => proceed(from + 1));
+      else this.#await([this.#send(connection, request, done, interceptors)]);
+    };
+    proceed(0);
+  }
+
+  /** Makes the requests that are queued, and lets time pass until they have their answers. */
+  answerQueued(): void {
+    const queued = this.#queued;
+    if (queued.length === 0) return;
+    this.#queued = [];
+    this.pacing?.catchUp();
+    this.#await(queued.map((send) => send()));
+  }
+
+  #send(
+    connection: string,
+    request: ApiRequest,
+    answer: (response: ApiResponse | null) => void,
+    interceptors: readonly Interceptor[] = [],
+  ): RequestId {
+    const isWrite = isWriteRequest(request) && isClientVisible(request.resource);
+    if (isWrite) this.busyAtUs = this.clockUs();
+    const id = this.#ask({ kind: "call", connection, user: USER, request });
+    this.#calls.set(id, answer);
+    if (interceptors.length > 0)
+      this.#intercepted.set(id, () => {
+        for (const interceptor of interceptors) interceptor.during(id, request);
+      });
+    // What a controller says in a status is the end of something, not the beginning.
+    const isCause = isWrite && !("subresource" in request && request.subresource === "status");
+    if (isCause) this.causedAt = this.world.now;
+    return id;
+  }
+
+  /** Lets time pass until requests have their answers, need webhooks, or take longer than usual. */
+  #await(ids: readonly RequestId[]): void {
+    const { reviewing, world } = this;
+    const until = world.now + ANSWER_US;
+    for (const id of ids) this.#intercepted.get(id)?.();
+    const waiting = () => ids.reduce((count, id) => count + Number(this.#calls.has(id)), 0);
+    while (waiting() > this.reviewing - reviewing && world.now < until) this.hurry(ANSWER_STEP_US);
+  }
+
+  watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void {
+    this.pacing?.catchUp();
+    const seconds = request.timeoutSeconds === 0 ? WATCH_SECONDS_DEFAULT : request.timeoutSeconds;
+    const id = this.#ask({
+      kind: "watch",
+      connection: String(http.headers[CONNECTION_HEADER]),
+      user: USER,
+      request: { ...request, timeoutSeconds: WATCH_SECONDS },
+    });
+    const { resource } = request;
+    this.#watches.add(id, {
+      resource,
+      watcher,
+      endsAtUs: this.clockUs() + seconds * 1_000_000,
+      beginsWithState: beginsWithState(request),
+      delayed: (events) => {
+        for (const interceptor of this.meddlings()) interceptor.delayed(resource, events);
+      },
+    });
+    const from = this.world.now;
+    while (this.#watches.isSilent(id) && this.world.now < from + ANSWER_US) this.hurry(ANSWER_STEP_US);
+    if (this.#watches.has(id) && !this.#watches.isSilent(id)) watcher.opened();
+    return () => this.#stop(id);
+  }
+
+  /** Ends the watches whose time is over, and tells those that lag what is due. */
+  endWatches(): void {
+    this.#watches.tellLate(this.clockUs(), this.#lagUs);
+    for (const [id, watcher] of this.#watches.over(this.clockUs())) {
+      this.#stop(id);
+      watcher.ended(null);
+    }
+  }
+
+  wallUs(): Micros {
+    return this.driver.wallUs;
+  }
+
+  custom(): readonly ServedResource[] {
+    // Without an API server, nobody answers. A client must not hear that there is no such resource.
+    if (!this.isReachable) return this.#custom.resources;
+    const definitions = this.objects("customresourcedefinitions.apiextensions.k8s.io");
+    const { definitions: known, resources } = this.#custom;
+    const isSame = definitions.length === known.length && definitions.every((one, i) => one === known[i]);
+    if (!isSame) this.#custom = { definitions, resources: customResources(definitions) };
+    return isSame ? resources : this.#custom.resources;
+  }
+
+  /** A cluster in the state of this one, to see what comes next. `tell` hears of it. */
+  forecast(tell: (activity: ApiActivity) => void): World<ServedTypes> {
+    const copy = this.driver.world.copy();
+    copy.observe([activityObserver(tell)]);
+    return copy as unknown as World<ServedTypes>;
+  }
+
+  #ask(body: ClientRequest): RequestId {
+    return this.happen({ kind: "request", body });
+  }
+
+  #stop(id: RequestId): void {
+    if (this.#watches.remove(id)) this.#ask({ kind: "stop", id });
+  }
+
+  #writeEvents(): void {
+    const at = { resource: "events", name: "", subresource: "", dryRun: false } as const;
+    for (const object of this.#written.splice(0)) {
+      const { namespace = "" } = object.metadata;
+      this.#ask({
+        kind: "call",
+        connection: "events",
+        user: MANAGER,
+        request: { verb: "create", ...at, namespace, object },
+      });
+    }
+  }
+
+  /** Gives the clients what the cluster has answered. */
+  #tell(): void {
+    if (this.#written.length > 0) this.#writeEvents();
+    if (this.#replies.length === 0) return;
+    for (const { id, response } of this.#replies.splice(0)) {
+      if (response.kind === "review") {
+        this.#review(id, response);
+        continue;
+      }
+      const answer = this.#calls.get(id);
+      if (answer !== undefined) {
+        this.#calls.delete(id);
+        this.#intercepted.delete(id);
+        answer(response.kind === "answer" ? response.response : null);
+      } else if (response.kind !== "answer") {
+        if (this.#watches.tell(id, response, this.clockUs(), this.#lagUs)) this.busyAtUs = this.clockUs();
+      }
+    }
+  }
+
+  #review(id: RequestId, { server, flight, call, review }: Extract<ClientResponse, { readonly kind: "review" }>): void {
+    this.reviewing++;
+    this.reviewer(call, review).then((outcome) => {
+      this.reviewing--;
+      this.pacing?.catchUp();
+      this.#ask({ kind: "reviewed", server, id, flight, outcome });
+      this.#await([id]);
+    });
+  }
+}
+
+function activityObserver(tell: (activity: ApiActivity) => void): Observer<ClusterTypes> {
+  return {
+    concerns: { changes: ["caches"] },
+    onStep(_process, before, after) {
+      if (before.kind === "apiServer" && after.kind === "apiServer") tell(activityIn(before, after));
+    },
+  };
+}

@@ -1,0 +1,79 @@
+/** Writes the programs that envtest looks for in KUBEBUILDER_ASSETS. */
+import { createHash } from "node:crypto";
+import { lstatSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { isAbsolute, join, resolve } from "node:path";
+import process from "node:process";
+import { describeFsError } from "../../../cluster/manifests/files.ts";
+import { PROJECT_ROOT, VERSION } from "../../../../runner/loader/project.ts";
+import { UsageError } from "../../../../runner/loader/usage-error.ts";
+import { writeAtomically } from "../../../../runner/loader/writing.ts";
+
+/** Only a file that begins like this is ever replaced. */
+const MARK = "# Written by seatrial envtest.";
+const HEAD = `#!/bin/sh\n${MARK}\n`;
+const SCRIPT_BYTES_MAX = 65_536;
+
+/** The first kubectl on the PATH that is not one of these scripts. */
+const KUBECTL = `${HEAD}set -f
+IFS=:
+for folder in $PATH; do
+  own="\${folder:-.}/kubectl"
+  if [ -f "$own" ] && [ -x "$own" ] && ! head -c 100 "$own" | grep -qF ${quoted(MARK)}; then exec "$own" "$@"; fi
+done
+echo "seatrial envtest: there is no kubectl on the PATH" >&2
+exit 127
+`;
+
+/** envtest looks in the output of --help for optional flags. It finds none, and needs no start of Node.js for that. */
+function serverScript(name: string): string {
+  const command = [process.execPath, join(PROJECT_ROOT, "src/cli/seatrial.mjs")].map(quoted).join(" ");
+  return `${HEAD}case "$1" in
+  -h | --help | --version) echo "seatrial ${VERSION}, standing in for ${name} in envtest suites"; exit ;;
+esac
+exec ${command} envtest ${name} -- "$@"
+`;
+}
+
+function quoted(word: string): string {
+  return `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+/** Where the programs and the last error are kept. */
+export function cacheFolder(): string {
+  const { XDG_CACHE_HOME: cache = "" } = process.env;
+  return join(isAbsolute(cache) ? cache : join(homedir(), ".cache"), "seatrial", "envtest");
+}
+
+/**
+ * Writes the programs, and returns their folder. A kubectl that is there already stays.
+ *
+ * @param named the value of `--dir`. Left out: a folder in the cache, one for each installation of seatrial and Node.js
+ * @throws UsageError if the folder has another kube-apiserver or etcd, or cannot be written
+ */
+export function writePrograms(named?: string): string {
+  if (process.platform === "win32") throw new UsageError("seatrial envtest writes shell scripts: on Windows, use WSL");
+  if (named === "") throw new UsageError("--dir: expected a folder");
+  const servers = ["kube-apiserver", "etcd"].map((name) => [name, serverScript(name)] as const);
+  const id = createHash("sha256").update(servers.join()).digest("hex").slice(0, 12);
+  const folder = resolve(named ?? join(cacheFolder(), `${VERSION}-${id}`));
+  try {
+    const others = servers.map(([name]) => join(folder, name)).filter(isOtherFile);
+    if (others.length > 0)
+      throw new UsageError(
+        ...others.map((file) => `${file}: is not seatrial's, and would be lost: name another --dir`),
+      );
+    for (const [name, script] of [...servers, ["kubectl", KUBECTL] as const])
+      if (!isOtherFile(join(folder, name))) writeAtomically(join(folder, name), script, { mode: 0o755 });
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    throw new UsageError(`${folder}: cannot be written: ${describeFsError(error)}; name another --dir`);
+  }
+  return folder;
+}
+
+function isOtherFile(file: string): boolean {
+  const found = lstatSync(file, { throwIfNoEntry: false });
+  if (found === undefined) return false;
+  return !found.isFile() || found.size > SCRIPT_BYTES_MAX || !readFileSync(file, "utf8").startsWith(HEAD);
+}

@@ -1,0 +1,126 @@
+import { closeSync, fchmodSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { describeFsError } from "../../cluster/manifests/files.ts";
+import { readDocument, SourceDocument } from "../../../runner/loader/document.ts";
+import { moduleOf, PROJECT_ROOT } from "../../../runner/loader/project.ts";
+import { UsageError } from "../../../runner/loader/usage-error.ts";
+import { makeDirectory } from "../../../runner/loader/writing.ts";
+import type { ServedEvent, ServedScenario } from "../suite.ts";
+
+/** The module whose suite runs recordings. */
+export const SERVED_SUITE_MODULE = fileURLToPath(
+  moduleOf(`${pathToFileURL(PROJECT_ROOT).href}/src/kubernetes/serve/suite.ts`),
+);
+
+/** Whether a file is a recording, to judge by its beginning. */
+export function isRecording(file: string): boolean {
+  const beginning = Buffer.alloc(100);
+  try {
+    const descriptor = openSync(file, "r");
+    readSync(descriptor, beginning);
+    closeSync(descriptor);
+  } catch {
+    // Whoever reads the whole file says what is wrong with it.
+    return false;
+  }
+  return /^\s*\{\s*"suite":\s*"served"/.test(beginning.toString("latin1"));
+}
+
+/** The end of the first line of a recording. */
+const BEGINNING = '"workload":[';
+
+function endAfter(lastMs: number): string {
+  return `\n],"phases":{"chaosMs":${lastMs}}}\n`;
+}
+
+/**
+ * Reads a recording. One whose server was killed has no end, and perhaps a part of an event in its last line. It is
+ * read up to the last whole event, and the file stays as it is.
+ *
+ * @throws UsageError
+ */
+export function readRecording(file: string, warn: (line: string) => void): SourceDocument {
+  let text: string;
+  try {
+    text = readFileSync(file, "utf8");
+  } catch {
+    return readDocument(file);
+  }
+  const first = text.indexOf("\n");
+  const hasEnd = /"chaosMs":\s*[\d.e+]+\s*\}\s*\}\s*$/.test(text.slice(-100));
+  if (hasEnd || !text.slice(0, first).endsWith(BEGINNING)) return new SourceDocument(file, text);
+  // Each event has a line of its own, so at most the last two are no events: a part of the end, and an empty one.
+  for (let end = text.length, tries = 0; tries < 3; end = text.lastIndexOf("\n", end - 1), tries++) {
+    const start = text.lastIndexOf("\n", end - 1) + 1;
+    const line = text.slice(start, end).replace(/,?\s*$/, "");
+    const lastMs = end <= first + 1 ? 0 : timeOfEvent(line);
+    if (lastMs === null) continue;
+    warn(`${file}: its server did not stop normally, so it is replayed up to its last event`);
+    return new SourceDocument(file, text.slice(0, start) + line + endAfter(lastMs));
+  }
+  return new SourceDocument(file, text);
+}
+
+function timeOfEvent(line: string): number | null {
+  try {
+    const { atMs } = JSON.parse(line) as { readonly atMs?: unknown };
+    return typeof atMs === "number" ? atMs : null;
+  } catch {
+    return null;
+  }
+}
+
+/** A recording has the values of Secrets. */
+const OWNER_ONLY = 0o600;
+
+/**
+ * Writes what happens to a served cluster as a scenario, event by event. What {@link flush} has written survives the
+ * death of the process; see {@link readRecording}.
+ */
+export class RecordingWriter {
+  readonly #descriptor: number;
+  #isEmpty = true;
+  /** Text that is not written yet. */
+  #text: string;
+  #lastMs = 0;
+  /** After a write has failed, nothing more is written, so that the file has no gap. */
+  #failure: UsageError | null = null;
+  readonly #file: string;
+
+  constructor(file: string, { suite, workload: _, phases: __, ...scenario }: ServedScenario) {
+    makeDirectory(dirname(file));
+    this.#file = file;
+    this.#descriptor = openSync(file, "w", OWNER_ONLY);
+    // A file that exists keeps its mode when it is opened.
+    if (fstatSync(this.#descriptor).isFile()) fchmodSync(this.#descriptor, OWNER_ONLY);
+    this.#text = `${JSON.stringify({ suite, ...scenario }).slice(0, -1)},${BEGINNING}\n`;
+    this.flush();
+  }
+
+  add(event: ServedEvent): void {
+    this.#text += `${this.#isEmpty ? "" : ",\n"}${JSON.stringify(event)}`;
+    this.#isEmpty = false;
+    this.#lastMs = event.atMs;
+  }
+
+  /** Hands the events so far to the operating system. It does not wait for the disk. */
+  flush(): void {
+    const text = this.#text;
+    this.#text = "";
+    if (text === "" || this.#failure !== null) return;
+    try {
+      writeFileSync(this.#descriptor, text);
+    } catch (error) {
+      this.#failure = new UsageError(`--record ${this.#file}: cannot be written to its end: ${describeFsError(error)}`);
+    }
+  }
+
+  /** @throws UsageError if a part of the recording could not be written */
+  async end(): Promise<void> {
+    this.#text += endAfter(this.#lastMs);
+    this.flush();
+    closeSync(this.#descriptor);
+    if (this.#failure !== null) throw this.#failure;
+  }
+}

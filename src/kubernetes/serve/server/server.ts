@@ -1,0 +1,133 @@
+import type { IncomingMessage } from "node:http";
+import { createServer, type ServerResponse } from "node:http";
+import { createServer as createSecureServer } from "node:https";
+import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
+import { failure, unauthorized } from "../../../../models/machinery/status.ts";
+import type { AuthContext } from "../../cluster/http/auth/context.ts";
+import { bearerTokenOf } from "../../cluster/http/auth/filters.ts";
+import { isWebToken } from "../../cluster/http/auth/tokens.ts";
+import { BODY_BYTES_MAX } from "../../cluster/http/bodies.ts";
+import { type ApiBackend, createApiListener, toStatusResponse } from "../../cluster/http/index.ts";
+import { UsageError } from "../../../runner/loader/usage-error.ts";
+import { CONNECTION_HEADER } from "../cluster.ts";
+import type { TlsIdentity } from "./certificates.ts";
+
+/** Longer than clients keep a connection that they do not use, so that they are the ones who close it. */
+const KEEP_ALIVE_MS = 120_000;
+
+/**
+ * Serves the API to clients with the token: in the header `Authorization` or, for browsers, first in the path.
+ *
+ * @param page answers what is asked of `/page`
+ * @param auth checks the tokens of service accounts and the roles of users. Left out: there are no such clients
+ * @param isOpen whether `auth` also decides on requests with other tokens, or none
+ */
+export function apiListener(
+  executor: ApiBackend,
+  token: string,
+  page: Listener,
+  auth?: () => AuthContext,
+  isOpen = false,
+): Listener {
+  const api = createApiListener(executor, auth);
+  const ids = new WeakMap<Socket, string>();
+  let connections = 0;
+  return (request, response) => {
+    const { url = "/", headers, socket } = request;
+    const prefix = `/${token}`;
+    const isInPath = url === prefix || url.startsWith(`${prefix}/`) || url.startsWith(`${prefix}?`);
+    if (isInPath) {
+      request.url = url.slice(prefix.length) || "/";
+      headers.authorization = `Bearer ${token}`;
+    }
+    const bearer = bearerTokenOf(request);
+    if (bearer !== token && (auth === undefined || !(isOpen || isWebToken(bearer))))
+      return refuse(response, unauthorized());
+    if (bearer === token && /^\/page(\?|$)/.test(request.url ?? "")) return page(request, response);
+    // Node joins repeated headers with commas, which the name of a group may have, too.
+    for (const name in headers) if (name.startsWith("impersonate-")) headers[name] = request.headersDistinct[name];
+    if (Number(headers["content-length"] ?? 0) > BODY_BYTES_MAX) return refuse(response, TOO_LARGE);
+    let bytes = 0;
+    request.on("data", (part: Buffer | string) => {
+      bytes += part.length;
+      if (bytes > BODY_BYTES_MAX) request.destroy();
+    });
+    let id = ids.get(socket);
+    if (id === undefined) {
+      id = `c${++connections}`;
+      ids.set(socket, id);
+    }
+    headers[CONNECTION_HEADER] = id;
+    api(request, response);
+  };
+}
+
+const TOO_LARGE = failure("", 413, `the body of the request is too large: the limit is ${BODY_BYTES_MAX} bytes`);
+
+function refuse(response: ServerResponse, status: ReturnType<typeof unauthorized>): void {
+  const { status: code, headers, body } = toStatusResponse(status);
+  // The rest of the request is not read.
+  response.writeHead(code, { ...headers, connection: "close" });
+  response.end(body);
+}
+
+/** The first byte of a connection with TLS: the record type of a handshake. */
+const TLS_HANDSHAKE = 22;
+
+/**
+ * Serves on this machine only, with and without TLS on one port. Clients of the API use TLS, because Go's sends no
+ * credentials without it. Browsers open the page without, because they would warn of an unknown certificate.
+ */
+export class LocalServer {
+  readonly #sockets = new Set<Socket>();
+  readonly #gate: NetServer;
+
+  constructor(identity: Partial<TlsIdentity>, listener: Listener) {
+    const options = { keepAliveTimeout: KEEP_ALIVE_MS, noDelay: true };
+    const plain = createServer(options, listener);
+    // The listener decides on a client without a valid certificate.
+    const clients = identity.clientCa ? { ca: identity.clientCa, requestCert: true, rejectUnauthorized: false } : {};
+    const secure = createSecureServer({ ...options, ...clients, key: identity.key, cert: identity.cert }, listener);
+    // Node pauses its parser until a long answer has left, but TLS still hands it the records that have arrived, and the
+    // connection ends with "Parse Error: Paused". With a listener, they go through the socket, which keeps them.
+    secure.on("secureConnection", (socket) => socket.on("data", () => {}));
+    this.#gate = createNetServer({ noDelay: true }, (socket) => {
+      this.#sockets.add(socket);
+      socket.on("close", () => this.#sockets.delete(socket));
+      // A client that goes away before it says anything is no error.
+      socket.on("error", () => socket.destroy());
+      const look = () => {
+        const first = socket.read() as Buffer | null;
+        if (first === null) return;
+        socket.off("readable", look);
+        socket.unshift(first);
+        (first[0] === TLS_HANDSHAKE ? secure : plain).emit("connection", socket);
+      };
+      socket.on("readable", look);
+    });
+  }
+
+  /**
+   * @param port 0: any free one
+   * @returns the port
+   * @throws UsageError if the port is taken
+   */
+  async listen(port: number): Promise<number> {
+    await new Promise<void>((resolve, reject) => {
+      this.#gate.once("error", ({ code, message }: NodeJS.ErrnoException) => {
+        const why = code === "EADDRINUSE" ? "another program uses this port" : message;
+        reject(new UsageError(`--port ${port}: ${why}; without --port, a free one is taken`));
+      });
+      this.#gate.listen(port, "127.0.0.1", resolve);
+    });
+    const address = this.#gate.address();
+    return typeof address === "object" && address !== null ? address.port : port;
+  }
+
+  close(): void {
+    this.#gate.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}
+
+export type Listener = (request: IncomingMessage, response: ServerResponse) => void;

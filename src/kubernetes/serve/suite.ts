@@ -1,0 +1,161 @@
+import * as Schema from "effect/Schema";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import { wallOf } from "../../../models/machinery/time.ts";
+import { commandApiServers } from "../cluster/api-faults/inject.ts";
+import { API_FAULTS, ApiFaultSchema } from "../cluster/api-faults/schema.ts";
+import { applyClusterEvent } from "../cluster/driver/events.ts";
+import { ClusterNarrator } from "../cluster/narration/narrator.ts";
+import { OperationSchema } from "../cluster/scenario/operations.ts";
+import { clusterFields } from "../cluster/scenario/scenario.ts";
+import type { ClusterSpec } from "../cluster/scenario/schema.ts";
+import { withAllKinds } from "../cluster/system/all-kinds.ts";
+import type { ClusterOptions } from "../cluster/system/system.ts";
+import { fc } from "../../engine/harness/fast-check.ts";
+import { requestId } from "../../engine/harness/run.ts";
+import { FaultSchema, type Scenario } from "../../engine/harness/scenario.ts";
+import { decode, described, integer, numberIn, withDefault } from "../../engine/harness/schema.ts";
+import type { AnySuite, Suite } from "../../engine/harness/suite.ts";
+import { formatSeconds } from "../../engine/reporters/format.ts";
+import type { World } from "../../engine/simulator/world.ts";
+import type { ClientRequest } from "./clients.ts";
+import { sameAsRecorded } from "./same-as-recorded.ts";
+import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
+
+/** A recording may be of any length. */
+const Time = numberIn(0, 1e12);
+function event<const Kind extends string, Fields extends Schema.Struct.Fields>(
+  kind: Kind,
+  fields: Fields,
+  description: string,
+) {
+  const atMs = described(Time, "When it happened, in milliseconds of virtual time.");
+  return described(Schema.Struct({ kind: Schema.Literal(kind), atMs, ...fields }), description);
+}
+
+/** An event from outside, in the recording of a served cluster. */
+const EventSchema = Schema.Union([
+  event("clock", { time: Schema.String }, "The calendar clocks of all hosts are set."),
+  event(
+    "calendar",
+    { held: Schema.Boolean, forwardUs: Schema.optionalKey(Schema.Number) },
+    "The calendar clocks of all hosts are held while their monotonic clocks go on, or released; and set forward.",
+  ),
+  event("request", { body: Schema.Unknown }, "A client outside makes a request."),
+  event("fault", { name: Schema.String, fault: FaultSchema }, "A fault is injected."),
+  event("heal", { name: Schema.String }, "The fault of that name ends."),
+  event(
+    "apiFault",
+    { name: Schema.String, fault: Schema.NullOr(ApiFaultSchema) },
+    "The API servers begin a fault of that name, or end it.",
+  ),
+  event(
+    "struck",
+    { name: Schema.String, fault: Schema.String, fields: Schema.Unknown },
+    "The Fault of that name has had an effect. This changes nothing, and is there for reports.",
+  ),
+  event("command", { operation: OperationSchema }, "The page gives the kubectl of the simulation a command."),
+  event("checkpoint", { hash: Schema.String }, "The hash of everything that has happened until then."),
+]);
+
+export type ServedEvent = typeof EventSchema.Type;
+export type ServedScenario = Scenario<ClusterSpec, ServedEvent> & { readonly runsByCalendar?: boolean };
+
+const schema = Schema.Struct({
+  ...clusterFields,
+  suite: Schema.Literal("served"),
+  runsByCalendar: Schema.optionalKey(
+    described(Schema.Boolean, "Whether containers run for their time by the calendar."),
+  ),
+  workload: withDefault(Schema.Array(EventSchema), []),
+  phases: Schema.Struct({
+    chaosMs: described(Time, "How long the cluster was served, in milliseconds of virtual time."),
+    settleMs: withDefault(integer(0, 0), 0),
+    stayDown: withDefault(Schema.Array(Schema.String), []),
+  }),
+});
+
+/** The beginning of a recording: a cluster to which nothing has come yet. */
+export function servedScenario(system: object): ServedScenario {
+  return decode(schema, { suite: "served", system, runsByCalendar: true, phases: { chaosMs: 0 } }, "a served cluster");
+}
+
+/**
+ * Gives each namespace what clients expect, the default service account and the authority of the API, and has it
+ * deleted with all that clients have put into it.
+ */
+export function withNamespaceDefaults(system: ClusterOptions, authority: string): ClusterOptions {
+  const { config } = system;
+  const controllers = {
+    ...config?.controllers,
+    serviceaccount: {},
+    "custom-resource-cleanup": {},
+    "root-ca-certificate-publisher": { authority },
+  };
+  const kubelet = { readsCommands: true, ...config?.kubelet };
+  return withAllKinds({ ...system, config: { ...config, controllers, kubelet } });
+}
+
+const FAULTS_OF_CLIENTS = ["conflicts", "watchLag", ...Object.keys(API_FAULTS)];
+
+/** Lets something come to the cluster from outside. `index` is its place in the recording. */
+export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, index: number): void {
+  const ask = (body: ClientRequest) => world.request(CLIENTS, requestId(index, 0), body);
+  switch (event.kind) {
+    case "clock": {
+      const clocks = new Set(world.processes.map(({ clock }) => clock));
+      for (const clock of clocks) clock.offsetUs = wallOf(event.time) - clock.monotonic(world.now);
+      return;
+    }
+    case "calendar":
+      for (const clock of new Set(world.processes.map(({ clock }) => clock))) {
+        clock.holdCalendar(event.held, world.now);
+        clock.offsetUs += event.forwardUs ?? 0;
+      }
+      return;
+    case "request":
+      ask(event.body as ClientRequest);
+      return;
+    case "apiFault":
+      commandApiServers(world as unknown as World<ClusterTypes>, event);
+      return;
+    case "struck":
+      // The others consist of faults of the simulator, which are counted.
+      if (FAULTS_OF_CLIENTS.includes(event.fault)) world.countFault(event.fault);
+      return;
+    case "checkpoint":
+      ask({ kind: "checkpoint", recorded: event.hash, reached: world.hash.digest() });
+      return;
+    default:
+      applyClusterEvent(world as unknown as World<ClusterTypes>, event, index);
+  }
+}
+
+/** Repeats what happened to a cluster that was served to clients outside. */
+export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedScenario> = {
+  name: "served",
+  summary: "A cluster that was served to clients outside the simulation",
+  schema: schema as unknown as Suite<ServedTypes, ClusterSpec, ServedEvent, ServedScenario>["schema"],
+  profiles: {},
+  properties: [sameAsRecorded],
+  rules: [],
+  settle: { pollMs: 1, stayPolls: 1 },
+  arbitrary: () => fc.constant(servedScenario({})),
+  contradiction: () => null,
+  system: ({ system, runsByCalendar }) => servedSystem(system, runsByCalendar),
+  perform: applyServedEvent,
+  probe: () => {},
+  remarks: ({ workload }) =>
+    workload.flatMap((one) =>
+      one.kind === "struck"
+        ? [
+            `the Fault ${one.name} took effect after ${formatSeconds(one.atMs / 1000)}: ${one.fault} ${JSON.stringify(one.fields)}`,
+          ]
+        : [],
+    ),
+  excuse: () => null,
+  narrator: () => new ClusterNarrator() as never,
+  simplify: () => [],
+};
+
+/** For `--suites`. */
+export const SUITES: readonly AnySuite[] = [servedSuite];

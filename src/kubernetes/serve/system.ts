@@ -1,0 +1,61 @@
+import type { ApiRules } from "../../../models/apiserver/index.ts";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
+import { runtime } from "../../../models/runtime/index.ts";
+import { withApiFaults } from "../cluster/api-faults/machine.ts";
+import { hashPair } from "../../raft/etcd/raft-members.ts";
+import { rulesWithCel } from "../cluster/http/admission-rules.ts";
+import type { ClusterSpec } from "../cluster/scenario/schema.ts";
+import { apiServerWith } from "../cluster/system/api-server-machine.ts";
+import { clusterWithGuests } from "../cluster/system/guests.ts";
+import { topologyOf } from "../cluster/system/process-ids.ts";
+import type { System } from "../../engine/simulator/system.ts";
+import { type ClientsConfig, type ClientsState, type ClientsTypes, clientsMachine } from "./clients.ts";
+import { withCalendarTimes } from "./container-times.ts";
+import { RELEASED_RULES, withReleasedSettings } from "./released-rules.ts";
+
+/** The types of all processes of a cluster, and of the clients outside. */
+export interface ServedTypes extends MachineTypes {
+  readonly state: ClusterTypes["state"] | ClientsState;
+  readonly message: ClusterTypes["message"];
+  readonly request: ClusterTypes["request"] | ClientsTypes["request"];
+  readonly response: ClusterTypes["response"] | ClientsTypes["response"];
+  readonly record: ClusterTypes["record"];
+  readonly durable: ClusterTypes["durable"];
+  readonly config: ClusterTypes["config"] | ClientsConfig;
+}
+
+/** The process that stands for all clients outside the simulation, and its host. */
+export const CLIENTS = "clients";
+
+/** API servers check all rules of custom resources, and have their admission webhooks called from outside. */
+function apiWith(rules: Partial<ApiRules>) {
+  return { machine: withApiFaults(apiServerWith(rules), (client) => client === CLIENTS), webhooks: CLIENTS };
+}
+
+const API = apiWith(rulesWithCel(false));
+const RELEASED_API = apiWith(RELEASED_RULES);
+
+const RUNTIME = withCalendarTimes(runtime) as unknown as Machine<ServedTypes>;
+
+/**
+ * A cluster, and the clients outside.
+ *
+ * @param runsByCalendar only the recordings of release 366bd7d lack it, so they get the rules of that release
+ */
+export function servedSystem(given: ClusterSpec, runsByCalendar = false): System<ServedTypes> {
+  const [spec, api] = runsByCalendar ? [given, API] : [withReleasedSettings(given), RELEASED_API];
+  const machine = clientsMachine as unknown as Machine<ServedTypes>;
+  const config: ClientsConfig = { kind: "clients", servers: topologyOf(spec).apiServers, isOfRelease: !runsByCalendar };
+  const cluster = clusterWithGuests<ServedTypes>(spec, api, [{ id: CLIENTS, host: CLIENTS, machine, config }]);
+  return {
+    ...cluster,
+    processes: cluster.processes.map((process) =>
+      runsByCalendar && process.config.kind === "runtime" ? { ...process, machine: RUNTIME } : process,
+    ),
+    retransmits: (from, to) => from === CLIENTS || to === CLIENTS,
+    digestState: (state) =>
+      state.kind === "clients" ? hashPair(state.next, state.waiting.size) : cluster.digestState(state),
+    changed: (before, after) => (after.kind === "clients" ? 0 : cluster.changed!(before, after)),
+  };
+}

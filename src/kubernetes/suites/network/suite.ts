@@ -1,0 +1,49 @@
+import { API_SERVER_NOTES } from "../../../../models/apiserver/index.ts";
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import { ENDPOINT_SLICE_NOTES } from "../../../../models/controllers/endpointslice/index.ts";
+import { NODE_IPAM_NOTES } from "../../../../models/controllers/node-ipam/index.ts";
+import { SERVICE_LB_NOTES } from "../../../../models/controllers/service-lb/index.ts";
+import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../../models/network/index.ts";
+import { PROXY_NOTES } from "../../../../models/proxy/index.ts";
+import { networkProperties } from "../../../../properties/network/index.ts";
+import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from "../../cluster/scenario/network.ts";
+import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
+import { networkSystem } from "../../cluster/system/network.ts";
+import { findScenarioError } from "../../cluster/system/validation.ts";
+import type { SuiteOf } from "../../../engine/harness/suite.ts";
+import { CLUSTER_SUITE_BASE } from "../shared/suite-base.ts";
+import { standardProfiles } from "../../../engine/generators/profiles.ts";
+import { networkScenario } from "./arbitrary.ts";
+import { simplerNetworks } from "./simplify.ts";
+
+/** Services with their proxies, names and addresses, under traffic while the cluster behind them fails. */
+export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
+  name: "network",
+  basedOn: "network",
+  summary: "Services, proxies, names and addresses of a Kubernetes cluster, under traffic from inside and outside",
+  schema: NetworkScenarioSchema,
+  profiles: standardProfiles(
+    { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
+    {
+      small: { chaosMsMax: 40_000, operationsMax: 12, faultsMax: 3, episodesMax: 4 },
+      ci: { chaosMsMax: 60_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },
+      long: { chaosMsMax: 180_000, operationsMax: 40, faultsMax: 20, episodesMax: 12 },
+    },
+  ),
+  properties: networkProperties,
+  ...CLUSTER_SUITE_BASE,
+  rules: [
+    ...PROXY_NOTES,
+    ...DNS_NOTES,
+    ...TRAFFIC_CLIENT_NOTES,
+    ...ENDPOINT_SLICE_NOTES,
+    ...NODE_IPAM_NOTES,
+    ...SERVICE_LB_NOTES,
+    ...API_SERVER_NOTES.filter((name) => name.startsWith("apiserver/allocation/")),
+  ],
+  arbitrary: networkScenario,
+  contradiction: (scenario) => findScenarioError(withoutNodeNetwork(scenario)),
+  system: networkSystem,
+  excuse: (world) => lostProcessExemption(world.processes),
+  simplify: simplerNetworks,
+};

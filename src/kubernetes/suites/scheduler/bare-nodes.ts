@@ -1,0 +1,63 @@
+/**
+ * Nodes without a kubelet. A scheduler treats them like any other node, but their pods never start, and so cost a fifth
+ * of the events. They also have what kubelets of the model do not report: images, and any labels from the start.
+ */
+import {
+  HOSTNAME_LABEL,
+  NOT_READY_TAINT,
+  UNREACHABLE_TAINT,
+  ZONE_LABEL,
+} from "../../../../models/machinery/well-known.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadPatch } from "../../cluster/scenario/workload-plan.ts";
+import { kubectl, objectRef } from "../shared/episode.ts";
+import type { NodePlan } from "../shared/features/scheduling/nodes.ts";
+
+/** The label by which pods choose bare nodes, and the taint that keeps all other pods away. */
+export const POOL = "example.com/pool";
+const POOL_TAINT = { key: POOL, effect: "NoSchedule" } as const;
+
+interface BareNodePlan extends Partial<NodePlan> {
+  readonly unschedulable?: boolean;
+  /** The size in bytes of each image that it has. */
+  readonly images?: Readonly<Record<string, number>>;
+}
+
+/** It is in the first zone, unless its labels say otherwise. */
+export function bareNode(name: string, pool: string, plan: BareNodePlan = {}): ManifestSpec {
+  const { cpu = "8", memory = "8Gi", pods = 110, labels, resources, taints = [], unschedulable, images = {} } = plan;
+  const capacity = { cpu, memory, pods, ...resources };
+  return {
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name, labels: { [HOSTNAME_LABEL]: name, [ZONE_LABEL]: "zone-1", [POOL]: pool, ...labels } },
+    spec: { taints: [POOL_TAINT, ...taints], ...(unschedulable && { unschedulable }) },
+    status: {
+      capacity,
+      allocatable: capacity,
+      images: Object.entries(images).map(([image, sizeBytes]) => ({ names: [image], sizeBytes })),
+    },
+  };
+}
+
+/** The tolerations of pods on bare nodes, which are never ready. */
+export const POOL_TOLERATIONS = [POOL, NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({ key, operator: "Exists" }));
+
+/** Sends pods to the nodes of a pool. They have no grace period, because no kubelet would complete their deletion. */
+export function inPool(pool: string): readonly WorkloadPatch[] {
+  return [
+    { pod: { tolerations: null } },
+    { pod: { nodeSelector: { [POOL]: pool }, tolerations: POOL_TOLERATIONS, terminationGracePeriodSeconds: 0 } },
+  ];
+}
+
+/** Replaces the taints of a bare node, except that of its pool. */
+export function taintsReplaced(node: string, taints: NodePlan["taints"]): ClusterOperation {
+  return kubectl.patch(0, 3, objectRef("nodes", "", node), { spec: { taints: [POOL_TAINT, ...taints] } });
+}
+
+/** Unlike `apply`, this does not read the objects first. */
+export function created(atMs: number, session: number, objects: readonly ManifestSpec[]): ClusterOperation {
+  return { kind: "create", atMs, session, objects, manifests: [] };
+}

@@ -1,0 +1,36 @@
+import type { EpisodeGenerator } from "../shared/episode.ts";
+import { episodeGenerator } from "../../../engine/generators/episode.ts";
+import { podChurn } from "./episodes/churn.ts";
+import { allNodesUnschedulable, nodeReplaced, uncordonDuringAttempt } from "./episodes/nodes.ts";
+import {
+  affinityTargetChurn,
+  gatedPods,
+  interruptedRequest,
+  missedPodDeletions,
+  preemptingPods,
+  schedulerFailover,
+} from "./episodes/pods.ts";
+import { lateBindingClaims, oneVolumeForTwo } from "./episodes/volumes.ts";
+
+/** The kinds of episode, with the functions that generate them. */
+const KINDS = {
+  nodeReplaced,
+  nodesClosed: allNodesUnschedulable,
+  openedInMidAttempt: uncordonDuringAttempt,
+  requestCutShort: interruptedRequest,
+  importantPods: preemptingPods,
+  gatedPods,
+  friendsComeAndGo: affinityTargetChurn,
+  podsGoUnseen: missedPodDeletions,
+  leadChanges: schedulerFailover,
+  claimsWait: lateBindingClaims,
+  oneVolumeForTwo,
+  podChurn,
+} as const satisfies Record<string, EpisodeGenerator>;
+
+export type SchedulingEpisodeKind = keyof typeof KINDS;
+
+export const SCHEDULING_EPISODE_KINDS = Object.keys(KINDS) as readonly SchedulingEpisodeKind[];
+
+/** Generates an episode of one of these kinds. */
+export const schedulingEpisode = episodeGenerator(KINDS);

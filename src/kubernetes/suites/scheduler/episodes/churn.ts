@@ -1,0 +1,137 @@
+import { ZONE_LABEL } from "../../../../../models/machinery/well-known.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import {
+  anyNode,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  type EpisodeGenerator,
+  episodeStart,
+  kubectl,
+  objectRef,
+} from "../../shared/episode.ts";
+import { nodeChange, nodePlans, toleration } from "../../shared/features/scheduling/nodes.ts";
+import { IMAGES } from "../../shared/workloads.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { bareNode, created, inPool, taintsReplaced } from "../bare-nodes.ts";
+import { placedPodPlan, pod } from "../workloads.ts";
+import { podDeleted, schedulerFault, schedulerFaults, schedulerPoint } from "./actions.ts";
+
+/** Where pods come and go. */
+interface Site {
+  readonly context: ClusterEpisodeContext;
+  readonly atMs: number;
+  readonly apps: readonly string[];
+  /** They come before the placements of each pod. */
+  readonly patches: readonly WorkloadPatch[];
+  readonly nodeChange: Arbitrary<ClusterOperation>;
+}
+
+/** Pods of one app, which arrive together. A few name their node, or another scheduler. */
+function group({ context, apps, patches }: Site, app: string) {
+  return fc.record({
+    plan: placedPodPlan(context, app, apps).map((plan) => ({ ...plan, patches: [...patches, ...plan.patches!] })),
+    count: fc.integer({ min: 1, max: 4 }),
+    afterMs: fc.constantFrom(0, 0, 100, 1000, 2500),
+    more: fc.oneof(
+      { weight: 14, arbitrary: fc.constant({}) },
+      { weight: 1, arbitrary: fc.record({ nodeName: anyNode(context) }) },
+      { weight: 1, arbitrary: fc.constant({ schedulerName: "other-scheduler" }) },
+    ),
+  });
+}
+
+/** A change of one of the pods, or of a node. Its time is set later. */
+function change({ apps, nodeChange }: Site, pods: readonly ManifestSpec[]): Arbitrary<ClusterOperation> {
+  const ofPod = fc.constantFrom(...pods).chain((manifest) => {
+    const { name } = manifest["metadata"] as { readonly name: string };
+    const { tolerations } = manifest["spec"] as { readonly tolerations: readonly object[] };
+    const ref = objectRef("pods", "default", name);
+    return fc.oneof(
+      fc.constant(podDeleted(name, 0)),
+      fc.constant(podDeleted(name, 0, { gracePeriodSeconds: 0 })),
+      fc.constantFrom(...apps).map((app) => kubectl.label(0, 3, ref, { app })),
+      toleration.map((added) => kubectl.patch(0, 3, ref, { spec: { tolerations: [...tolerations, added] } })),
+    );
+  });
+  return fc.oneof({ weight: 3, arbitrary: ofPod }, { weight: 1, arbitrary: nodeChange });
+}
+
+function churn(site: Site): Arbitrary<ClusterEpisode> {
+  const { context, atMs, apps } = site;
+  return fc.tuple(fc.nat(99), fc.tuple(...apps.map((app) => group(site, app)))).chain(([id, groups]) => {
+    const lists = groups.map(({ plan, count, more }) =>
+      Array.from({ length: count }, (_, i) => pod(`${plan.app}-${id}-${i + 1}`, plan, more)),
+    );
+    const arrivals = lists.map((list, i) => created(atMs + groups[i]!.afterMs, i % 3, list));
+    const when = fc.record(
+      { atMs: fc.integer({ min: atMs, max: atMs + 8000 }), on: schedulerPoint },
+      { requiredKeys: ["atMs"] },
+    );
+    const anyChange = change(site, lists.flat());
+    return fc
+      .record({
+        changes: fc.array(fc.tuple(anyChange, when), { maxLength: 8, size: "max" }),
+        duringFault: fc.tuple(anyChange, site.nodeChange),
+        faultKind: schedulerFault,
+        faultAtMs: fc.integer({ min: atMs, max: atMs + 6000 }),
+        faultMs: weighted([1, 300], [1, 3000]),
+      })
+      .map(({ changes, duringFault, faultKind, faultAtMs, faultMs }) => ({
+        workload: [
+          ...arrivals,
+          ...changes.map(([operation, time]) => ({ ...operation, ...time })),
+          ...duringFault.map((operation) => ({ ...operation, atMs: faultAtMs + 10 })),
+        ],
+        faults: schedulerFaults(faultKind, context, faultAtMs, faultMs),
+      }));
+  });
+}
+
+/**
+ * Groups of pods with any placements and priorities refer to each other. Pods and nodes then change in every way that
+ * a queueing hint looks at, some of them in the middle of an attempt, a request or a fault.
+ */
+export const podChurn: EpisodeGenerator = (context) =>
+  episodeStart(context, 10_000).chain((atMs) =>
+    churn({ context, atMs, apps: ["red", "green", "blue"], patches: [], nodeChange: nodeChange(context) }),
+  );
+
+const POOL = "churn";
+const BARE_APPS = ["amber", "coral", "jade", "onyx", "pearl", "ruby"];
+
+/** Images of different sizes. The score of an image has a lower and an upper bound. */
+const images = fc.record(
+  Object.fromEntries([IMAGES.v1, IMAGES.slow, "init:v1"].map((name) => [name, fc.constantFrom(1e7, 8e8, 9e9)])),
+  { requiredKeys: [] },
+) as Arbitrary<Record<string, number>>;
+
+/** As {@link podChurn}, with twice as many pods, on nodes without a kubelet. */
+export const barePodChurn: EpisodeGenerator = (given) =>
+  fc.tuple(episodeStart(given, 10_000), fc.integer({ min: 2, max: 4 })).chain(([atMs, count]) => {
+    const nodes = Array.from({ length: count }, (_, i) => `bare-${i + 1}`);
+    const context = { ...given, cast: { ...given.cast, nodes } };
+    // Commands for nodes must name one with a kubelet.
+    const asPatch = (operation: ClusterOperation) => {
+      if (operation.kind !== "taint") return operation;
+      const { node, key, value, effect, remove } = operation;
+      return taintsReplaced(node, remove || effect === "NoExecute" ? [] : [{ key, value, effect }]);
+    };
+    const deletion = anyNode(context).map((node) => kubectl.delete(0, 3, objectRef("nodes", "", node)));
+    const anyNodeChange = fc.oneof(nodeChange(context).map(asPatch), deletion);
+    const site = { context, apps: BARE_APPS, patches: inPool(POOL), nodeChange: anyNodeChange };
+    const drawn = fc.tuple(
+      nodePlans(count),
+      fc.tuple(...nodes.map(() => images)),
+      churn({ ...site, atMs: atMs + 200 }),
+    );
+    return drawn.map(([plans, images, { workload, faults }]) => {
+      const objects = plans.map((plan, i) => {
+        const labels = { ...plan.labels, [ZONE_LABEL]: `zone-${(i % 2) + 1}` };
+        return bareNode(nodes[i]!, POOL, { ...plan, labels, images: images[i]! });
+      });
+      return { workload: [created(atMs, 0, objects), ...workload], faults };
+    });
+  });

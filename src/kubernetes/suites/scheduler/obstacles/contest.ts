@@ -1,0 +1,106 @@
+/**
+ * The pods of a workload are alike, so it seldom matters which of them a scheduler preempts. Here full nodes have pods
+ * that differ in all that decides on victims: size, priority, start time, namespace and disruption budget.
+ */
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { kubectl, objectRef } from "../../shared/episode.ts";
+import { IMAGES } from "../../shared/workloads.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { bareNode, created, inPool } from "../bare-nodes.ts";
+import { podDeleted } from "../episodes/actions.ts";
+import { type PodPlan, type Priority, pod } from "../workloads.ts";
+import { anyNamespace, inNamespace, SECOND_NAMESPACE } from "./namespaces.ts";
+
+const POOL = "full";
+const SESSION = 0;
+const GUARDED = "guarded";
+
+/** No pod of a node without a kubelet is ready, so this allows no disruption. */
+const BUDGET = {
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudget",
+  metadata: { name: GUARDED },
+  spec: { minAvailable: 1, selector: { matchLabels: { app: GUARDED } } },
+};
+
+const resident = fc.record({
+  app: weighted([3, "unguarded"], [2, GUARDED]),
+  namespace: anyNamespace,
+  priority: weighted<Priority | null>([3, "low"], [3, null], [1, "high"]),
+  startSecond: fc.option(fc.nat(2), { freq: 3 }),
+});
+
+/** The sizes of the pods that fill a node of one CPU. */
+const sizes = fc.constantFrom(["1"], ["500m", "500m"], ["500m", "500m"], ["250m", "250m", "500m"]);
+
+/** The pods of each node. Nodes mostly have the same sizes, so that the later criteria decide between them. */
+const residents = sizes.chain((usual) => {
+  const ofNode = fc
+    .oneof({ weight: 2, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: sizes })
+    .chain((own) => fc.tuple(...own.map((cpu) => resident.map((drawn) => ({ ...drawn, cpu })))));
+  return fc.tuple(ofNode, ofNode, ofNode);
+});
+
+const preemptor = fc.record({
+  cpu: fc.constantFrom("250m", "500m", "500m", "1"),
+  priority: weighted<Priority | null>([1, null], [3, "high"], [3, "urgent"], [1, "patient"]),
+});
+
+/** A pod for the bare nodes of a pool. */
+export function podOfPool(
+  pool: string,
+  name: string,
+  plan: Pick<PodPlan, "app" | "cpu" | "priority" | "patches"> & { readonly namespace?: string },
+  more: Readonly<Record<string, unknown>> = {},
+) {
+  const rest = { friend: plan.app, memory: "32Mi", image: IMAGES.v1, graceSeconds: 0, wishes: [] };
+  const patches = [...inPool(pool), ...(plan.patches ?? [])];
+  return inNamespace(plan.namespace ?? "default", pod(name, { ...rest, ...plan, patches }, more));
+}
+
+/**
+ * The operations of a contest, with times from 0 to `durationMs`. Victims with a grace period stay, so their preemptors
+ * remain nominated and meet each other, until they are deleted at the end.
+ */
+export function contestOf(durationMs: number): Arbitrary<readonly ClusterOperation[]> {
+  return fc
+    .record({
+      nodes: residents,
+      budgetNamespace: anyNamespace,
+      preemptors: fc.array(preemptor, { minLength: 3, maxLength: 3 }),
+      terminationGracePeriodSeconds: fc.constantFrom(0, 30),
+    })
+    .map(({ nodes, budgetNamespace, preemptors, ...grace }) => {
+      const nodeName = (i: number) => `${POOL}-${i + 1}`;
+      const placed = nodes.flatMap((list, i) =>
+        list.map((plan, j) => ({ ...plan, name: `${nodeName(i)}-${j + 1}`, nodeName: nodeName(i) })),
+      );
+      const objects = [
+        SECOND_NAMESPACE,
+        ...nodes.map((_, i) => bareNode(nodeName(i), POOL, { cpu: "1" })),
+        ...placed.map((plan) => podOfPool(POOL, plan.name, plan, { nodeName: plan.nodeName, ...grace })),
+        inNamespace(budgetNamespace, BUDGET),
+      ];
+      const starts = placed.flatMap(({ namespace, name, startSecond }) =>
+        startSecond === null ? [] : [started(namespace, name, startSecond)],
+      );
+      const arrivals = preemptors.flatMap((plan, i) => {
+        const name = `preemptor-${i + 1}`;
+        const arrival = created(durationMs / 2 + i * 400, SESSION, [podOfPool(POOL, name, { ...plan, app: name })]);
+        return grace.terminationGracePeriodSeconds === 0
+          ? [arrival]
+          : [arrival, podDeleted(name, durationMs - i * 300, { session: SESSION })];
+      });
+      return [created(0, SESSION, objects), ...starts, ...arrivals];
+    });
+}
+
+/** Gives a pod a start time, as a kubelet would. */
+function started(namespace: string, name: string, second: number): ClusterOperation {
+  const status = { startTime: `2026-01-01T00:00:0${second}Z` };
+  return {
+    ...kubectl.patch(0, SESSION, objectRef("pods", namespace, name), { status }),
+    subresource: "status",
+  } as ClusterOperation;
+}

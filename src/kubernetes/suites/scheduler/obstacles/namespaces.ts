@@ -1,0 +1,36 @@
+/** A second namespace, for pods and budgets that differ from those of `default` in nothing else. */
+import { NAMESPACE_NAME_LABEL } from "../../../../../models/machinery/well-known.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import { TEAM } from "../../shared/features/scheduling/topology.ts";
+import { overlay } from "../../shared/overlay.ts";
+import { namespaceManifest } from "../../shared/workloads.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+
+const SECOND = "second-namespace";
+
+/** Unlike `default`, it has a team. */
+export const SECOND_NAMESPACE = overlay(namespaceManifest(SECOND), { metadata: { labels: { [TEAM]: "b" } } });
+
+export const anyNamespace = weighted([2, "default"], [1, SECOND]);
+
+export function inNamespace(namespace: string, object: ManifestSpec): ManifestSpec {
+  return overlay(object, { metadata: { namespace } });
+}
+
+function selecting(key: string, operator: string, values?: readonly string[]) {
+  return { namespaceSelector: { matchExpressions: [{ key, operator, ...(values !== undefined && { values }) }] } };
+}
+
+/** The fields with which an affinity term chooses namespaces. Negative selectors also match absent labels. */
+export const namespacesOfTerm = fc.constantFrom<object[]>(
+  {},
+  { namespaces: [SECOND] },
+  { namespaceSelector: {} },
+  selecting(TEAM, "Exists"),
+  selecting(TEAM, "DoesNotExist"),
+  selecting(TEAM, "NotIn", ["b"]),
+  selecting(NAMESPACE_NAME_LABEL, "NotIn", ["default"]),
+  selecting(NAMESPACE_NAME_LABEL, "NotIn", [SECOND]),
+  { namespaces: [SECOND], ...selecting(TEAM, "DoesNotExist") },
+);

@@ -1,0 +1,232 @@
+/** The workloads of the scheduler suite, and the pods without an owner that its episodes create. */
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../../models/machinery/well-known.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import { planOfManifest } from "../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { ClusterEpisodeContext } from "../shared/episode.ts";
+import { DEDICATED, DISK, preferredNodes, requiredNodes } from "../shared/features/scheduling/nodes.ts";
+import {
+  anyPriority,
+  hostPort,
+  PRIORITY_CLASSES,
+  type Priority,
+  requesting,
+  requestingGpus,
+} from "../shared/features/scheduling/resources.ts";
+import { appSelector, preferredPods, requiredPods, spreadPods } from "../shared/features/scheduling/topology.ts";
+import { claimSpec, claimTemplates, STORAGE_CLASSES, zonalVolume } from "../shared/features/scheduling/volumes.ts";
+import { PLACEMENTS } from "../shared/features/scheduling.ts";
+import { IMAGES, manifestsOf } from "../shared/workloads.ts";
+import { weighted } from "../../../engine/generators/arbitrary.ts";
+
+export { PRIORITIES, type Priority } from "../shared/features/scheduling/resources.ts";
+export {
+  claim,
+  IMMEDIATE_CLASS,
+  PROVISIONED_CLASS,
+  ZONAL_CLASS,
+  zonalVolume,
+} from "../shared/features/scheduling/volumes.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The first objects of every run: priority classes, storage classes and volumes. */
+export function baseObjects(zones: number, volumes: number): readonly ManifestSpec[] {
+  const made = Array.from({ length: volumes }, (_, i) => zonalVolume(`v${i + 1}`, `zone-${(i % zones) + 1}`));
+  return [...PRIORITY_CLASSES, ...STORAGE_CLASSES, ...made];
+}
+
+/** The most common placements by name, for episodes that need a certain one. */
+export const POD_CONSTRAINTS = [
+  "disk",
+  "disks",
+  "softDisk",
+  "apart",
+  "softApart",
+  "apartInZone",
+  "together",
+  "softTogether",
+  "spreadHosts",
+  "spreadZones",
+  "softSpread",
+  "tolerates",
+  "gpu",
+  "hostPort",
+] as const;
+export type PodConstraint = (typeof POD_CONSTRAINTS)[number];
+
+const term = (app: string, topologyKey: string) => ({ labelSelector: appSelector(app), topologyKey });
+const softTerm = (app: string) => ({ weight: 10, podAffinityTerm: term(app, HOSTNAME_LABEL) });
+const diskTerm = (requirement: object) => ({ matchExpressions: [{ key: DISK, ...requirement }] });
+const spread = (app: string, key: string, whenUnsatisfiable: string) =>
+  spreadPods([{ ...term(app, key), maxSkew: 1, whenUnsatisfiable }]);
+
+const CONSTRAINT_PATCHES: Readonly<Record<PodConstraint, (plan: PodPlan) => WorkloadPatch>> = {
+  disk: () => ({ pod: { nodeSelector: { [DISK]: "ssd" } } }),
+  disks: () => requiredNodes([diskTerm({ operator: "In", values: ["hdd"] }), diskTerm({ operator: "Exists" })]),
+  softDisk: () => preferredNodes([{ weight: 20, preference: diskTerm({ operator: "NotIn", values: ["ssd"] }) }]),
+  apart: ({ app }) => requiredPods("podAntiAffinity", [term(app, HOSTNAME_LABEL)]),
+  softApart: ({ app }) => preferredPods("podAntiAffinity", [softTerm(app)]),
+  apartInZone: ({ friend }) => requiredPods("podAntiAffinity", [term(friend, ZONE_LABEL)]),
+  together: ({ friend }) => requiredPods("podAffinity", [term(friend, ZONE_LABEL)]),
+  softTogether: ({ friend }) => preferredPods("podAffinity", [softTerm(friend)]),
+  spreadHosts: ({ app }) => spread(app, HOSTNAME_LABEL, "DoNotSchedule"),
+  spreadZones: ({ app }) => spread(app, ZONE_LABEL, "DoNotSchedule"),
+  softSpread: ({ app }) => spread(app, ZONE_LABEL, "ScheduleAnyway"),
+  tolerates: () => ({ pod: { tolerations: [{ key: DEDICATED, operator: "Exists", effect: "NoSchedule" }] } }),
+  gpu: () => requestingGpus(1),
+  hostPort: () => ({ container: { ports: [hostPort(8080)] } }),
+};
+
+/** The parameters of the pods of an episode. */
+export interface PodPlan {
+  readonly app: string;
+  /** Another app, for affinities with its pods. */
+  readonly friend: string;
+  readonly cpu: string;
+  readonly memory: string;
+  readonly image: string;
+  readonly priority: Priority | null;
+  readonly graceSeconds: number;
+  readonly wishes: readonly PodConstraint[];
+  /** Placements that were drawn for it. */
+  readonly patches?: readonly WorkloadPatch[];
+}
+
+const image = weighted<string>([5, IMAGES.v1], [1, IMAGES.slow], [1, IMAGES.stubborn]);
+const graceSeconds = fc.constantFrom(1, 2, 5);
+
+export const podPlan: Arbitrary<Omit<PodPlan, "app" | "friend">> = fc.record({
+  cpu: weighted([1, "100m"], [3, "300m"], [3, "500m"], [2, "800m"], [1, "1500m"]),
+  memory: fc.constantFrom("32Mi", "128Mi", "512Mi"),
+  image,
+  priority: fc.option(anyPriority, { freq: 2 }),
+  graceSeconds,
+  wishes: fc.oneof(
+    { weight: 3, arbitrary: fc.constant<PodConstraint[]>([]) },
+    { weight: 3, arbitrary: fc.subarray([...POD_CONSTRAINTS], { minLength: 1, maxLength: 1 }) },
+    { weight: 1, arbitrary: fc.subarray([...POD_CONSTRAINTS], { minLength: 2, maxLength: 3 }) },
+  ),
+});
+
+/** A pod plan sets requests and priority itself. */
+const FURTHER_PLACEMENTS = Object.entries(PLACEMENTS).flatMap(([name, placement]) =>
+  name === "requests" || name === "priority" ? [] : [placement],
+);
+
+/**
+ * The plan of pods with up to three placements of any kind.
+ *
+ * @param others the apps that their terms may select, besides their own and the workloads
+ */
+export function placedPodPlan(
+  { plans, cast }: ClusterEpisodeContext,
+  app: string,
+  others: readonly string[] = [],
+): Arbitrary<PodPlan> {
+  const subject = { app, apps: [app, ...others, ...plans.map(({ name }) => name)], nodes: cast.nodes };
+  const patches = weighted([2, 0], [4, 1], [2, 2], [1, 3])
+    .chain((count) => fc.subarray(FURTHER_PLACEMENTS, { minLength: count, maxLength: count }))
+    .chain((placements) => {
+      const compatible = placements.filter(({ groups = [] }, i) =>
+        placements.slice(0, i).every((other) => !other.groups?.some((group) => groups.includes(group))),
+      );
+      return fc.tuple(...compatible.map((placement) => placement.draw(subject)));
+    });
+  return fc.tuple(podPlan, patches).map(([plan, patches]) => ({ ...plan, app, friend: app, wishes: [], patches }));
+}
+
+function templateOf(plan: PodPlan) {
+  const { spec } = manifestOf("ReplicaSet", plan.app, 1, plan);
+  return (spec as { readonly template: { readonly metadata: Fields; readonly spec: Fields } }).template;
+}
+
+/** The spec of a pod or of a pod template. */
+export function podSpec(plan: PodPlan, more: Fields = {}): Fields {
+  const { restartPolicy: _, ...spec } = templateOf(plan).spec;
+  return { ...spec, ...more };
+}
+
+/** A pod without an owner. */
+export function pod(name: string, plan: PodPlan, more: Fields = {}): ManifestSpec {
+  const metadata = { name, namespace: "default", ...templateOf(plan).metadata };
+  return { apiVersion: "v1", kind: "Pod", metadata, spec: podSpec(plan, more) };
+}
+
+/** The fields of a pod's spec that mount a claim. */
+export function claimMountFields(claimName: string): Fields {
+  return { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] };
+}
+
+export const KINDS = [
+  "Deployment",
+  "ReplicaSet",
+  "StatefulSet",
+  "Job",
+  "DaemonSet",
+] as const satisfies readonly WorkloadKind[];
+
+type Kind = (typeof KINDS)[number];
+
+/** A workload without features, whose pods all start at once. */
+function plainPlan(kind: Kind, name: string, replicas: number): WorkloadPlan {
+  const { given: _, ...defaults } = planOfManifest({ kind, metadata: { name }, spec: { replicas } });
+  return { ...defaults, tolerationSeconds: 5, parallel: kind === "StatefulSet" };
+}
+
+/** The manifest of a workload whose pods follow a plan. */
+export function manifestOf(
+  kind: Kind,
+  name: string,
+  replicas: number,
+  plan: PodPlan,
+  claims: string | null = null,
+): ManifestSpec {
+  const { cpu, memory, image, priority, graceSeconds, wishes } = plan;
+  const patches = [
+    requesting({ cpu, memory }),
+    priority === null ? {} : { pod: { priorityClassName: priority } },
+    claims === null || kind !== "StatefulSet" ? {} : claimTemplates([claimSpec(claims)]),
+    ...wishes.map((constraint) => CONSTRAINT_PATCHES[constraint](plan)),
+    ...(plan.patches ?? []),
+  ];
+  return manifestsOf({ ...plainPlan(kind, name, replicas), image, graceSeconds, patches })[0]!;
+}
+
+/** Generates workloads of these kinds, with the names `w1`, `w2` and so on. Features are added later. */
+export function plainPlans(kinds: readonly Kind[]): Arbitrary<readonly WorkloadPlan[]> {
+  const one = fc.record({
+    kind: fc.constantFrom(...kinds),
+    replicas: fc.integer({ min: 1, max: 4 }),
+    image,
+    graceSeconds,
+    service: weighted([3, false], [1, true]),
+    budget: weighted<WorkloadPlan["budget"]>([2, null], [1, { maxUnavailable: 1 }], [1, { minAvailable: 1 }]),
+  });
+  return fc.array(one, { minLength: 1, maxLength: 3, size: "max" }).map((list) =>
+    list.map(({ kind, replicas, ...drawn }, i) => ({
+      ...plainPlan(kind, `w${i + 1}`, replicas),
+      ...drawn,
+      ...(kind === "Job" && { image: IMAGES.job }),
+      ...((kind === "Job" || kind === "DaemonSet") && { budget: null }),
+    })),
+  );
+}
+
+interface Workload {
+  readonly plan: WorkloadPlan;
+  /** Other objects for it, such as a disruption budget. */
+  readonly beside: readonly ManifestSpec[];
+}
+
+/** As {@link plainPlans}, with finished manifests whose pods follow a {@link podPlan}, for suites without features. */
+export function workloadPlans(kinds: readonly Kind[]): Arbitrary<readonly Workload[]> {
+  const withPods = (plan: WorkloadPlan) =>
+    podPlan.map((drawn): Workload => {
+      const { kind, name, replicas, image } = plan;
+      const given = manifestOf(kind as Kind, name, replicas, { ...drawn, image, app: name, friend: "w1" });
+      return { plan: { ...plan, given }, beside: manifestsOf(plan).slice(1) };
+    });
+  return plainPlans(kinds).chain((plans) => fc.tuple(...plans.map(withPods)));
+}

@@ -1,0 +1,45 @@
+/**
+ * The default admission plugins and policies change or refuse the objects of workloads. So they have runs of their own,
+ * in which a small cluster without workloads gets requests under faults. These runs are cheaper than the others.
+ */
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import { weighted } from "../../../engine/generators/arbitrary.ts";
+import { API_FEATURES } from "./features/api/index.ts";
+import { clusterScenario, type GeneratorConfig } from "./scenario.ts";
+import { SHORT_TIMINGS } from "./timings.ts";
+
+/** One run in so many is of the API. */
+const EVERY = 8;
+const CHAOS_MS_MAX = 40_000;
+
+const CONFIG: GeneratorConfig = {
+  workloads: ["Deployment"],
+  workloadsMax: 0,
+  episodes: ["masterGoes", "staleServer", "staleCaches", "managerDies", "cutWatch"],
+  sizes: fc.record({
+    masters: weighted([2, 1], [1, 2]),
+    nodes: fc.constant(2),
+    etcd: fc.constant("external"),
+    etcdMembers: weighted([9, 1], [1, 3]),
+    zones: fc.constant(2),
+    runtime: fc.constant("containerd"),
+    liveRestore: fc.constant(false),
+    snapshots: fc.constant(false),
+  }),
+  pace: SHORT_TIMINGS,
+  features: API_FEATURES,
+};
+
+/** Replaces a few of the usual scenarios by runs of the API. */
+export function withApiRuns(usual: Arbitrary<ClusterScenario>, profile: Profile): Arbitrary<ClusterScenario> {
+  const ofApi = clusterScenario(
+    { ...profile, chaosMsMax: Math.min(profile.chaosMsMax, CHAOS_MS_MAX) },
+    undefined,
+    CONFIG,
+  );
+  return usual.chain((scenario) =>
+    fc.noBias(fc.integer({ min: 1, max: EVERY })).chain((drawn) => (drawn === EVERY ? ofApi : fc.constant(scenario))),
+  );
+}

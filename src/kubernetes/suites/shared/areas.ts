@@ -1,0 +1,135 @@
+/**
+ * Most bugs need two or three features of one area at once. If a run drew from all features alike, these would seldom
+ * meet, and most would lack a workload of their kind. So most runs emphasise a few areas.
+ */
+import { WORKLOAD_KINDS, type WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../engine/generators/arbitrary.ts";
+import type { EpisodeKind } from "./episodes.ts";
+import { WATCH_FEATURES } from "./features/admission/watches.ts";
+import { ADMISSION_FEATURES } from "./features/admission.ts";
+import { APPS_FEATURES } from "./features/apps.ts";
+import { BUDGET_FEATURES } from "./features/batch/budgets.ts";
+import { CRON_JOB_FEATURES } from "./features/batch/cron-jobs.ts";
+import { JOB_FEATURES } from "./features/batch/jobs.ts";
+import { type FeatureTable, SERVING_KINDS } from "./features/feature.ts";
+import { KIND_FEATURES } from "./features/kinds.ts";
+import { NAMESPACE_FEATURES } from "./features/lifecycle/namespaces.ts";
+import { NODE_FEATURES } from "./features/lifecycle/nodes.ts";
+import { OWNER_FEATURES } from "./features/lifecycle/owners.ts";
+import { STORAGE_FEATURES } from "./features/lifecycle/storage.ts";
+import { TAINT_FEATURES } from "./features/lifecycle/taints.ts";
+import { POD_FEATURES } from "./features/pods.ts";
+import { SERVICE_FEATURES } from "./features/services.ts";
+
+/** A part of Kubernetes, with what exercises it. */
+export interface Area {
+  /** How often runs emphasise it, relative to the others. */
+  readonly weight: number;
+  /** The kinds from which each of its workloads is drawn. */
+  readonly workloads: readonly (readonly WorkloadKind[])[];
+  readonly features: FeatureTable;
+  readonly episodes: readonly EpisodeKind[];
+  readonly nodesMin?: number;
+  /** Whether it needs several masters. These double the cost of a run, so other areas seldom have them. */
+  readonly isReplicated?: boolean;
+}
+
+const AREAS: Readonly<Record<string, Area>> = {
+  deployments: {
+    weight: 3,
+    workloads: [["Deployment"], ["Deployment", "ReplicaSet"]],
+    features: APPS_FEATURES,
+    episodes: ["badRollout", "rollover", "rivals", "orphaned", "answerNotHeard", "managerDies", "eventsLost"],
+  },
+  statefulSets: {
+    weight: 2,
+    workloads: [["StatefulSet"], ["StatefulSet"]],
+    features: APPS_FEATURES,
+    episodes: ["identityCutOff", "podsDeletedInUpdate", "badRollout", "answerNotHeard", "contested"],
+  },
+  daemonSets: {
+    weight: 2,
+    workloads: [["DaemonSet"], ["DaemonSet"]],
+    features: APPS_FEATURES,
+    episodes: ["nodeGoesDuringRollout", "badRollout", "managerDies", "cutWatch"],
+    nodesMin: 2,
+  },
+  jobs: {
+    weight: 3,
+    workloads: [["Job"], ["Job"], ["CronJob"]],
+    features: { ...JOB_FEATURES, ...CRON_JOB_FEATURES },
+    episodes: ["jobUnseen", "eventsLost", "ownerGoesUnseen"],
+  },
+  cronJobs: {
+    weight: 1,
+    workloads: [["CronJob"], ["CronJob"], ["Job"]],
+    features: { ...JOB_FEATURES, ...CRON_JOB_FEATURES },
+    episodes: ["jobUnseen", "clocksOff"],
+  },
+  disruptions: {
+    weight: 1,
+    workloads: [SERVING_KINDS, ["Deployment", "ReplicaSet", "StatefulSet"]],
+    features: BUDGET_FEATURES,
+    episodes: ["drained", "budgetChanges", "staleCaches"],
+    nodesMin: 2,
+  },
+  nodes: {
+    weight: 3,
+    workloads: [SERVING_KINDS],
+    features: { ...NODE_FEATURES, ...TAINT_FEATURES },
+    episodes: ["nodeGoesDuringRollout", "identityCutOff", "noNodeHeard", "nodeAndManagerGo"],
+    nodesMin: 2,
+  },
+  owners: {
+    weight: 2,
+    workloads: [WORKLOAD_KINDS],
+    features: { ...OWNER_FEATURES, ...NAMESPACE_FEATURES },
+    episodes: ["namespaceGoes", "deletedTwice", "ownerGoesUnseen", "orphaned", "wrongOwner", "contested"],
+  },
+  volumes: {
+    weight: 2,
+    workloads: [["StatefulSet"]],
+    features: STORAGE_FEATURES,
+    episodes: ["identityCutOff", "operatedDatabase"],
+    nodesMin: 2,
+  },
+  kubelets: {
+    weight: 5,
+    workloads: [WORKLOAD_KINDS],
+    features: POD_FEATURES,
+    episodes: ["nodeProcessDies", "ownPods", "hungryPods", "crowdedNode", "statusLost"],
+  },
+  admission: {
+    weight: 3,
+    workloads: [WORKLOAD_KINDS],
+    features: ADMISSION_FEATURES,
+    episodes: ["rivals", "contested", "lostAnswer", "cutWatch", "deletedTwice"],
+  },
+  services: {
+    weight: 1,
+    workloads: [SERVING_KINDS, SERVING_KINDS],
+    features: SERVICE_FEATURES,
+    episodes: ["servicesChange", "eventsLost"],
+  },
+  kinds: {
+    weight: 1,
+    workloads: [SERVING_KINDS],
+    features: KIND_FEATURES,
+    episodes: ["managerDies", "eventsLost", "cutWatch", "servicesChange"],
+  },
+  masters: {
+    weight: 2,
+    workloads: [SERVING_KINDS],
+    features: WATCH_FEATURES,
+    episodes: ["masterGoes", "managerDies", "staleServer", "staleCaches", "clocksOff", "operatedDatabase"],
+    isReplicated: true,
+  },
+};
+
+const anyArea = weighted(...Object.values(AREAS).map((area) => [area.weight, area] as const));
+
+/** The areas of one run. A run without any draws from all features alike, so that every pair of them can meet. */
+export const emphasisedAreas: Arbitrary<readonly Area[]> = weighted([1, 0], [6, 2], [5, 3]).chain((length) =>
+  fc.uniqueArray(anyArea, { minLength: length, maxLength: length }),
+);

@@ -1,0 +1,100 @@
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import type { Topology } from "../../cluster/system/process-ids.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Episode } from "../../../engine/generators/episode.ts";
+import { resourceOf } from "./workloads.ts";
+
+export type ClusterEpisode = Episode<ClusterOperation>;
+
+/** The parameters of a cluster's episodes. */
+export interface ClusterEpisodeContext {
+  readonly cast: Topology;
+  readonly chaosMs: number;
+  /** How long a node may be silent before its pods are evicted. */
+  readonly graceMs: number;
+  /** The duration of a leader's lease. */
+  readonly leaseMs: number;
+  readonly plans: readonly WorkloadPlan[];
+  /** How many sessions kubectl has. Left out: four. */
+  readonly sessions?: number;
+}
+
+/** Generates episodes of one kind. */
+export type EpisodeGenerator<Context = ClusterEpisodeContext> = (context: Context) => Arbitrary<ClusterEpisode>;
+
+/** Draws the parameters of an episode. If one is null, the run lacks the objects for it, and the episode is empty. */
+export function drawEpisode<T>(parameters: { readonly [K in keyof T]: Arbitrary<T[K]> | null }) {
+  const isPossible = !Object.values(parameters).includes(null);
+  return {
+    map: (build: (drawn: T) => ClusterEpisode): Arbitrary<ClusterEpisode> =>
+      isPossible ? (fc.record(parameters as object) as Arbitrary<T>).map(build) : EMPTY_EPISODE,
+  };
+}
+
+/** One of the values; null if there is none. */
+export function anyOf<T>(values: readonly T[]): Arbitrary<T> | null {
+  return values.length === 0 ? null : fc.constantFrom(...values);
+}
+
+/** One of the workloads of these kinds; null if there is none. */
+export function anyWorkload(context: ClusterEpisodeContext, ...kinds: WorkloadKind[]): Arbitrary<WorkloadPlan> | null {
+  return anyOf(context.plans.filter(({ kind }) => kinds.includes(kind)));
+}
+
+/** The start of an episode: after the first objects have had some time, and early enough for the episode to end. */
+export function episodeStart(
+  { chaosMs }: { readonly chaosMs: number },
+  durationMs = 5000,
+  fromMs = 3000,
+): Arbitrary<number> {
+  const latest = Math.max(Math.ceil(chaosMs / 2), chaosMs - durationMs);
+  return fc.integer({ min: Math.min(fromMs, latest), max: latest });
+}
+
+export function anyNode({ cast }: ClusterEpisodeContext): Arbitrary<string> {
+  return fc.constantFrom(...cast.nodes);
+}
+
+export function anyApiServer({ cast }: ClusterEpisodeContext): Arbitrary<string> {
+  return fc.constantFrom(...cast.apiServers);
+}
+
+/** The fields with which an operation names a workload. */
+export function workloadRef({ kind, name, namespace }: WorkloadPlan) {
+  return objectRef(resourceOf(kind), namespace, name);
+}
+
+export function objectRef(resource: string, namespace: string, name: string) {
+  return { resource, namespace, name };
+}
+
+type ObjectRef = ReturnType<typeof objectRef>;
+
+/** Builds the operations that episodes use most. */
+export const kubectl = {
+  apply(atMs: number, session: number, objects: readonly ManifestSpec[]): ClusterOperation {
+    return { kind: "apply", atMs, session, objects, manifests: [] };
+  },
+  delete(atMs: number, session: number, object: ObjectRef, { wait = false } = {}) {
+    return { kind: "delete", atMs, session, ...object, wait } as const;
+  },
+  scale(atMs: number, session: number, object: ObjectRef, replicas: number): ClusterOperation {
+    return { kind: "scale", atMs, session, ...object, replicas };
+  },
+  setImage(atMs: number, session: number, object: ObjectRef, image: string): ClusterOperation {
+    return { kind: "setImage", atMs, session, ...object, container: "*", image };
+  },
+  label(atMs: number, session: number, object: ObjectRef, values: Record<string, string>): ClusterOperation {
+    return { kind: "label", atMs, session, ...object, values };
+  },
+  patch(atMs: number, session: number, object: ObjectRef, patch: ManifestSpec): ClusterOperation {
+    return { kind: "patch", atMs, session, ...object, type: "merge", patch };
+  },
+};
+
+export const session = fc.integer({ min: 0, max: 3 });
+
+/** An empty episode, for runs that lack the necessary objects. */
+export const EMPTY_EPISODE: Arbitrary<ClusterEpisode> = fc.constant({ faults: [], workload: [] });

@@ -1,0 +1,101 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
+import { onSend } from "../../../../engine/generators/episode.ts";
+import {
+  anyOf,
+  anyWorkload,
+  drawEpisode,
+  type EpisodeGenerator,
+  episodeStart,
+  kubectl,
+  objectRef,
+  workloadRef,
+} from "../episode.ts";
+import { IMAGES, manifestsOf } from "../workloads.ts";
+import { unseenEvent } from "./owners.ts";
+import { delayedWatchEvents } from "./watch-delays.ts";
+
+/** Resources that controllers write or depend on. */
+const LOST_RESOURCES = ["pods", "pods", "endpointslices", "endpointslices", "jobs", "replicasets", "services"] as const;
+
+/** The active controller manager misses events of some resources, and sees their old state for some seconds. */
+export const eventsLost: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "Job"),
+    lost: fc.array(fc.tuple(fc.constantFrom(...LOST_RESOURCES), fc.integer({ min: 1, max: 4 })), {
+      minLength: 1,
+      maxLength: 3,
+      size: "max",
+    }),
+    afterMs: fc.integer({ min: 0, max: 3000 }),
+    action: fc.constantFrom("scale", "setImage", "delete", "delete"),
+  }).map(({ atMs, plan, lost, afterMs, action }) => {
+    const ref = workloadRef(plan);
+    const at = atMs + afterMs;
+    const pod = { resource: "pods", namespace: plan.namespace, name: `${plan.name}-*` };
+    const workload: ClusterOperation[] = [];
+    if (plan.kind === "Job" || action === "delete")
+      workload.push(kubectl.delete(atMs, 0, pod), kubectl.delete(at, 1, pod));
+    else if (action === "scale" || plan.kind === "ReplicaSet")
+      workload.push(kubectl.scale(atMs, 0, ref, plan.replicas + 1), kubectl.scale(at, 0, ref, plan.replicas));
+    else workload.push(kubectl.setImage(atMs, 0, ref, IMAGES.v2));
+    return { faults: lost.flatMap(([resource, nth]) => unseenEvent(context, resource, atMs, nth)), workload };
+  });
+
+/** A Job starts, while its controller misses events of the Job or of its pods, or gets them late. */
+export const missedJobEvents: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 10_000),
+    plan: anyWorkload(context, "Job"),
+    image: fc.constantFrom(IMAGES.job, IMAGES.failingJob, IMAGES.longJob),
+    lost: fc.array(fc.tuple(fc.constantFrom("pods", "pods", "jobs"), fc.integer({ min: 1, max: 30 })), {
+      minLength: 1,
+      maxLength: 4,
+      size: "max",
+    }),
+    deletesPods: fc.boolean(),
+    heldMs: fc.constantFrom(0, 0, 0, 1000, 3000),
+  }).map(({ atMs, plan, image, lost, deletesPods, heldMs }) => {
+    const name = `${plan.name}-again`;
+    const objects = manifestsOf({ ...plan, name, image, replicas: plan.replicas + 2 });
+    const workload: ClusterOperation[] = [kubectl.apply(atMs, 0, objects)];
+    // Also deletes pods that have finished. In a long Job, some pods fail while others run.
+    if (deletesPods)
+      for (const afterMs of [4500, 6500, 9000])
+        workload.push(kubectl.delete(atMs + afterMs, 1, objectRef("pods", plan.namespace, `${name}-*`)));
+    // Events are lost, or late if `heldMs` is set.
+    const faults = lost.flatMap(([resource, nth]) => {
+      if (heldMs === 0) return unseenEvent(context, resource, atMs, nth);
+      const on = onSend("managerLeader", "apiCall", nth, "before");
+      return delayedWatchEvents(context.cast, resource, { atMs, on }, heldMs);
+    });
+    return { faults, workload };
+  });
+
+/** A service is deleted and created again, or somebody deletes or empties its endpoint slices. */
+export const servicesChange: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context),
+    plan: anyOf(context.plans.filter(({ kind, service }) => service || kind === "StatefulSet")),
+    action: fc.constantFrom("recreate", "recreate", "deleteSlices", "emptySlices"),
+    faultKind: fc.constantFrom("none", "none", "manager", "event"),
+  }).map(({ atMs, plan, action, faultKind }) => {
+    const { name, namespace } = plan;
+    const service = { resource: "services", namespace, name };
+    const slices = { resource: "endpointslices", namespace, name: `${name}-*` };
+    const workload: ClusterOperation[] =
+      action === "recreate"
+        ? [kubectl.delete(atMs, 0, service, { wait: true }), kubectl.apply(atMs + 1, 0, manifestsOf(plan))]
+        : action === "deleteSlices"
+          ? [kubectl.delete(atMs, 0, slices)]
+          : [kubectl.patch(atMs, 0, slices, { endpoints: [] })];
+    const faults: readonly Fault[] =
+      faultKind === "none"
+        ? []
+        : faultKind === "manager"
+          ? [{ kind: "kill", atMs: atMs + 2, target: "managerLeader", downMs: 200 }]
+          : unseenEvent(context, "endpointslices", atMs, 1);
+    return { faults, workload };
+  });

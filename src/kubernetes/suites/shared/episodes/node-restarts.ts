@@ -1,0 +1,73 @@
+/** A kubelet writes nothing to disk, so each restart makes it derive the state of all its pods again. */
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import type { ClusterEpisodeContext } from "../episode.ts";
+import { laggingServer } from "./watch-delays.ts";
+
+/** Rules of a kubelet after which a pod is between two states. */
+const RULES = [
+  "sync/container-starts",
+  "sync/container-starts",
+  "sync/container-restarts",
+  "sync/crash-loop-back-off",
+  "hook/post-start",
+  "hook/pre-stop",
+  "probe/failed",
+  "worker/terminating",
+  "worker/terminating",
+  "worker/terminated",
+];
+
+/** A point at which a kubelet has begun some work on a pod. */
+export function midWork(kubelet: string): Arbitrary<FaultPointSpec> {
+  return fc
+    .tuple(fc.constantFrom(...RULES), fc.integer({ min: 1, max: 3 }))
+    .map(([rule, nth]) => ({ process: kubelet, effect: "note", detail: `kubelet/${rule}`, nth, edge: "after" }));
+}
+
+/** The kubelet, the runtime or the host of a node restarts, at this time or in the kubelet's work after it. */
+export function nodeRestart({ cast }: ClusterEpisodeContext, index: number, atMs: number): Arbitrary<readonly Fault[]> {
+  const kubelet = cast.kubelets[index]!;
+  return fc
+    .record({
+      kind: weighted([2, "kubelet"], [2, "staleKubelet"], [3, "runtime"], [2, "host"]),
+      on: fc.option(midWork(kubelet), { freq: 2 }),
+      downMs: fc.constantFrom(100, 500, 2000, 4000),
+    })
+    .map(({ kind, on, downMs }) => {
+      const start = on === null ? { atMs } : { atMs, on };
+      if (kind === "host") return [outage("crash", start, cast.nodes[index]!, downMs)];
+      if (kind !== "staleKubelet")
+        return [outage("kill", start, kind === "runtime" ? cast.runtimes[index]! : kubelet, downMs)];
+      // The caches of the API servers lack the kubelet's last write when it lists its pods.
+      const write = { atMs, on: onSend(kubelet, "apiCall patch pods/status") };
+      return [
+        ...cast.apiServers.flatMap((api) => laggingServer(cast, api, write, 800)),
+        outage("kill", write, kubelet, 100),
+      ];
+    });
+}
+
+/**
+ * Up to three nodes restart in some way while their pods change. Their kubelets restart once more near the end, when
+ * they have old containers, and pods that were refused or evicted.
+ */
+export function nodeRestarts(context: ClusterEpisodeContext): Arbitrary<readonly Fault[]> {
+  const { cast, chaosMs } = context;
+  const ofNode = (index: number) =>
+    fc
+      .tuple(
+        fc.nat(chaosMs).chain((atMs) => nodeRestart(context, index, atMs)),
+        fc.nat(Math.floor(chaosMs / 6)),
+      )
+      .map(([faults, leftMs]) => [...faults, outage("kill", { atMs: chaosMs - leftMs }, cast.kubelets[index]!, 100)]);
+  return fc
+    .shuffledSubarray([...cast.nodes.keys()], {
+      minLength: Math.min(3, cast.nodes.length),
+      maxLength: Math.min(3, cast.nodes.length),
+    })
+    .chain((indexes) => fc.tuple(...indexes.map(ofNode)))
+    .map((lists) => lists.flat());
+}

@@ -1,0 +1,238 @@
+/**
+ * Most bugs of controllers need a fault while they work on a change (Sieve, OSDI 2022: intermediate, stale and unobserved
+ * states). At a random time, a fault nearly always finds them idle. So these faults start together with a change.
+ */
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import { API_WRITE } from "../../../cluster/system/digest.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { onSend, outage, type Trigger } from "../../../../engine/generators/episode.ts";
+import { type ClusterEpisode, type ClusterEpisodeContext, EMPTY_EPISODE, episodeStart } from "../episode.ts";
+import { changeArbitrary, type OperationKind } from "../operations.ts";
+import { resourceOf } from "../workloads.ts";
+import { laggingServer } from "./watch-delays.ts";
+
+/** A client of the API that a change keeps busy. */
+interface Component {
+  readonly process: string;
+  /** Its kinds of write, as verb and resource. */
+  readonly writes: readonly string[];
+  /** The resources that it watches. */
+  readonly watches: readonly string[];
+}
+
+const MANAGER_WRITES = ["create pods", "delete pods", "patch pods", "update pods/status", "update nodes/status"];
+
+/** Writes and watches of the controller manager that only one kind of workload causes. */
+const WRITES_BY_KIND = {
+  Deployment: ["create replicasets", "update replicasets", "delete replicasets", "update replicasets/status"],
+  ReplicaSet: [],
+  StatefulSet: ["create controllerrevisions", "create persistentvolumeclaims", "update persistentvolumeclaims"],
+  DaemonSet: ["create controllerrevisions"],
+  Job: ["patch pods"],
+  CronJob: ["create jobs", "delete jobs", "update jobs/status"],
+} as const;
+const WATCHES_BY_KIND = {
+  Deployment: ["replicasets"],
+  ReplicaSet: [],
+  StatefulSet: ["controllerrevisions", "persistentvolumeclaims"],
+  DaemonSet: ["controllerrevisions", "nodes"],
+  Job: [],
+  CronJob: ["jobs"],
+} as const;
+
+function componentFor({ kind, service, budget }: WorkloadPlan, { cast }: ClusterEpisodeContext): Arbitrary<Component> {
+  const own = resourceOf(kind);
+  const manager = {
+    process: "managerLeader",
+    writes: [
+      ...MANAGER_WRITES,
+      ...WRITES_BY_KIND[kind],
+      `update ${own}/status`,
+      ...(service ? ["create endpointslices", "update endpointslices"] : []),
+      ...(budget === null ? [] : ["update poddisruptionbudgets/status"]),
+    ],
+    watches: ["pods", "pods", "pods", own, ...WATCHES_BY_KIND[kind], ...(service ? ["endpointslices"] : [])],
+  };
+  const scheduler = { process: "schedulerLeader", writes: ["create pods/binding"], watches: ["pods", "pods", "nodes"] };
+  const kubelet = fc
+    .constantFrom("busyKubelet", ...cast.kubelets)
+    .map((process) => ({ process, writes: ["patch pods/status", "delete pods"], watches: ["pods"] }));
+  return fc.oneof(
+    { weight: 6, arbitrary: fc.constant(manager) },
+    { weight: 1, arbitrary: fc.constant(scheduler) },
+    { weight: 2, arbitrary: kubelet },
+  );
+}
+
+/** Right before or after a write of a component: the n-th of any kind, or one of the first of a certain kind. */
+function writePoint({ process, writes }: Component): Arbitrary<FaultPointSpec> {
+  const write = fc.oneof(
+    fc.record({ detail: fc.constant(API_WRITE), nth: fc.integer({ min: 1, max: 10 }) }),
+    fc.record({ detail: fc.constantFrom(...writes).map((name) => `apiCall ${name}`), nth: weighted([3, 1], [1, 2]) }),
+  );
+  return fc
+    .tuple(write, fc.constantFrom("before", "after"))
+    .map(([point, edge]) => ({ process, effect: "send", edge, ...point }));
+}
+
+/** The parameters that all perturbations share. */
+interface Site {
+  readonly context: ClusterEpisodeContext;
+  readonly component: Component;
+  /** The start of the change. */
+  readonly atMs: number;
+  /** A write of the component during the change. */
+  readonly write: Trigger;
+  /** One of the two above. */
+  readonly start: Trigger;
+  readonly durationMs: number;
+  readonly resource: string;
+  readonly node: number;
+}
+
+const PERTURBATIONS = {
+  /** The work stays half done, and the component forgets all that it had in memory. */
+  restart: ({ component, write }) => [outage("kill", write, component.process, 100)],
+  pause: ({ component, write, durationMs }) => [outage("pause", write, component.process, durationMs)],
+  /** Writes take effect after the reason for them has gone. */
+  lateWrites: ({ context, component, start, durationMs }) =>
+    context.cast.apiServers.map((to) => hold(start, durationMs, component.process, to, API_WRITE)),
+  /** A write succeeds, but its author does not learn that in time. */
+  lateAnswers: ({ context, component, write, durationMs }) =>
+    context.cast.apiServers.map((from) => hold(write, durationMs, from, component.process, "apiAnswer")),
+  /** An API server dies with a write on its way to the store, so that its author cannot know the outcome. */
+  serverRestart: ({ atMs, write }) => [outage("kill", { atMs, on: onSend("api", "call", write.on!.nth) }, "self", 100)],
+  /** One informer lags behind the others, and behind the component's own writes. */
+  staleInformer: (site) => holdEvents(site, site.start),
+  /** The same, and the informer then has to list again, so that it never sees the states in between. */
+  missedEvents: (site) => [
+    ...holdEvents(site, { atMs: site.atMs }),
+    ...site.context.cast.apiServers.map((api) => outage("kill", { atMs: site.atMs + site.durationMs - 50 }, api, 100)),
+  ],
+  /** The component restarts, and may list from a cache that lacks its last writes. */
+  staleRestart: ({ context: { cast, leaseMs }, component, atMs, write, durationMs, node }) => [
+    ...cast.apiServers
+      .filter((_, i) => node % 2 === 0 || i > 0)
+      .flatMap((api) => laggingServer(cast, api, { atMs, on: { ...write.on!, edge: "before" } }, durationMs + leaseMs)),
+    outage("kill", write, component.process, 100),
+  ],
+  runtimeRestart: ({ context, start, node, durationMs }) => [
+    outage("kill", start, context.cast.runtimes[node]!, Math.ceil(durationMs / 4)),
+  ],
+  nodeRestart: ({ context, start, node, durationMs }) => [
+    outage("crash", start, context.cast.nodes[node]!, durationMs),
+  ],
+} as const satisfies Record<string, (site: Site) => readonly Fault[]>;
+
+export type Perturbation = keyof typeof PERTURBATIONS;
+
+export const PERTURBATION_KINDS = Object.keys(PERTURBATIONS) as readonly Perturbation[];
+
+/** The most productive perturbations are drawn more often. */
+const WEIGHTS: Partial<Record<Perturbation, number>> = { staleInformer: 5, restart: 2, lateWrites: 3 };
+
+function hold(start: Trigger, durationMs: number, from: string, to: string, name: string): Fault {
+  return { kind: "clog", ...start, durationMs, from, to, messages: [name] };
+}
+
+function holdEvents({ context, component, durationMs, resource }: Site, start: Trigger): readonly Fault[] {
+  const name = `apiWatchEvents ${resource}`;
+  return context.cast.apiServers.map((from) => hold(start, durationMs, from, component.process, name));
+}
+
+/** Mostly short, so that the cluster keeps working; sometimes longer than a timeout or a lease. */
+const duration = fc.oneof(
+  { weight: 2, arbitrary: fc.integer({ min: 100, max: 800 }) },
+  { weight: 2, arbitrary: fc.integer({ min: 800, max: 3000 }) },
+  { weight: 1, arbitrary: fc.integer({ min: 3000, max: 9000 }) },
+);
+
+/** One perturbation of the work that a change at this time gives a component. */
+export function perturbationOf(
+  component: Component,
+  atMs: number,
+  context: ClusterEpisodeContext,
+  perturbations: readonly Perturbation[],
+): Arbitrary<readonly Fault[]> {
+  return fc
+    .record({
+      kind: weighted(...perturbations.map((name) => [WEIGHTS[name] ?? 1, name] as const)),
+      on: writePoint(component),
+      isAtWrite: fc.boolean(),
+      durationMs: duration,
+      resource: fc.constantFrom(...component.watches),
+      node: fc.nat(context.cast.nodes.length - 1),
+    })
+    .map(({ kind, on, isAtWrite, ...rest }) => {
+      const write = { atMs, on };
+      return PERTURBATIONS[kind]({ context, component, atMs, write, start: isAtWrite ? write : { atMs }, ...rest });
+    });
+}
+
+/** Up to three changes of one workload in quick succession, with up to two faults in the work that they cause. */
+export function perturbedChange(
+  operations: readonly OperationKind[],
+  perturbations: readonly Perturbation[],
+  context: ClusterEpisodeContext,
+): Arbitrary<ClusterEpisode> {
+  if (context.plans.length === 0 || operations.length === 0) return EMPTY_EPISODE;
+  return fc.tuple(fc.constantFrom(...context.plans), episodeStart(context, 1000)).chain(([plan, atMs]) =>
+    componentFor(plan, context).chain((component) => {
+      const fault = perturbationOf(component, atMs, context, perturbations);
+      const step = fc.record({
+        change: changeArbitrary(operations, { ...context, plans: [plan] }),
+        afterMs: fc.oneof(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 3000 })),
+        // A person may also act between two writes of the component.
+        race: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: writePoint(component) }),
+      });
+      return fc
+        .record({
+          steps: fc.array(step, { minLength: 1, maxLength: 3, size: "max" }),
+          faults: weighted([3, 1], [1, 2]).chain((length) => fc.array(fault, { minLength: length, maxLength: length })),
+        })
+        .map(({ steps, faults }) => ({ faults: faults.flat(), workload: timed(steps, atMs + 1) }));
+    }),
+  );
+}
+
+/** The time at which an operation changes a workload or one of its pods. */
+export interface WorkloadStep {
+  readonly plan: WorkloadPlan;
+  readonly atMs: number;
+}
+
+/** A fault in the work that one of these steps causes; an empty list if there are no steps. */
+export function perturbedSteps(
+  steps: readonly WorkloadStep[],
+  perturbations: readonly Perturbation[],
+  context: ClusterEpisodeContext,
+): readonly Arbitrary<ClusterEpisode>[] {
+  if (steps.length === 0) return [];
+  const faults = fc
+    .constantFrom(...steps)
+    .chain(({ plan, atMs }) =>
+      componentFor(plan, context).chain((component) =>
+        perturbationOf(component, Math.max(0, atMs - 1), context, perturbations),
+      ),
+    );
+  return [faults.map((faults) => ({ faults, workload: [] }))];
+}
+
+interface Step {
+  readonly change: readonly ClusterOperation[];
+  readonly afterMs: number;
+  readonly race: FaultPointSpec | null;
+}
+
+function timed(steps: readonly Step[], startMs: number): readonly ClusterOperation[] {
+  let nextMs = startMs;
+  return steps.flatMap(({ change, afterMs, race }, i) => {
+    const races = i > 0 && race !== null && change.length === 1;
+    const atMs = races ? startMs : nextMs;
+    nextMs += afterMs;
+    return change.map((operation) => ({ ...operation, atMs: atMs + operation.atMs, ...(races && { on: race }) }));
+  });
+}

@@ -1,0 +1,257 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import {
+  anyWorkload,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  drawEpisode,
+  type EpisodeGenerator,
+  episodeStart,
+  kubectl,
+  objectRef,
+} from "../episode.ts";
+import { keepsRestarting, type PodShape, podShape } from "../pods/shapes.ts";
+import { IMAGES, manifestsOf } from "../workloads.ts";
+import { midWork, nodeRestart } from "./node-restarts.ts";
+
+/**
+ * Pods without a workload run on one node. They are changed and deleted, and some are created again with the same names.
+ *
+ * @param moreImages images beside those of `IMAGES` whose behaviours the run has
+ * @param prefix of the names of the pods
+ */
+export function barePods(
+  context: ClusterEpisodeContext,
+  moreImages: readonly string[] = [],
+  prefix = "own",
+): Arbitrary<ClusterEpisode> {
+  return onOneNode(context, prefix, fc.array(podShape(moreImages), { minLength: 3, maxLength: 5, size: "max" }));
+}
+
+/** Pods exhaust their node's memory, so that some are evicted: first those above their requests, then by priority. */
+export const memoryPressure: EpisodeGenerator = (context) => {
+  const one = fc
+    .record({
+      image: fc.constantFrom(IMAGES.hungry, IMAGES.hungry, IMAGES.greedy, IMAGES.v1),
+      memory: fc.constantFrom("64Mi", "1Gi", "2Gi", "3Gi"),
+      priority: fc.constantFrom({}, {}, { priorityClassName: PRIORITY }),
+    })
+    .map(({ image, memory, priority }) => shapeOf(image, { requests: { cpu: "100m", memory } }, priority));
+  return onOneNode(context, "hungry", fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
+};
+
+/** The name of a priority class that {@link boundPod} creates. */
+export const PRIORITY = "important";
+
+/**
+ * Pods request more than their node has. It refuses some, which are created again while or after another one ends. For
+ * a critical pod, it preempts others.
+ *
+ * @param device an extended resource of which this node has four. The pods then request that, and leave the CPUs to others.
+ */
+export function overcommittedNode(
+  context: ClusterEpisodeContext,
+  prefix = "crowded",
+  device?: { readonly node: string; readonly resource: string },
+): Arbitrary<ClusterEpisode> {
+  const requests: Arbitrary<ManifestSpec> =
+    device === undefined
+      ? fc.record({ cpu: fc.constantFrom("1", "1500m", "2"), memory: fc.constantFrom("64Mi", "64Mi", "4Gi") })
+      : fc.record({
+          cpu: fc.constantFrom("10m", "20m"),
+          memory: fc.constantFrom("32Mi", "48Mi"),
+          [device.resource]: fc.constantFrom("1", "2", "2", "3"),
+        });
+  const one = fc
+    .record({
+      image: fc.constantFrom(IMAGES.v1, IMAGES.stubborn, IMAGES.stubborn, IMAGES.job, IMAGES.job),
+      requests,
+      isGuaranteed: fc.boolean(),
+      priorityClassName: weighted([3, PRIORITY], [1, "system-cluster-critical"], [1, "system-node-critical"]),
+    })
+    .map(({ image, requests, isGuaranteed, ...spec }) =>
+      shapeOf(
+        image,
+        { requests, limits: isGuaranteed ? requests : { ...requests, cpu: "3" } },
+        { ...spec, restartPolicy: image === IMAGES.job ? "Never" : "Always" },
+      ),
+    );
+  return onOneNode(
+    context,
+    prefix,
+    fc.array(one, { minLength: 4, maxLength: 5, size: "max" }),
+    device && [device.node],
+  );
+}
+
+/** A pod with one container. */
+export function shapeOf(image: string, resources: ManifestSpec, spec: ManifestSpec): PodShape {
+  return { spec: { terminationGracePeriodSeconds: 4, containers: [{ name: "main", image, resources }], ...spec } };
+}
+
+/** A kubelet is cut off just before it reports the status of a pod that starts or ends. */
+export const statusLost: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 8000),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet"),
+    kubelet: fc.constantFrom(...context.cast.kubelets),
+    nth: fc.integer({ min: 1, max: 4 }),
+    durationMs: fc.integer({ min: 1000, max: 8000 }),
+    replicas: fc.integer({ min: 1, max: 6 }),
+  }).map(({ atMs, plan, kubelet, nth, durationMs, replicas }) => {
+    const on = onSend(kubelet, "apiCall patch pods/status", nth, "before");
+    const objects = manifestsOf({ ...plan, replicas });
+    return {
+      faults: [{ kind: "partition", atMs, on, side: [kubelet], direction: "both", durationMs }],
+      workload: [kubectl.apply(atMs + 10, 0, objects)],
+    };
+  });
+
+/** Each pod is created, changed and deleted. Meanwhile the node may restart. */
+function onOneNode(
+  context: ClusterEpisodeContext,
+  prefix: string,
+  shapes: Arbitrary<readonly PodShape[]>,
+  nodes = context.cast.nodes,
+): Arbitrary<ClusterEpisode> {
+  return fc
+    .record({
+      atMs: episodeStart(context, 18_000, 1000),
+      node: fc.constantFrom(...nodes),
+      shapes,
+      everyMs: fc.constantFrom(10, 500, 1500, 2500),
+      restartsAfterMs: fc.option(fc.nat(15_000), { freq: 3 }),
+      readmitsAfterMs: fc.option(fc.nat(6000), { freq: 2 }),
+    })
+    .chain(({ atMs, node, shapes, everyMs, restartsAfterMs, readmitsAfterMs }) => {
+      const index = context.cast.nodes.indexOf(node);
+      const lives = shapes.map((shape, at) =>
+        podLife(context, `${prefix}-${at + 1}`, index, shape, atMs + at * everyMs),
+      );
+      const first = restartsAfterMs === null ? fc.constant([]) : nodeRestart(context, index, atMs + restartsAfterMs);
+      // A kubelet that restarts after the last pod has come admits all of them again.
+      const lastMs = atMs + shapes.length * everyMs + (readmitsAfterMs ?? Infinity);
+      const last =
+        lastMs > context.chaosMs ? [] : [outage("kill", { atMs: lastMs }, context.cast.kubelets[index]!, 100)];
+      return fc.record({
+        workload: fc.tuple(...lives).map((lists) => lists.flat()),
+        faults: first.map((faults) => [...faults, ...last]),
+      });
+    });
+}
+
+/** All commands about these pods share a session, so that the deletions at the end of the run come last. */
+const SESSION = 3;
+
+/** The creation of a pod on a node, and its deletion at the end of the run. */
+export function boundPod(
+  { chaosMs }: ClusterEpisodeContext,
+  name: string,
+  node: string,
+  shape: PodShape,
+  atMs: number,
+) {
+  return [
+    kubectl.apply(Math.min(atMs, chaosMs), SESSION, [PRIORITY_CLASS, podOf(name, node, shape)]),
+    kubectl.delete(chaosMs, SESSION, objectRef("pods", "default", name)),
+  ];
+}
+
+/** A condition that its kubelet has to correct, whatever the pod does. */
+const OTHER_CONDITION = { conditions: [{ type: "ContainersReady", status: "Unknown" }] };
+
+/**
+ * One wrong field, for each way in which a kubelet compares fields. Others would mislead it after a restart, or mislead
+ * controllers: it takes the start time and the restart counts from the API, and endpoints have the pod's address.
+ */
+const otherField = fc.constantFrom<ManifestSpec[]>(
+  { message: "Set by a person." },
+  { reason: "SetByAPerson" },
+  { hostIP: "192.0.2.1" },
+);
+
+/** A pod with at most one change. If its containers keep restarting, it is deleted after a few rounds of that. */
+function podLife(
+  context: ClusterEpisodeContext,
+  name: string,
+  index: number,
+  shape: PodShape,
+  createdMs: number,
+): Arbitrary<readonly ClusterOperation[]> {
+  const node = context.cast.nodes[index]!;
+  const ref = objectRef("pods", "default", name);
+  const remove = (atMs: number, gracePeriodSeconds: number) => ({
+    ...kubectl.delete(atMs, SESSION, ref),
+    gracePeriodSeconds,
+  });
+  return fc
+    .record({
+      change: fc.constantFrom(
+        "none",
+        "none",
+        "status",
+        "status",
+        "image",
+        "image",
+        "deadline",
+        "delete",
+        "deleteTwice",
+        "replace",
+        "succeed",
+      ),
+      afterMs: fc.integer({ min: 300, max: 9000 }),
+      on: fc.option(midWork(context.cast.kubelets[index]!), { freq: 2 }),
+      seconds: fc.integer({ min: 1, max: 6 }),
+      gapMs: fc.constantFrom(1, 400, 1500),
+      lifeMs: fc.integer({ min: 10_000, max: 16_000 }),
+      field: fc.option(otherField, { freq: 3 }),
+    })
+    .map(({ change, afterMs, on, seconds, gapMs, lifeMs, field }) => {
+      const atMs = createdMs + afterMs;
+      const when = on === null ? {} : { on };
+      const patchStatus = (status: ManifestSpec) =>
+        ({
+          kind: "patch",
+          atMs,
+          session: SESSION,
+          ...ref,
+          type: "strategic",
+          subresource: "status",
+          patch: { status },
+        }) as const;
+      const changes = {
+        // The field does not change what the pod does. A new status would hide whether the kubelet has noticed it.
+        none: field === null ? [] : [patchStatus(field)],
+        status: [{ ...patchStatus(OTHER_CONDITION), ...when }],
+        image: [{ ...kubectl.setImage(atMs, SESSION, ref, IMAGES.v2), ...when }],
+        deadline: [kubectl.patch(atMs, SESSION, ref, { spec: { activeDeadlineSeconds: seconds } })],
+        delete: [{ ...remove(atMs, seconds - 1), ...when }],
+        deleteTwice: [remove(atMs, 4), remove(atMs + gapMs, seconds)],
+        // Another pod needs the name, or the resources, while the containers of this one still stop.
+        replace: [remove(atMs, 0), ...boundPod(context, name, node, shape, atMs + gapMs)],
+        succeed: [remove(atMs, seconds), ...boundPod(context, `${name}-next`, node, shape, atMs + gapMs)],
+      };
+      const names = !keepsRestarting(shape) ? [] : change === "succeed" ? [`${name}-next`] : [name];
+      const ends = names.map((one) => kubectl.delete(createdMs + lifeMs, SESSION, objectRef("pods", "default", one)));
+      return [...boundPod(context, name, node, shape, createdMs), ...changes[change], ...ends];
+    });
+}
+
+const PRIORITY_CLASS: ManifestSpec = {
+  apiVersion: "scheduling.k8s.io/v1",
+  kind: "PriorityClass",
+  metadata: { name: PRIORITY },
+  value: 1000,
+};
+
+function podOf(name: string, nodeName: string, { metadata, spec }: PodShape): ManifestSpec {
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { ...metadata, name, namespace: "default", labels: { app: name } },
+    spec: { ...spec, nodeName },
+  };
+}

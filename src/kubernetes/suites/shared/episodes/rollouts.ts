@@ -1,0 +1,59 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import {
+  anyWorkload,
+  drawEpisode,
+  type EpisodeGenerator,
+  episodeStart,
+  kubectl,
+  objectRef,
+  workloadRef,
+} from "../episode.ts";
+import { IMAGES } from "../workloads.ts";
+
+const image = fc.constantFrom(IMAGES.v1, IMAGES.v2, IMAGES.slow, "app:v3", "slow:v2");
+
+/** Two or three rollouts of a workload overlap, and it may be scaled at the same time. */
+export const rollover: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 15_000),
+    plan: anyWorkload(context, "Deployment", "Deployment", "StatefulSet", "DaemonSet"),
+    images: fc.array(image, { minLength: 2, maxLength: 3, size: "max" }),
+    everyMs: fc.constantFrom(50, 400, 1500, 4000),
+    replicas: fc.option(fc.integer({ min: 1, max: 6 }), { freq: 3 }),
+  }).map(({ atMs, plan, images, everyMs, replicas }) => {
+    const ref = workloadRef(plan);
+    const workload = images.map((image, i) => kubectl.setImage(atMs + i * everyMs, 1, ref, image));
+    if (replicas !== null && plan.kind !== "DaemonSet")
+      workload.push(kubectl.scale(atMs + Math.ceil(everyMs / 2), 2, ref, replicas));
+    return { faults: [], workload };
+  });
+
+/** A person deletes pods of a StatefulSet during a rollout, with their own grace period or with a short one. */
+export const podsDeletedInUpdate: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 15_000),
+    plan: anyWorkload(context, "StatefulSet"),
+    image,
+    replicas: fc.integer({ min: 2, max: 4 }),
+    deletions: fc.array(
+      fc.record({
+        ordinal: fc.integer({ min: 0, max: 3 }),
+        afterMs: fc.integer({ min: 200, max: 12_000 }),
+        now: fc.boolean(),
+      }),
+      { minLength: 1, maxLength: 3 },
+    ),
+  }).map(({ atMs, plan, image, replicas, deletions }) => {
+    const ref = workloadRef(plan);
+    const updatedAt = atMs + 4000;
+    const workload: ClusterOperation[] = [
+      kubectl.scale(atMs, 1, ref, replicas),
+      kubectl.setImage(updatedAt, 1, ref, image),
+    ];
+    for (const { ordinal, afterMs, now } of deletions) {
+      const pod = objectRef("pods", plan.namespace, `${plan.name}-${ordinal}`);
+      workload.push({ ...kubectl.delete(updatedAt + afterMs, 2, pod), ...(now ? { gracePeriodSeconds: 1 } : {}) });
+    }
+    return { faults: [], workload };
+  });

@@ -1,0 +1,76 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import type { Topology } from "../../../cluster/system/process-ids.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
+import type { Trigger } from "../../../../engine/generators/episode.ts";
+import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
+import { IMAGES, manifestsOf } from "../workloads.ts";
+
+/** The active controller manager gets the watch events of one resource late. Its requests are not delayed. */
+export function delayedWatchEvents(
+  { apiServers }: Topology,
+  resource: string,
+  start: Trigger,
+  durationMs: number,
+): readonly Fault[] {
+  const messages = [`apiWatchEvents ${resource}`];
+  return apiServers.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to: "managerLeader", messages }));
+}
+
+/** An API server gets no watch events from the store, but still answers calls. */
+export function laggingServer({ members }: Topology, to: string, start: Trigger, durationMs: number) {
+  return members.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to, messages: ["watchResponse"] }));
+}
+
+/** One API server lags behind the store: messages to it, or to the member on its host, are late. */
+export function staleApiServer(
+  topology: Topology,
+  server: number,
+  atMs: number,
+  durationMs: number,
+  membersMin = 1,
+): readonly Fault[] {
+  const { members, memberHosts, masters, apiServers } = topology;
+  const local = members[server];
+  if (memberHosts[server] === masters[server] && local !== undefined && members.length >= membersMin)
+    return [{ kind: "partition", atMs, durationMs, side: [local], direction: "in" }];
+  return members.map((from): Fault => ({ kind: "clog", atMs, durationMs, from, to: apiServers[server]! }));
+}
+
+/** Writes of the active controller manager at which the episode may begin. */
+const WRITES = ["create pods", "create pods", "delete pods", "patch pods", "create replicasets", "update jobs/status"];
+
+/**
+ * After one of its writes, the active controller manager does not see the results of its writes. Or the API servers do
+ * not see them, and it restarts.
+ */
+export const writesUnseen: EpisodeGenerator = (context) => {
+  const { cast } = context;
+  return drawEpisode({
+    atMs: episodeStart(context, 10_000),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "Job"),
+    write: fc.constantFrom(...WRITES),
+    nth: fc.integer({ min: 1, max: 3 }),
+    durationMs: fc.integer({ min: 300, max: 3500 }),
+    restarts: fc.boolean(),
+    replicas: fc.integer({ min: 1, max: 5 }),
+  }).map(({ atMs, plan, write, nth, durationMs, restarts, replicas }) => {
+    const point = { process: "managerLeader", effect: "send", detail: `apiCall ${write}`, nth } as const;
+    const start = { atMs, on: { ...point, edge: "before" } } as const;
+    const faults: readonly Fault[] = restarts
+      ? [
+          ...cast.apiServers.flatMap((api) => laggingServer(cast, api, start, 3 * durationMs)),
+          { kind: "kill", atMs, on: { ...point, nth: nth + 1, edge: "after" }, target: "self", downMs: 100 },
+        ]
+      : delayedWatchEvents(cast, "pods", start, durationMs);
+    return { faults, workload: [growWorkload({ ...plan, replicas }, atMs)] };
+  });
+};
+
+function growWorkload(plan: WorkloadPlan, atMs: number): ClusterOperation {
+  const { kind, replicas } = plan;
+  if (kind !== "Job") return kubectl.scale(atMs, 3, workloadRef(plan), replicas);
+  const objects = manifestsOf({ ...plan, name: `${plan.name}-more`, image: IMAGES.job });
+  return kubectl.apply(atMs, 3, objects);
+}

@@ -1,0 +1,216 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { onSend } from "../../../../engine/generators/episode.ts";
+import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
+import { IMAGES, manifestsOf } from "../workloads.ts";
+import { boundaryValues } from "./admission/bounds.ts";
+import { dryRuns } from "./admission/dry-runs.ts";
+import { listsDuringWrites } from "./admission/lists.ts";
+import {
+  changingPolicy,
+  changingQuota,
+  DEFAULT_PRIORITY_CLASS,
+  defaultPriorityClass,
+  namespaced,
+  quotaScope,
+  someAmounts,
+} from "./admission/policies.ts";
+import { tenant } from "./admission/tenant.ts";
+import { WATCH_FEATURES } from "./admission/watches.ts";
+import { rivalWriters } from "./admission/writers.ts";
+import type { ClusterPart, FeatureContext, FeatureTable } from "./feature.ts";
+import { SECURITY_FEATURES } from "./security.ts";
+
+/** Numbers near that of the pods with which the workloads begin, and one with much room. */
+function nearAllPods({ plans, cast }: FeatureContext): readonly number[] {
+  const pods = plans.reduce(
+    (sum, { kind, replicas }) => sum + (kind === "DaemonSet" ? cast.nodes.length : replicas),
+    0,
+  );
+  return [pods - 1, pods, pods + 1, pods + 2, pods + 20];
+}
+
+function settings(apiServer: Arbitrary<object>): Arbitrary<ClusterPart> {
+  return apiServer.map((drawn) => ({ system: { config: { apiServer: drawn } } }));
+}
+
+/** A pod that ignores SIGTERM is deleted several times, with any grace periods. */
+function repeatedDeletions(context: FeatureContext): Arbitrary<ClusterPart> {
+  const deletion = fc.record({
+    afterMs: fc.oneof(fc.nat(500), fc.nat(2500)),
+    by: session,
+    seconds: fc.constantFrom(undefined, -1, 0, 1, 2, 2, 4, 4, 6, 8),
+  });
+  const containers = [
+    { name: "main", image: IMAGES.stubborn, resources: { requests: { cpu: "10m", memory: "16Mi" } } },
+  ];
+  const pod = namespaced("Pod", "default", "lingering", { spec: { containers, terminationGracePeriodSeconds: 3 } });
+  return fc
+    .tuple(episodeStart(context), fc.array(deletion, { minLength: 4, maxLength: 6 }))
+    .map(([atMs, deletions]) => ({
+      workload: [
+        kubectl.apply(Math.max(0, atMs - 2000), 0, [pod]),
+        ...deletions.map(({ afterMs, by, seconds }) => ({
+          ...kubectl.delete(atMs + afterMs, by, objectRef("pods", "default", "lingering")),
+          ...(seconds !== undefined && { gracePeriodSeconds: seconds }),
+        })),
+      ],
+    }));
+}
+
+/** Two ReplicaSets have the same selector, and both try to adopt each pod that appears without an owner. */
+function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
+  const labels = { app: "contested" };
+  const spec = { terminationGracePeriodSeconds: 1, containers: [{ name: "main", image: IMAGES.v1 }] };
+  const rival = (name: string) => ({
+    apiVersion: "apps/v1",
+    kind: "ReplicaSet",
+    metadata: { name, namespace: "default" },
+    spec: { replicas: 0, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  });
+  const orphan = (i: number) => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: `contested-${i}`, namespace: "default", labels },
+    spec,
+  });
+  return fc.array(fc.tuple(episodeStart(context, 0), session), { minLength: 1, maxLength: 4 }).map((times) => ({
+    objects: [rival("rival-1"), rival("rival-2")],
+    workload: times.map(([atMs, by], i) => kubectl.apply(atMs, by, [orphan(i)])),
+  }));
+}
+
+/** A leader's requests of one kind are held back, from the first one after a time on. */
+function late(context: FeatureContext, process: string, request: string, atMs: number, durationMs: number) {
+  const name = `apiCall ${request}`;
+  const start = { atMs, on: onSend(process, name, 1, "before") };
+  const hold = (to: string): Fault => ({ kind: "clog", ...start, durationMs, from: "self", to, messages: [name] });
+  return { faults: context.cast.apiServers.map(hold) };
+}
+
+/** Bindings take longer than the scheduler waits, so that it binds the same pods again. */
+function lateBindings(context: FeatureContext): Arbitrary<ClusterPart> {
+  const durationMs = context.system.config.client.requestTimeoutMs + 2000;
+  return fc
+    .oneof({ weight: 2, arbitrary: fc.constant(0) }, { weight: 1, arbitrary: episodeStart(context) })
+    .map((atMs) => late(context, "schedulerLeader", "create pods/binding", atMs, durationMs));
+}
+
+/** A leader cannot renew its lease for about as long as it may try, while all its other requests succeed. */
+function lateRenewals(context: FeatureContext): Arbitrary<ClusterPart> {
+  const { renewDeadlineMs } = context.system.config.election;
+  return fc
+    .tuple(weighted([3, "managerLeader"], [1, "schedulerLeader"]), episodeStart(context), weighted([1, -500], [4, 500]))
+    .map(([leader, atMs, moreMs]) => late(context, leader, "update leases", atMs, renewDeadlineMs + moreMs));
+}
+
+const OTHER_SELECTOR = { selector: { matchExpressions: [{ key: "other", operator: "DoesNotExist" }] } };
+
+/** Changes of a spec that the server must refuse. */
+const FORBIDDEN_CHANGES: Readonly<Record<WorkloadKind, readonly object[]>> = {
+  Deployment: [OTHER_SELECTOR, { replicas: -1 }],
+  ReplicaSet: [OTHER_SELECTOR, { replicas: -1 }],
+  DaemonSet: [OTHER_SELECTOR],
+  StatefulSet: [OTHER_SELECTOR, { replicas: -1 }, { serviceName: "other" }],
+  Job: [OTHER_SELECTOR, { completions: 40 }, { managedBy: "example.com/another" }],
+  CronJob: [],
+};
+
+function immutableFields(context: FeatureContext): Arbitrary<ClusterPart> {
+  return fc.tuple(episodeStart(context, 0), session).map(([atMs, by]) => ({
+    workload: context.plans.flatMap((plan) =>
+      FORBIDDEN_CHANGES[plan.kind].map((spec) => kubectl.patch(atMs, by, workloadRef(plan), { spec })),
+    ),
+  }));
+}
+
+/** Features of the API server and its admission plugins. */
+export const ADMISSION_FEATURES: FeatureTable = {
+  podQuota: {
+    weight: 0.5,
+    groups: ["quota"],
+    forCluster: (context) => changingQuota(context, ["default", "team"], someAmounts({ pods: nearAllPods(context) })),
+  },
+  computeQuota: {
+    weight: 0.3,
+    groups: ["quota"],
+    forCluster(context) {
+      const times = (amount: number, unit: string) => nearAllPods(context).map((pods) => `${pods * amount}${unit}`);
+      const hard = someAmounts({ "requests.cpu": times(100, "m"), memory: times(64, "Mi") });
+      return changingQuota(context, ["default", "team"], hard);
+    },
+  },
+  objectQuota: {
+    weight: 0.3,
+    groups: ["quota"],
+    forCluster(context) {
+      const hard = someAmounts({
+        "count/replicasets.apps": [2, 4, 8],
+        persistentvolumeclaims: [2, 5],
+        "requests.storage": ["3Gi", "8Gi"],
+      });
+      return changingQuota(context, ["default", "team"], hard);
+    },
+  },
+  scopedQuota: {
+    weight: 0.3,
+    forCluster: (context) =>
+      quotaScope([DEFAULT_PRIORITY_CLASS]).chain((scope) =>
+        changingQuota(context, ["default", "scoped"], someAmounts({ pods: nearAllPods(context) }), scope),
+      ),
+  },
+  limitRange: {
+    forCluster(context) {
+      const ranges = fc
+        .constantFrom<object[]>(
+          { default: { cpu: "1" }, defaultRequest: { cpu: "10m" }, max: { cpu: "2" } },
+          { defaultRequest: { cpu: "10m", memory: "16Mi" } },
+          { min: { cpu: "100m" } },
+        )
+        .map((item) =>
+          namespaced("LimitRange", "default", "team", { spec: { limits: [{ type: "Container", ...item }] } }),
+        );
+      return changingPolicy(context, "limitranges", ranges);
+    },
+  },
+  defaultPriority: {
+    groups: ["defaultPriority"],
+    forCluster: (context) => changingPolicy(context, "priorityclasses", defaultPriorityClass),
+  },
+  tenant: { weight: 1.5, forCluster: tenant },
+  ...WATCH_FEATURES,
+  ...SECURITY_FEATURES,
+  rivalWriters: { weight: 1.5, forCluster: rivalWriters },
+  // These three cost few events and disturb no workload, so many runs have them.
+  boundaryValues: { weight: 6, forCluster: boundaryValues },
+  listsDuringWrites: { weight: 4, forCluster: listsDuringWrites },
+  dryRuns: { weight: 10, forCluster: dryRuns },
+  lateBindings: { weight: 0.7, forCluster: lateBindings },
+  lateRenewals: { forCluster: lateRenewals },
+  immutableFields: { forCluster: immutableFields },
+  frequentCompaction: {
+    forCluster: () => settings(fc.record({ compactionIntervalMs: fc.constantFrom(1000, 2000, 5000) })),
+  },
+  fewRequestsInFlight: {
+    weight: 0.7,
+    forCluster: () =>
+      settings(
+        fc.record({ readsInFlightMax: fc.constantFrom(2, 3, 4, 400), writesInFlightMax: fc.constantFrom(6, 12) }),
+      ),
+  },
+  repeatedDeletions: { weight: 1.5, forCluster: repeatedDeletions },
+  rivalOwners: { weight: 0.5, forCluster: rivalOwners },
+  replacedWorkload: {
+    forCluster(context) {
+      const plan = anyOf(context.plans.filter(({ kind }) => kind !== "Job"));
+      if (plan === null) return null;
+      return fc.tuple(plan, episodeStart(context, 0), session).map(([replaced, atMs, by]) => {
+        const replace: ClusterOperation = { kind: "replace", atMs, session: by, object: manifestsOf(replaced)[0]! };
+        return { workload: [replace] };
+      });
+    },
+  },
+};

@@ -1,0 +1,65 @@
+/** Boundary values for limit ranges. The namespace has no other policy, because any other refusal hides a missing one. */
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type ClusterEpisodeContext, episodeStart, session } from "../../episode.ts";
+import { IMAGES, namespaceManifest } from "../../workloads.ts";
+import type { ClusterPart } from "../feature.ts";
+import { namespaced } from "./policies.ts";
+
+const NAMESPACE = "bounded";
+const [MIN, MAX, RATIO] = [20, 60, 2];
+
+/** At each bound and just beyond it. The two in the middle do that for the ratio to the minimum. */
+const amount = fc.constantFrom(MIN - 1, MIN, RATIO * MIN, RATIO * MIN + 1, MAX, MAX + 1);
+
+/** A resource, and the type of object for which a range limits it. */
+const subject = weighted(
+  [3, { type: "Container", resource: "cpu", unit: "m" }],
+  [2, { type: "Container", resource: "memory", unit: "Mi" }],
+  [2, { type: "Pod", resource: "cpu", unit: "m" }],
+  [1, { type: "PersistentVolumeClaim", resource: "storage", unit: "Mi" }],
+);
+
+type Quantities = (amount: number) => Readonly<Record<string, string>>;
+
+/** The pod is gated, so nothing runs for it. */
+function podBody(of: Quantities): Arbitrary<object> {
+  const resources = fc.tuple(amount, amount, weighted([6, "both"], [1, "requests"], [1, "limits"]));
+  return resources.map(([one, two, given]) => {
+    const requests = given === "limits" ? {} : of(Math.min(one, two));
+    const limits = given === "requests" ? {} : of(Math.max(one, two));
+    const containers = [{ name: "main", image: IMAGES.v1, resources: { requests, limits } }];
+    return { spec: { containers, schedulingGates: [{ name: "example.com/hold" }] } };
+  });
+}
+
+function claimBody(of: Quantities): Arbitrary<object> {
+  return amount.map((size) => ({
+    spec: { accessModes: ["ReadWriteOnce"], storageClassName: "", resources: { requests: of(size) } },
+  }));
+}
+
+export function boundaryValues(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
+  return subject.chain(({ type, resource, unit }) => {
+    const of: Quantities = (amount) => ({ [resource]: `${amount}${unit}` });
+    const isClaim = type === "PersistentVolumeClaim";
+    const ratio = isClaim ? [] : [{ maxLimitRequestRatio: { [resource]: String(RATIO) } }];
+    return fc
+      .record({
+        bounds: fc.subarray<object>([{ min: of(MIN) }, { max: of(MAX) }, ...ratio], { minLength: 1 }),
+        bodies: fc.array(isClaim ? claimBody(of) : podBody(of), { minLength: 8, maxLength: 8 }),
+        atMs: episodeStart(context, 0),
+        by: session,
+      })
+      .map(({ bounds, bodies, atMs, by }) => ({
+        objects: [
+          namespaceManifest(NAMESPACE),
+          namespaced("LimitRange", NAMESPACE, "bounds", { spec: { limits: [Object.assign({ type }, ...bounds)] } }),
+        ],
+        workload: bodies.map((body, i) => {
+          const objects = [namespaced(isClaim ? type : "Pod", NAMESPACE, `edge-${i}`, body)];
+          return { kind: "create", atMs, session: by, objects, manifests: [] } as const;
+        }),
+      }));
+  });
+}

@@ -1,0 +1,95 @@
+/** Dry runs of objects and changes at the edges of the API's rules. They store nothing, so they disturb no workload. */
+import {
+  KINDS,
+  manifestsOfRules,
+  patchesOf,
+  resourceOfRules,
+  subjectOf,
+} from "../../../../../../properties/apiserver/kinds/index.ts";
+import type { KindRules } from "../../../../../../properties/apiserver/kinds/shape.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { episodeStart, objectRef, session } from "../../episode.ts";
+import { namespaceManifest } from "../../workloads.ts";
+import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { joinParts } from "./policies.ts";
+
+const NAMESPACE = "checked";
+/** A run tries at most this many of the examples of new objects, evenly spaced. Each costs about 0.5 ms of CPU time. */
+const CREATES_MAX = 330;
+/** The same for the kinds that need CEL. Fewer runs try these, and each example is sent about as often as the others. */
+const CREATES_WITH_CEL_MAX = 85;
+const PATCHES_MAX = 24;
+
+const examples = new Map<boolean, readonly ManifestSpec[]>();
+
+/** @param needsCel whether to try the kinds that need a server with CEL, or all others */
+function creations(context: FeatureContext, needsCel: boolean): Arbitrary<ClusterPart> {
+  const kinds = KINDS.filter((rules) => Boolean(rules.needsCel) === needsCel);
+  const all = examples.get(needsCel) ?? kinds.flatMap((rules) => manifestsOfRules(rules, NAMESPACE));
+  examples.set(needsCel, all);
+  const stride = Math.ceil(all.length / (needsCel ? CREATES_WITH_CEL_MAX : CREATES_MAX));
+  return fc.tuple(fc.nat(stride - 1), episodeStart(context, 0), session).map(([first, atMs, by]) => {
+    const objects = all.filter((_, i) => i % stride === first);
+    return {
+      objects: needsCel ? [] : [namespaceManifest(NAMESPACE), ...kinds.flatMap(({ definition }) => definition ?? [])],
+      workload: [{ kind: "create", atMs, session: by, objects, manifests: [], dryRun: true }],
+    };
+  });
+}
+
+/** The dry runs for one object, without their time. */
+function patches(rules: KindRules, namespace: string, name: string) {
+  const { name: resource, namespaced } = resourceOfRules(rules);
+  const ref = objectRef(resource, namespaced ? namespace : "", name);
+  return patchesOf(rules).map((one) => ({ kind: "patch", ...ref, type: "merge", ...one, dryRun: true }) as const);
+}
+
+/** The workloads of the run, what belongs to them, and a node: objects whose state changes. */
+function patchesOfRun({ plans, cast }: FeatureContext) {
+  const of = (kind: string, namespace: string, name: string) =>
+    patches(KINDS.find((rules) => rules.kind === kind)!, namespace, name);
+  return [
+    ...of("Node", "", cast.nodes[0]!),
+    ...plans.flatMap(({ kind, namespace, name, budget }) => [
+      ...of(kind, namespace, name),
+      ...(kind === "Deployment" ? of("ReplicaSet", namespace, `${name}-*`) : []),
+      ...(kind === "Job" ? of("Pod", namespace, `${name}-*`).filter(({ subresource }) => subresource) : []),
+      ...(budget === null ? [] : of("PodDisruptionBudget", namespace, name)),
+    ]),
+  ];
+}
+
+/** Two objects are created only to be changed. Nothing runs for them. */
+function changes(context: FeatureContext): Arbitrary<ClusterPart> {
+  const ofRun = patchesOfRun(context);
+  return fc
+    .record({
+      kinds: fc.shuffledSubarray(
+        KINDS.filter(({ subject }) => subject !== undefined),
+        { minLength: 2, maxLength: 2 },
+      ),
+      some: fc.shuffledSubarray(ofRun, {
+        minLength: Math.min(PATCHES_MAX, ofRun.length),
+        maxLength: Math.min(PATCHES_MAX, ofRun.length),
+      }),
+      atMs: episodeStart(context, 0),
+      by: session,
+    })
+    .map(({ kinds, some, atMs, by }) => {
+      const objects = kinds.map((rules) => subjectOf(rules, NAMESPACE));
+      const all = [...kinds.flatMap((rules, i) => patches(rules, NAMESPACE, objects[i].metadata.name)), ...some];
+      return { objects, workload: all.map((one): ClusterOperation => ({ ...one, atMs, session: by })) };
+    });
+}
+
+export function dryRuns(context: FeatureContext): Arbitrary<ClusterPart> {
+  return fc.tuple(creations(context, false), changes(context)).map(joinParts);
+}
+
+/** Webhook configurations, policies and bindings, for a cluster with the default admission plugins. */
+export function registrationDryRuns(context: FeatureContext): Arbitrary<ClusterPart> {
+  const system = { config: { apiServer: { disableAdmissionPlugins: [] } } };
+  return creations(context, true).map((part) => ({ ...part, system }));
+}

@@ -1,0 +1,105 @@
+/** Quotas, limit ranges and default classes, with amounts that the objects of a run just meet or just miss. */
+import { DEFAULT_STORAGE_CLASS_ANNOTATION, NO_PROVISIONER } from "../../../../../../models/machinery/well-known.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { type ClusterPart, controllerSettings } from "../feature.ts";
+
+export type Amounts = Readonly<Record<string, string>>;
+
+/** Some of these amounts, at least one. */
+export function someAmounts(choices: Readonly<Record<string, readonly (string | number)[]>>): Arbitrary<Amounts> {
+  return fc
+    .subarray(Object.entries(choices), { minLength: 1 })
+    .chain((names) =>
+      fc.record(Object.fromEntries(names.map(([name, values]) => [name, fc.constantFrom(...values.map(String))]))),
+    );
+}
+
+export function namespaced(kind: string, namespace: string, name: string, rest: object): ManifestSpec {
+  return { apiVersion: "v1", kind, metadata: { name, namespace }, ...rest };
+}
+
+/** Policy objects of one name: the first is there from the start, and users replace or delete it while it is in use. */
+export function changingPolicy(
+  context: ClusterEpisodeContext,
+  resource: string,
+  versions: Arbitrary<ManifestSpec>,
+): Arbitrary<ClusterPart> {
+  const change = fc.tuple(episodeStart(context, 0), session, fc.option(versions, { freq: 4 }));
+  return fc.tuple(versions, fc.array(change, { maxLength: 2 })).map(([first, changes]) => {
+    const { namespace = "", name } = first["metadata"] as { readonly namespace?: string; readonly name: string };
+    const workload = changes.map(
+      ([atMs, by, next]): ClusterOperation =>
+        next === null
+          ? kubectl.delete(atMs, by, objectRef(resource, namespace, name))
+          : kubectl.apply(atMs, by, [next]),
+    );
+    return { objects: [first], workload };
+  });
+}
+
+/** A quota whose limits change. Its usage is counted again every few seconds, where Kubernetes takes five minutes. */
+export function changingQuota(
+  context: ClusterEpisodeContext,
+  [namespace, name]: readonly [namespace: string, name: string],
+  hard: Arbitrary<Amounts>,
+  scope: object = {},
+): Arbitrary<ClusterPart> {
+  const versions = hard.map((limits) =>
+    namespaced("ResourceQuota", namespace, name, { spec: { hard: limits, ...scope } }),
+  );
+  const system = controllerSettings({ resourcequota: { resyncUs: 10_000_000 } });
+  return changingPolicy(context, "resourcequotas", versions).map((part) => ({ ...part, system }));
+}
+
+/** The scopes of a quota for pods. */
+export function quotaScope(priorityClasses: readonly string[]): Arbitrary<object> {
+  const ofClass = (operator: string, values?: readonly string[]) => ({
+    scopeSelector: { matchExpressions: [{ scopeName: "PriorityClass", operator, ...(values && { values }) }] },
+  });
+  return fc.constantFrom<object[]>(
+    ...["Terminating", "NotTerminating", "BestEffort", "NotBestEffort"].map((scope) => ({ scopes: [scope] })),
+    { scopes: ["NotTerminating", "NotBestEffort"] },
+    { scopes: ["CrossNamespacePodAffinity"] },
+    ofClass("In", priorityClasses),
+    ofClass("NotIn", priorityClasses),
+    ofClass("Exists"),
+    ofClass("DoesNotExist"),
+  );
+}
+
+export const DEFAULT_PRIORITY_CLASS = "standard-priority";
+
+export const defaultPriorityClass: Arbitrary<ManifestSpec> = fc
+  .constantFrom(false, true, true)
+  .map((globalDefault) => ({
+    apiVersion: "scheduling.k8s.io/v1",
+    kind: "PriorityClass",
+    metadata: { name: DEFAULT_PRIORITY_CLASS },
+    value: 5,
+    globalDefault,
+  }));
+
+/** A storage class that may be the default one. Nothing is provisioned for it. */
+export function storageClass(name: string): Arbitrary<ManifestSpec> {
+  return fc.constantFrom("true", "true", "false").map((isDefault) => ({
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name, annotations: { [DEFAULT_STORAGE_CLASS_ANNOTATION]: isDefault } },
+    provisioner: NO_PROVISIONER,
+    volumeBindingMode: "WaitForFirstConsumer",
+  }));
+}
+
+/** Several parts as one. Their `system` is the same, or left out. */
+export function joinParts(parts: readonly (ClusterPart | null)[]): ClusterPart {
+  const system = parts.find((part) => part?.system !== undefined)?.system;
+  return {
+    objects: parts.flatMap((part) => part?.objects ?? []),
+    faults: parts.flatMap((part) => part?.faults ?? []),
+    workload: parts.flatMap((part) => part?.workload ?? []),
+    ...(system && { system }),
+  };
+}

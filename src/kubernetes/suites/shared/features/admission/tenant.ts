@@ -1,0 +1,182 @@
+/** A namespace with tight policies, in which a user creates and deletes single objects. It blocks no workload. */
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { someOf } from "../../pods/parts.ts";
+import { IMAGES, namespaceManifest } from "../../workloads.ts";
+import type { ClusterPart } from "../feature.ts";
+import {
+  changingPolicy,
+  changingQuota,
+  DEFAULT_PRIORITY_CLASS,
+  joinParts,
+  namespaced,
+  quotaScope,
+  someAmounts,
+  storageClass,
+} from "./policies.ts";
+
+const TENANT = "restricted";
+const PRIORITY_CLASS = "tenant-priority";
+const STORAGE_CLASSES = ["tenant-a", "tenant-b"] as const;
+
+const hard = someAmounts({
+  pods: [1, 2, 4],
+  "count/pods": [2, 5],
+  cpu: ["40m", "100m"],
+  "requests.memory": ["32Mi", "80Mi"],
+  "limits.cpu": ["60m", "200m"],
+  configmaps: [0, 1, 2],
+  "count/secrets": [1, 2],
+  services: [1, 2],
+  "services.nodeports": [0, 2, 3],
+  persistentvolumeclaims: [1, 3],
+  "requests.storage": ["2Gi", "4Gi"],
+  [`${STORAGE_CLASSES[0]}.storageclass.storage.k8s.io/requests.storage`]: ["1Gi", "3Gi"],
+});
+
+/** A second quota for the same objects. It has room for all pods and claims. */
+const wide = fc
+  .constantFrom("1", "1", "2")
+  .map((ports) => ({ pods: "20", persistentvolumeclaims: "20", "services.nodeports": ports }));
+
+const limits = fc
+  .tuple(
+    fc.record(
+      { min: fc.constantFrom({ cpu: "10m" }, { cpu: "20m" }), maxLimitRequestRatio: fc.constant({ cpu: "2" }) },
+      { requiredKeys: [] },
+    ),
+    // `default` falls back to `max`, and `defaultRequest` to `default` or `min`. So these must often be missing.
+    someOf({
+      max: fc.constantFrom({ cpu: "40m" }, { cpu: "60m", memory: "32Mi" }),
+      default: fc.constantFrom({ cpu: "40m" }, { cpu: "20m", memory: "16Mi" }),
+      defaultRequest: fc.constant({ cpu: "20m" }),
+    }),
+    fc.subarray<object>([
+      { type: "Pod", min: { cpu: "20m" }, max: { cpu: "80m" } },
+      { type: "PersistentVolumeClaim", min: { storage: "1Gi" }, max: { storage: "2Gi" } },
+    ]),
+  )
+  .map(([bounds, defaults, others]) => [{ type: "Container", ...bounds, ...defaults }, ...others]);
+
+const resources = fc.constantFrom<object[]>(
+  {},
+  { requests: { cpu: "10m" } },
+  { requests: { cpu: "20m", memory: "16Mi" }, limits: { cpu: "40m" } },
+  { requests: { cpu: "20m", memory: "16Mi" }, limits: { cpu: "20m" } },
+  { requests: { cpu: "20m" }, limits: { cpu: "60m", memory: "32Mi" } },
+  { limits: { cpu: "40m", memory: "16Mi" } },
+  { requests: { cpu: "40m", memory: "16Mi" }, limits: { cpu: "61m" } },
+);
+
+const container = (name: string) => resources.map((amounts) => ({ name, image: IMAGES.job, resources: amounts }));
+
+/** Most pods are gated, which costs little. The others run and end, and so release their quota. */
+const pod = fc
+  .record({
+    containers: weighted([3, ["main"]], [1, ["main", "second"]]).chain((names) => fc.tuple(...names.map(container))),
+    initContainers: weighted<string[]>([3, []], [1, ["init"]]).chain((names) => fc.tuple(...names.map(container))),
+    more: fc.constantFrom<object[]>(
+      {},
+      {},
+      { activeDeadlineSeconds: 3600 },
+      { priorityClassName: PRIORITY_CLASS },
+      { priorityClassName: DEFAULT_PRIORITY_CLASS },
+    ),
+    gate: weighted<object>([2, { schedulingGates: [{ name: "example.com/hold" }] }], [1, {}]),
+  })
+  .map(({ more, gate, ...containers }) => ({
+    spec: { ...containers, ...more, ...gate, restartPolicy: "Never", terminationGracePeriodSeconds: 1 },
+  }));
+
+const claim = fc
+  .tuple(
+    fc.constantFrom("500Mi", "1Gi", "1Gi", "2Gi", "3Gi"),
+    fc.constantFrom<object[]>({}, { storageClassName: "" }, { storageClassName: STORAGE_CLASSES[0] }),
+  )
+  .map(([storage, named]) => ({
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } }, ...named },
+  }));
+
+const service = fc
+  .tuple(fc.constantFrom("ClusterIP", "NodePort"), fc.constantFrom([80], [80, 81]))
+  .map(([type, ports]) => ({ spec: { type, ports: ports.map((port) => ({ name: `p${port}`, port })) } }));
+
+const anyObject = fc.oneof(
+  { weight: 5, arbitrary: fc.tuple(fc.constant("Pod"), pod) },
+  { weight: 3, arbitrary: fc.tuple(fc.constant("PersistentVolumeClaim"), claim) },
+  { weight: 1, arbitrary: fc.tuple(fc.constant("Service"), service) },
+  { weight: 1, arbitrary: fc.tuple(fc.constantFrom("ConfigMap", "Secret"), fc.constant({})) },
+);
+
+/**
+ * Objects that are created, often at the same moment, and half of which are deleted again. Some creates are repeated,
+ * and fail after their quota was charged.
+ */
+function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterOperation[]> {
+  const one = fc.record({
+    object: anyObject,
+    number: fc.nat(5),
+    by: session,
+    times: weighted([2, 1], [1, 2]),
+    livesMs: fc.option(fc.nat(5000), { freq: 2 }),
+  });
+  const burst = fc.tuple(episodeStart(context, 0), fc.array(one, { minLength: 1, maxLength: 4 }));
+  return fc.array(burst, { minLength: 3, maxLength: 8 }).map((bursts) =>
+    bursts.flatMap(([atMs, objects]) =>
+      objects.flatMap(({ object: [kind, body], number, by, times, livesMs }): ClusterOperation[] => {
+        const name = `own-${number}`;
+        const create = {
+          kind: "create",
+          atMs,
+          session: by,
+          objects: [namespaced(kind, TENANT, name, body)],
+          manifests: [],
+        } as const;
+        const created = objectRef(`${kind.toLowerCase()}s`, TENANT, name);
+        const creates = Array.from({ length: times }, () => create);
+        return livesMs === null ? creates : [...creates, kubectl.delete(atMs + livesMs, by, created)];
+      }),
+    ),
+  );
+}
+
+/** A service whose type changes, and with it the number of its node ports. */
+function growingService(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
+  const change = fc.tuple(episodeStart(context, 0), session, weighted([3, "NodePort"], [1, "ClusterIP"]));
+  const ports = [80, 81].map((port) => ({ name: `p${port}`, port }));
+  return fc.array(change, { minLength: 1, maxLength: 3 }).map((changes) => ({
+    workload: changes.map(([atMs, by, type]) =>
+      kubectl.apply(atMs, by, [namespaced("Service", TENANT, "growing", { spec: { type, ports } })]),
+    ),
+    objects: [namespaced("Service", TENANT, "growing", { spec: { type: "ClusterIP", ports } })],
+  }));
+}
+
+export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
+  const priorityClass = {
+    apiVersion: "scheduling.k8s.io/v1",
+    kind: "PriorityClass",
+    metadata: { name: PRIORITY_CLASS },
+    value: -5,
+    preemptionPolicy: "Never",
+  };
+  const ranges = limits.map((items) => namespaced("LimitRange", TENANT, "bounds", { spec: { limits: items } }));
+  const scoped = quotaScope([PRIORITY_CLASS]).chain((scope) =>
+    changingQuota(context, [TENANT, "scoped"], someAmounts({ pods: [0, 1, 2] }), scope),
+  );
+  const sometimes = (part: Arbitrary<ClusterPart>) => fc.option(part, { freq: 2 });
+  return fc
+    .tuple(
+      operations(context).map((workload) => ({ objects: [namespaceManifest(TENANT), priorityClass], workload })),
+      changingQuota(context, [TENANT, "all"], hard),
+      sometimes(scoped),
+      fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),
+      fc.option(changingQuota(context, [TENANT, "wide"], wide), { freq: 4 }),
+      growingService(context),
+      changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[0])),
+      sometimes(changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[1]))),
+    )
+    .map(joinParts);
+}

@@ -1,0 +1,95 @@
+/** Watches that end at the edges of what an API server knows: just before its list or its ring, and beyond its cache. */
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import { onSend, outage } from "../../../../../engine/generators/episode.ts";
+import { anyNode, episodeStart, objectRef, session } from "../../episode.ts";
+import { laggingServer } from "../../episodes/watch-delays.ts";
+import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
+import { joinParts } from "./policies.ts";
+
+/** Quick writes of a node. Every kind of component watches them, and none has to act on them. */
+function burst(context: FeatureContext) {
+  return fc
+    .record({ atMs: episodeStart(context), session, node: anyNode(context), count: fc.integer({ min: 3, max: 10 }) })
+    .map(({ node, ...rest }) => {
+      const writes: ClusterOperation = { kind: "rewrite", ...rest, ...objectRef("nodes", "", node), everyMs: 10 };
+      return { atMs: rest.atMs, node, workload: [writes] };
+    });
+}
+
+/** Right before a server sends one of the events of a burst. */
+function atEvent(atMs: number, nth: number) {
+  return { atMs, on: { effect: "send", detail: "apiWatchEvents nodes", nth, edge: "before" } } as const;
+}
+
+/** Between one and `maxLength` tries in one run. */
+function tries(part: Arbitrary<ClusterPart>, maxLength: number): Arbitrary<ClusterPart> {
+  return fc.array(part, { minLength: 1, maxLength, size: "max" }).map(joinParts);
+}
+
+/** A kubelet misses some events, and watches again from a version that the ring may have dropped. */
+function smallWatchCache(context: FeatureContext): Arbitrary<ClusterPart> {
+  const { cast } = context;
+  const missed = fc
+    .tuple(burst(context), fc.integer({ min: 1, max: 4 }), fc.integer({ min: 5, max: 60 }))
+    .map(([{ atMs, node, workload }, nth, durationMs]) => {
+      const to = cast.kubelets[cast.nodes.indexOf(node)]!;
+      const loss: Fault = { kind: "link", ...atEvent(atMs, nth), durationMs, from: "self", to, loss: 1 };
+      return { workload, faults: [loss] };
+    });
+  const apiServer = fc.record({
+    ringEventsMin: fc.constantFrom(1, 2),
+    ringEventsMax: fc.constantFrom(2, 4, 8),
+    historyMs: fc.constantFrom(1, 200, 2000),
+  });
+  return fc
+    .tuple(tries(missed, 4), apiServer)
+    .map(([part, drawn]) => ({ ...part, system: { config: { apiServer: drawn } } }));
+}
+
+/** A server restarts with an event that some clients have got, and others have not. The other servers may lag. */
+function restartInBurst(context: FeatureContext): Arbitrary<ClusterPart> {
+  const { cast } = context;
+  const restart = fc
+    .tuple(burst(context), fc.integer({ min: 2, max: 9 }), fc.nat(cast.apiServers.length - 1), fc.nat(1500))
+    .map(([{ atMs, workload }, nth, server, lagMs]) => {
+      const others = cast.apiServers.filter((_, i) => i !== server);
+      const { on } = atEvent(atMs, nth);
+      return {
+        workload,
+        faults: [
+          ...others.flatMap((api) => laggingServer(cast, api, { atMs }, 500 + lagMs)),
+          outage("kill", { atMs, on: { ...on, process: cast.apiServers[server]! } }, "self", 50),
+        ],
+      };
+    });
+  return tries(restart, 2);
+}
+
+/** Watches end every few seconds. Some requests for the next one fail, so that informers list without any change. */
+function failingWatches(context: FeatureContext): Arbitrary<ClusterPart> {
+  const { cast } = context;
+  const client = fc.constantFrom("managerLeader", "managerLeader", "schedulerLeader", ...cast.kubelets);
+  const failure = fc
+    .tuple(episodeStart(context, 0), client, fc.integer({ min: 50, max: 1500 }))
+    .map(([atMs, process, durationMs]) => {
+      const start = { atMs, on: onSend(process, "apiWatch", 1, "before") };
+      const hold = (to: string): Fault => ({
+        kind: "clog",
+        ...start,
+        durationMs,
+        from: process,
+        to,
+        messages: ["apiWatch"],
+      });
+      return { faults: cast.apiServers.map(hold) };
+    });
+  return tries(failure, 3).map((part) => ({ ...part, system: { config: { client: { watchTimeoutMs: 10_000 } } } }));
+}
+
+export const WATCH_FEATURES: FeatureTable = {
+  smallWatchCache: { forCluster: smallWatchCache },
+  restartInBurst: { weight: 1.5, forCluster: restartInBurst },
+  failingWatches: { weight: 0.7, forCluster: failingWatches },
+};

@@ -1,0 +1,24 @@
+/** The rules for a Job's status depend on states that the Jobs of workloads are seldom in when a dry run meets them. */
+import { JOB } from "../../../../../../properties/apiserver/kinds/batch.ts";
+import { patchesOf } from "../../../../../../properties/apiserver/kinds/index.ts";
+import { JOB_STATES } from "../../../../../../properties/apiserver/kinds/job-status.ts";
+import { merged } from "../../../../../../properties/apiserver/kinds/judge.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { episodeStart, session } from "../../episode.ts";
+import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { command, manifest } from "./rounds.ts";
+
+/** A Job that no controller of the cluster manages gets a status, and then all examples of changes as dry runs. */
+export function jobStatuses(context: FeatureContext): Arbitrary<ClusterPart> {
+  return fc.tuple(fc.constantFrom(...JOB_STATES), episodeStart(context, 1000), session).map(([state, atMs, by]) => {
+    const { status = {}, spec } = merged(JOB.shape.sample, state);
+    const job = manifest("batch/v1", "Job", "default", "foreign", {
+      spec: { ...spec, managedBy: "example.com/queue" },
+    });
+    const commands = [
+      command.patch(job, { status }, { subresource: "status", dryRun: false }),
+      ...patchesOf(JOB).map(({ patch, ...options }) => command.patch(job, patch, options)),
+    ];
+    return { objects: [job], workload: commands.map((one) => ({ ...one, atMs, session: by })) };
+  });
+}

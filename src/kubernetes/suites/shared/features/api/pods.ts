@@ -1,0 +1,183 @@
+/** Features of the default plugins for pods. The pods of their requests are never stored. */
+import {
+  MIRROR_POD_ANNOTATION,
+  MOUNTABLE_SECRETS_ANNOTATION,
+  REGION_LABEL,
+  ZONE_LABEL,
+} from "../../../../../../models/machinery/well-known.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { anyNode } from "../../episode.ts";
+import { overlay } from "../../overlay.ts";
+import { IMAGES } from "../../workloads.ts";
+import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { barePod } from "../lifecycle/actions.ts";
+import { changeOf, command, inRounds, manifest, some } from "./rounds.ts";
+
+const POD = barePod({ name: "tried" });
+
+function created(...parts: readonly object[]) {
+  return command.create(parts.reduce<ManifestSpec>(overlay, POD));
+}
+
+/** Objects of two names, which are there from the start and change. */
+function changing(versionsOf: (name: string) => Arbitrary<ManifestSpec>) {
+  const versions = ["one", "two"].map(versionsOf);
+  return { objects: fc.tuple(...versions), change: changeOf(fc.oneof(...versions)) };
+}
+
+const named = (...names: readonly string[]) => names.map((name) => ({ name }));
+const inMain = (container: object) => ({ containers: [{ name: "main", ...container }] });
+const inInit = (container: object) => ({ initContainers: [{ name: "init", image: IMAGES.job, ...container }] });
+
+/** The ways in which a pod names a Secret, or has a say about its token. */
+function accountUses(name: string): readonly object[] {
+  const env = [{ name: "KEY", valueFrom: { secretKeyRef: { name, key: "key" } } }];
+  const envFrom = [{ secretRef: { name } }];
+  const volumeMounts = [{ name: "own", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount" }];
+  return [
+    ...[{ env }, { envFrom }].flatMap((use) => [inMain(use), inInit(use)]),
+    inInit({}),
+    { volumes: [{ name: "secret", secret: { secretName: name } }] },
+    { volumes: [{ name: "projected", projected: { sources: [{ secret: { name } }] } }] },
+    { imagePullSecrets: named(name) },
+    { volumes: [{ name: "own", emptyDir: {} }], ...inMain({ volumeMounts }) },
+    ...[true, false].map((automountServiceAccountToken) => ({ automountServiceAccountToken })),
+  ];
+}
+
+export function serviceAccounts(context: FeatureContext): Arbitrary<ClusterPart> {
+  const account = (name: string) =>
+    fc
+      .tuple(
+        fc.constantFrom({}, { automountServiceAccountToken: true }, { automountServiceAccountToken: false }),
+        weighted([3, "true"], [1, "false"]),
+        some(["red", "blue"], 0, 1),
+        some(["red", "blue"], 0, 1),
+      )
+      .map(([mounting, isLimited, secrets, pulled]) =>
+        manifest("v1", "ServiceAccount", "default", name, {
+          metadata: { annotations: { [MOUNTABLE_SECRETS_ANNOTATION]: isLimited } },
+          secrets: named(...secrets),
+          imagePullSecrets: named(...pulled),
+          ...mounting,
+        }),
+      );
+  const mirror = {
+    metadata: { annotations: { [MIRROR_POD_ANNOTATION]: "hash" } },
+    spec: { nodeName: context.cast.nodes[0] },
+  };
+  const request = fc
+    .tuple(
+      weighted([4, "one"], [4, "two"], [1, "absent"], [3, undefined]),
+      fc.constantFrom("red", "blue").chain((secret) => some(accountUses(secret))),
+      fc.nat(11),
+    )
+    .map(([serviceAccountName, uses, chance]) =>
+      created(
+        { spec: { serviceAccountName } },
+        ...uses.map((spec) => ({ spec })),
+        chance < (serviceAccountName ? 1 : 6) ? mirror : {},
+      ),
+    );
+  return inRounds(context, { ...changing(account), request, count: 10 });
+}
+
+/** Some include others. */
+const TOLERATIONS: readonly object[] = [
+  { key: "sandbox", operator: "Exists" },
+  { key: "sandbox", operator: "Exists", effect: "NoSchedule" },
+  { key: "sandbox", operator: "Equal", value: "strict" },
+  { key: "sandbox", operator: "Equal", value: "loose", effect: "NoExecute" },
+  { key: "gpu", operator: "Exists", effect: "NoExecute" },
+  { key: "sandbox", operator: "Exists", effect: "NoExecute", tolerationSeconds: 10 },
+];
+
+/** A class cannot have two that differ only in their duration. */
+const TOLERATIONS_OF_PODS: readonly object[] = [
+  ...TOLERATIONS,
+  ...[5, 20].map((tolerationSeconds) => ({ ...TOLERATIONS.at(-1), tolerationSeconds })),
+  { operator: "Exists", effect: "NoSchedule" },
+];
+
+export function runtimeClasses(context: FeatureContext): Arbitrary<ClusterPart> {
+  const selector = fc.constantFrom(undefined, undefined, { sandbox: "strict" }, { sandbox: "loose" }, { disk: "ssd" });
+  const scheduling = fc.record({ nodeSelector: selector, tolerations: some(TOLERATIONS) });
+  const runtimeClass = (name: string) =>
+    fc
+      .tuple(
+        fc.constantFrom({}, { overhead: { podFixed: { cpu: "500m" } } }, { overhead: { podFixed: { cpu: "1" } } }),
+        scheduling,
+      )
+      .map(([overhead, drawn]) =>
+        overlay(manifest("node.k8s.io/v1", "RuntimeClass", "", name, { handler: name, ...overhead }), {
+          scheduling: drawn,
+        }),
+      );
+  const request = fc
+    .tuple(
+      weighted([4, "one"], [4, "two"], [1, "absent"], [1, undefined]),
+      weighted([4, undefined], [1, { cpu: "0.5" }], [1, { cpu: "1" }]),
+      fc.record({ nodeSelector: selector, tolerations: some(TOLERATIONS_OF_PODS, 0, 3) }),
+    )
+    .map(([runtimeClassName, overhead, drawn]) => created({ spec: { runtimeClassName, overhead, ...drawn } }));
+  return inRounds(context, { ...changing(runtimeClass), request, count: 8 });
+}
+
+const PREEMPTION_POLICIES = ["Never", "PreemptLowerPriority"];
+
+export function preemptionPolicies(context: FeatureContext): Arbitrary<ClusterPart> {
+  const priorityClass = (name: string) =>
+    fc
+      .constantFrom(...PREEMPTION_POLICIES)
+      .map((preemptionPolicy) =>
+        manifest("scheduling.k8s.io/v1", "PriorityClass", "", name, { value: 10, preemptionPolicy }),
+      );
+  const request = fc
+    .record({
+      priorityClassName: fc.constantFrom("one", "two", undefined),
+      preemptionPolicy: fc.constantFrom(...PREEMPTION_POLICIES),
+    })
+    .map((spec) => created({ spec }));
+  return inRounds(context, { ...changing(priorityClass), request, count: 2 });
+}
+
+/** Pods are created on nodes whose region changes, and a pod is resized up to the size of its node and beyond. */
+export function placedPods(context: FeatureContext): Arbitrary<ClusterPart> {
+  const containersWith = (cpu: string, memory: string) => [
+    { name: "main", image: IMAGES.job, resources: { requests: { cpu, memory } } },
+  ];
+  // It ends at once, because the kubelets here cannot resize a container that runs.
+  const resident = barePod(
+    { name: "resident" },
+    {
+      nodeName: context.cast.nodes[0],
+      restartPolicy: "Never",
+      automountServiceAccountToken: false,
+      containers: containersWith("100m", "64Mi"),
+    },
+  );
+  const { cpu, memory } = context.system.node;
+  const resize = fc
+    .tuple(fc.constantFrom("200m", `${cpu}`, "1000"), fc.constantFrom("128Mi", `${memory}`, "1Ti"))
+    .map((size) =>
+      command.patch(resident, { spec: { containers: containersWith(...size) } }, { subresource: "resize" }),
+    );
+  const creation = fc
+    .tuple(
+      fc.option(anyNode(context), { nil: undefined }),
+      fc.constantFrom({}, { [ZONE_LABEL]: "own" }, { [REGION_LABEL]: "own" }),
+    )
+    .map(([nodeName, labels]) => created({ metadata: { labels }, spec: { nodeName } }));
+  const change = fc
+    .tuple(anyNode(context), fc.constantFrom("north", "south", null))
+    .map(([node, region]) => [
+      command.patch(
+        manifest("v1", "Node", "", node),
+        { metadata: { labels: { [REGION_LABEL]: region } } },
+        { dryRun: false },
+      ),
+    ]);
+  return inRounds(context, { objects: fc.constant([resident]), change, request: fc.oneof(resize, creation), count: 4 });
+}

@@ -1,0 +1,125 @@
+/** The form of most features of the API: objects that decide about requests change while such requests are made. */
+
+import { resourceOfKind } from "../../../../../../models/machinery/resources.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { onSend, outage } from "../../../../../engine/generators/episode.ts";
+import { episodeStart, objectRef, session } from "../../episode.ts";
+import { laggingServer } from "../../episodes/watch-delays.ts";
+import type { ClusterPart, FeatureContext } from "../feature.ts";
+
+/** An operation without its time and session. */
+export type Command = ClusterOperation extends infer One
+  ? One extends unknown
+    ? Omit<One, "atMs" | "session">
+    : never
+  : never;
+
+interface Options {
+  readonly as?: string;
+  readonly subresource?: "status" | "resize" | "approval";
+  /** Default: true. */
+  readonly dryRun?: boolean;
+}
+
+export function manifest(
+  apiVersion: string,
+  kind: string,
+  namespace: string,
+  name: string,
+  rest: object = {},
+): ManifestSpec {
+  const { metadata = {}, ...content } = rest as { readonly metadata?: object };
+  return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }), ...metadata }, ...content };
+}
+
+function refOf({ apiVersion, kind, metadata }: ManifestSpec) {
+  const { namespace = "", name } = metadata as { readonly namespace?: string; readonly name: string };
+  return objectRef(resourceOfKind(apiVersion as string, kind as string).name, namespace, name);
+}
+
+export const command = {
+  apply: (...objects: readonly ManifestSpec[]): Command => ({ kind: "apply", objects, manifests: [] }),
+  delete: (object: ManifestSpec): Command => ({ kind: "delete", ...refOf(object), wait: false }),
+  create: (object: ManifestSpec, options: Omit<Options, "subresource"> = {}): Command => ({
+    kind: "create",
+    objects: [object],
+    manifests: [],
+    dryRun: true,
+    ...options,
+  }),
+  patch: (object: ManifestSpec, patch: ManifestSpec, options: Options = {}): Command => ({
+    kind: "patch",
+    ...refOf(object),
+    type: "merge",
+    patch,
+    dryRun: true,
+    ...options,
+  }),
+};
+
+/** An object is replaced by another version, deleted, or deleted and created again. */
+export function changeOf(versions: Arbitrary<ManifestSpec>): Arbitrary<readonly Command[]> {
+  return versions.chain((one) =>
+    weighted([3, [command.apply(one)]], [1, [command.delete(one)]], [1, [command.delete(one), command.apply(one)]]),
+  );
+}
+
+/** Up to `maxLength` of the values, each length equally often. */
+export function some<T>(values: readonly T[], minLength = 0, maxLength = 2): Arbitrary<T[]> {
+  return fc.shuffledSubarray([...values], { minLength, maxLength });
+}
+
+interface Rounds {
+  /** The first objects. */
+  readonly objects: Arbitrary<readonly ManifestSpec[]>;
+  readonly change: Arbitrary<readonly Command[]>;
+  readonly request: Arbitrary<Command>;
+  /** How many requests a round has. */
+  readonly count: number;
+}
+
+const ROUNDS = 4;
+
+/** A fault that begins with a round. */
+export function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<readonly Fault[]> {
+  return fc
+    .tuple(fc.integer({ min: 100, max: 2500 }), fc.integer({ min: 1, max: 6 }))
+    .chain(([durationMs, nth]) =>
+      weighted<readonly Fault[]>(
+        [10, []],
+        [4, cast.apiServers.flatMap((server) => laggingServer(cast, server, { atMs }, durationMs))],
+        [1, [outage("kill", { atMs, on: onSend("api", "call", nth) }, "self", 100)]],
+      ),
+    );
+}
+
+/** In each round, a change is followed by requests in its session, or races with those of another. */
+export function inRounds(context: FeatureContext, { objects, change, request, count }: Rounds): Arbitrary<ClusterPart> {
+  const round = episodeStart(context, 1000).chain((atMs) =>
+    fc
+      .tuple(
+        change,
+        fc.array(request, { minLength: count, maxLength: count }),
+        session,
+        fc.option(session, { freq: 2 }),
+        faultsOf(context, atMs - 1),
+      )
+      .map(([changes, requests, first, second, faults]) => ({
+        faults,
+        workload: [
+          ...changes.map((one) => ({ ...one, atMs, session: first })),
+          ...requests.map((one) => ({ ...one, atMs, session: second ?? first })),
+        ],
+      })),
+  );
+  return fc.tuple(objects, fc.array(round, { minLength: ROUNDS, maxLength: ROUNDS })).map(([first, rounds]) => ({
+    objects: first,
+    system: { config: { apiServer: { disableAdmissionPlugins: [] } } },
+    workload: rounds.flatMap(({ workload }) => workload),
+    faults: rounds.flatMap(({ faults }) => faults),
+  }));
+}

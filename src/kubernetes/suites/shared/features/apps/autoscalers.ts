@@ -1,0 +1,188 @@
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { kubectl, objectRef } from "../../episode.ts";
+import { IMAGES, resourceOf } from "../../workloads.ts";
+import { withTimeouts } from "../batch/disturbances.ts";
+import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
+import { inTurn, SETTLE, type Step } from "./steps.ts";
+
+const seconds = (min: number, max: number) => fc.integer({ min, max });
+const micros = (min: number, max: number) => seconds(min, max).map((drawn) => drawn * 1_000_000);
+
+/** A pod requests 100m and 64Mi. Some loads are just within or beyond a tolerance. */
+const usualLoad = fc.tuple(fc.constantFrom(30, 95, 108, 115, 170, 215, 330, 900), fc.constantFrom(30, 130, 260));
+
+/** Loads beyond all limits at once, so that it matters which limit wins. */
+const extremeLoad = weighted<readonly [number, number]>([3, [3000, 2000]], [1, [1, 1]]);
+
+function loadOf([cpu, memory]: readonly [number, number]) {
+  return { annotations: { "load.seatrial/cpu": `${cpu}m`, "load.seatrial/memory": `${memory}Mi` } };
+}
+
+const load = fc.oneof({ weight: 2, arbitrary: usualLoad }, { weight: 1, arbitrary: extremeLoad }).map(loadOf);
+
+const utilization = fc.record({ type: fc.constant("Utilization"), averageUtilization: fc.constantFrom(60, 100, 150) });
+const average = (averageValue: string) => fc.constant({ type: "AverageValue", averageValue });
+
+const source = fc.oneof(
+  {
+    weight: 3,
+    arbitrary: fc.record({ name: fc.constant("cpu"), target: fc.oneof(utilization, utilization, average("100m")) }),
+  },
+  { weight: 1, arbitrary: fc.record({ name: fc.constant("memory"), target: fc.oneof(utilization, average("64Mi")) }) },
+);
+
+/** No adapter serves these, so they are invalid. */
+const CUSTOM = { metric: { name: "requests" }, target: { type: "AverageValue", averageValue: "10" } };
+
+const metric = fc.oneof(
+  { weight: 6, arbitrary: source.map((resource) => ({ type: "Resource", resource })) },
+  {
+    weight: 2,
+    arbitrary: source.map((one) => ({ type: "ContainerResource", containerResource: { ...one, container: "main" } })),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom<object[]>(
+      { type: "Pods", pods: CUSTOM },
+      { type: "External", external: CUSTOM },
+      { type: "Object", object: { ...CUSTOM, describedObject: { apiVersion: "v1", kind: "Service", name: "web" } } },
+    ),
+  },
+);
+
+const policy = fc.oneof(
+  fc.record({ type: fc.constant("Pods"), value: fc.integer({ min: 1, max: 2 }), periodSeconds: seconds(1, 8) }),
+  fc.record({ type: fc.constant("Percent"), value: fc.constantFrom(10, 50, 100), periodSeconds: seconds(1, 8) }),
+);
+
+const rules = fc.record(
+  {
+    stabilizationWindowSeconds: seconds(0, 8),
+    selectPolicy: weighted([3, "Max"], [3, "Min"], [1, "Disabled"]),
+    policies: fc.array(policy, { minLength: 1, maxLength: 2 }),
+    tolerance: fc.constantFrom("0.02", "0.2"),
+  },
+  { requiredKeys: [] },
+);
+
+const limits = fc.record({ minReplicas: fc.constantFrom(1, 1, 2), maxReplicas: fc.integer({ min: 2, max: 6 }) });
+
+const settings = fc.record({
+  syncUs: micros(2, 4),
+  downscaleStabilizationUs: micros(0, 10),
+  cpuInitializationUs: micros(0, 10),
+  initialReadinessDelayUs: micros(0, 5),
+  metricWindowUs: micros(1, 3),
+  tolerance: fc.constantFrom(0.1, 0.05),
+});
+
+/** Policies that allow less than a load asks for, with periods that span several syncs. */
+const slowRules = fc.record({
+  stabilizationWindowSeconds: fc.constant(0),
+  selectPolicy: fc.constantFrom("Max", "Min"),
+  policies: fc.array(
+    fc.oneof(
+      fc.record({ type: fc.constant("Pods"), value: fc.constantFrom(1, 1, 2), periodSeconds: seconds(3, 12) }),
+      fc.record({ type: fc.constant("Percent"), value: fc.constantFrom(10, 34, 50), periodSeconds: seconds(3, 12) }),
+    ),
+    { minLength: 1, maxLength: 2 },
+  ),
+});
+
+/** A sidecar counts for the requests of its pod, but not for those of the main container. */
+const requests = weighted<ManifestSpec>(
+  [4, {}],
+  [
+    1,
+    {
+      initContainers: [
+        {
+          name: "proxy",
+          image: IMAGES.v1,
+          restartPolicy: "Always",
+          resources: { requests: { cpu: "50m", memory: "32Mi" } },
+        },
+      ],
+    },
+  ],
+);
+
+function autoscalerOf({ kind, name, namespace }: WorkloadPlan, metadata: object | null, spec: object) {
+  return {
+    apiVersion: "autoscaling/v2",
+    kind: "HorizontalPodAutoscaler",
+    metadata: { name, namespace, ...metadata },
+    spec: { scaleTargetRef: { apiVersion: "apps/v1", kind, name }, ...spec },
+  };
+}
+
+function refOf({ namespace, name }: WorkloadPlan) {
+  return objectRef("horizontalpodautoscalers", namespace, name);
+}
+
+function patching(plan: WorkloadPlan, patches: Arbitrary<ManifestSpec>): Arbitrary<Step> {
+  return patches.map((patch) => (atMs, session) => kubectl.patch(atMs, session, refOf(plan), patch));
+}
+
+/** Any metrics and behavior, while the load and the limits change. For a while, the target may have two autoscalers. */
+function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
+  const change = patching(
+    plan,
+    fc.oneof(
+      { weight: 4, arbitrary: fc.record({ metadata: load }) },
+      { weight: 1, arbitrary: fc.record({ spec: limits }) },
+    ),
+  );
+  const metrics = fc.array(metric, { maxLength: 2 });
+  const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
+  // Without `behavior`, the controller has other limits and stabilizes in another way.
+  const spec = fc.oneof(fc.record({ metrics }), fc.record({ metrics, behavior }));
+  const rival = { ...refOf(plan), name: `rival-of-${plan.name}` };
+  const create: Step = (atMs, session) =>
+    kubectl.apply(atMs, session, [autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 })]);
+  const remove: Step = (atMs, session) => kubectl.delete(atMs, session, rival);
+  return {
+    autoscaler: fc
+      .tuple(fc.option(load), limits, spec)
+      .map(([load, limits, spec]) => autoscalerOf(plan, load, { ...limits, ...spec })),
+    steps: fc.oneof(
+      { weight: 4, arbitrary: inTurn(context, change, SETTLE, change, SETTLE, change) },
+      { weight: 1, arbitrary: inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(remove)) },
+    ),
+  };
+}
+
+/** The load is far beyond one limit and then beyond the other, so that only the policies decide each step. */
+function limitedRate(plan: WorkloadPlan, context: FeatureContext) {
+  const [high, low] = [loadOf([3000, 2000]), loadOf([1, 1])];
+  const [first, second] = plan.replicas > 3 ? [low, high] : [high, low];
+  return {
+    autoscaler: fc
+      .record({ scaleUp: slowRules, scaleDown: slowRules })
+      .map((behavior) => autoscalerOf(plan, first, { maxReplicas: 6, behavior })),
+    steps: inTurn(context, SETTLE, patching(plan, fc.constant({ metadata: second }))),
+  };
+}
+
+export const AUTOSCALER_FEATURES: FeatureTable = {
+  autoscaler: {
+    kinds: ["Deployment", "ReplicaSet", "StatefulSet"],
+    // One feature stands for a whole controller.
+    weight: 1.5,
+    groups: ["replicas"],
+    forWorkload: (plan, context) =>
+      weighted([2, changingLoad], [1, limitedRate]).chain((draw) => {
+        const { autoscaler, steps } = draw(plan, context);
+        const timeouts = withTimeouts(context, [`patch ${resourceOf(plan.kind)}/scale`], steps);
+        return fc.tuple(autoscaler, settings, requests, timeouts).map(([autoscaler, settings, pod, episode]) => ({
+          ...episode,
+          pod,
+          objects: [autoscaler],
+          system: controllerSettings({ "horizontal-pod-autoscaler": settings }),
+        }));
+      }),
+  },
+};

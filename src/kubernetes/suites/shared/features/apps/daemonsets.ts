@@ -1,0 +1,167 @@
+import { HOSTNAME_LABEL, NOT_READY_TAINT } from "../../../../../../models/machinery/well-known.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { anyNode, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { IMAGES, manifestsOf } from "../../workloads.ts";
+import { controllerSettings, type FeatureTable } from "../feature.ts";
+import { failPod, inTurn, patchSpec, rollout, SETTLE, type Step, slowRollout } from "./steps.ts";
+
+const kinds = ["DaemonSet"] as const;
+
+/** Exactly one of the two must be 0. With two to four nodes, 60 % gives another number if it is rounded down. */
+const bounds = fc
+  .tuple(
+    weighted([2, true], [3, false]),
+    weighted<number | string>([2, 1], [1, 2], [1, "10%"], [4, "60%"], [1, "100%"]),
+  )
+  .map(([surges, most]) => ({ maxSurge: surges ? most : 0, maxUnavailable: surges ? 0 : most }))
+  .map((rollingUpdate) => ({ updateStrategy: { type: "RollingUpdate", rollingUpdate } }));
+
+/** The label and the taint by which nodes choose their daemons. */
+const KEY = "example.com/daemons";
+
+const requiring = (operator: string) => {
+  const required = { nodeSelectorTerms: [{ matchExpressions: [{ key: KEY, operator, values: ["yes"] }] }] };
+  return { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } } };
+};
+
+const backoff = fc
+  .integer({ min: 2, max: 3 })
+  .map((seconds) => controllerSettings({ daemonset: { failedPodsBackoffUs: seconds * 1_000_000 } }));
+
+/** Long enough for three failures and their backoffs. */
+const ENDING_MS = 13_000;
+
+function endingDaemonSet(node: string, image: string) {
+  const labels = { app: "ending" };
+  const spec = {
+    nodeSelector: { [HOSTNAME_LABEL]: node },
+    terminationGracePeriodSeconds: 1,
+    containers: [{ name: "main", image, restartPolicy: "Never" }],
+  };
+  return {
+    apiVersion: "apps/v1",
+    kind: "DaemonSet",
+    metadata: { name: "ending", namespace: "default" },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  };
+}
+
+export const DAEMONSET_FEATURES: FeatureTable = {
+  daemonBounds: {
+    kinds,
+    weight: 4,
+    groups: ["strategy"],
+    forWorkload: (plan, context) => {
+      const change = fc.oneof(rollout(plan), slowRollout(plan), patchSpec(plan, bounds));
+      // An update that is stuck shows how far it may go, and the next one begins with unavailable pods.
+      const workload = inTurn(context, slowRollout(plan), SETTLE, change, rollout(plan));
+      return fc.record({ spec: bounds, workload });
+    },
+  },
+
+  /** The labels of nodes change, and the template may drop or get its selector. */
+  daemonNodes: {
+    kinds,
+    weight: 1.5,
+    forWorkload: (plan, context) => {
+      const label = fc.tuple(anyNode(context), fc.constantFrom("yes", "yes", "no")).map(
+        ([node, value]): Step =>
+          (atMs, session) =>
+            kubectl.label(atMs, session, objectRef("nodes", "", node), { [KEY]: value }),
+      );
+      const selector = fc
+        .constantFrom("yes", null)
+        .map((value) => ({ template: { spec: { nodeSelector: { [KEY]: value } } } }));
+      const change = fc.oneof(label, label, rollout(plan), patchSpec(plan, selector));
+      return fc.record({
+        pod: fc.constantFrom(
+          { nodeSelector: { [KEY]: "yes" } },
+          requiring("In"),
+          requiring("NotIn"),
+          requiring("NotIn"),
+        ),
+        workload: inTurn(context, label, label, change, change),
+      });
+    },
+  },
+
+  /** Pods fail, maybe during an update, and the backoff is long enough to matter. */
+  daemonsFail: {
+    kinds,
+    weight: 0.7,
+    forWorkload: (plan, context) =>
+      fc.record({ system: backoff, workload: inTurn(context, failPod(plan), SETTLE, failPod(plan), failPod(plan)) }),
+  },
+
+  /**
+   * For a while, one node has a daemon whose program ends and is not restarted, so that each of its pods fails or
+   * succeeds. It is a set of its own, because each change of a set begins a new backoff.
+   */
+  endingDaemon: {
+    weight: 0.7,
+    forCluster: (context) =>
+      fc
+        .record({
+          atMs: episodeStart(context, ENDING_MS, 1000),
+          session,
+          node: anyNode(context),
+          image: fc.constantFrom(IMAGES.failingJob, IMAGES.failingJob, IMAGES.job),
+          system: backoff,
+        })
+        .map(({ atMs, session, node, image, system }) => ({
+          system,
+          workload: [
+            kubectl.apply(atMs, session, [endingDaemonSet(node, image)]),
+            kubectl.delete(
+              Math.min(context.chaosMs, atMs + ENDING_MS),
+              session,
+              objectRef("daemonsets", "default", "ending"),
+            ),
+          ],
+        })),
+  },
+
+  /** A copy of a set is deleted without its dependents. The set adopts them, and has two revisions of one template. */
+  daemonCopy: {
+    weight: 0.5,
+    forCluster: (context) => {
+      const plan = context.plans.find(({ kind }) => kind === "DaemonSet");
+      if (plan === undefined) return null;
+      const ref = { ...workloadRef(plan), name: `copy-of-${plan.name}` };
+      const copy = { ...manifestsOf(plan)[0]!, metadata: { name: ref.name, namespace: ref.namespace } };
+      const create: Step = (atMs, session) => kubectl.apply(atMs, session, [copy]);
+      const orphan: Step = (atMs, session) => ({ ...kubectl.delete(atMs, session, ref), propagation: "Orphan" });
+      return fc.record({ workload: inTurn(context, fc.constant(create), fc.constant(orphan)) });
+    },
+  },
+
+  daemonOnOneNode: {
+    kinds,
+    weight: 0.2,
+    groups: ["nodeName"],
+    forWorkload: (_plan, context) => fc.record({ pod: fc.record({ nodeName: anyNode(context) }) }),
+  },
+
+  /** Nodes get taints, of which the template tolerates some. A time limit for an unhealthy node has no effect. */
+  daemonTaints: {
+    kinds,
+    weight: 1.5,
+    groups: ["tolerations"],
+    forWorkload: (plan, context) => {
+      const effect = fc.constantFrom("NoSchedule", "NoExecute", "PreferNoSchedule");
+      const taint = fc.record({ node: anyNode(context), effect, remove: fc.constantFrom(false, false, true) }).map(
+        (drawn): Step =>
+          (atMs, session) => ({ kind: "taint", atMs, session, key: KEY, value: "", ...drawn }),
+      );
+      const toleration = fc.oneof(
+        effect.map((effect) => ({ key: KEY, operator: "Exists", effect })),
+        fc.constant({ key: NOT_READY_TAINT, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 }),
+      );
+      return fc.record({
+        pod: toleration.map((one) => ({ tolerations: [one] })),
+        workload: inTurn(context, taint, fc.oneof(taint, rollout(plan)), taint),
+      });
+    },
+  },
+};

@@ -1,0 +1,119 @@
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { workloadRef } from "../../episode.ts";
+import type { FeatureTable } from "../feature.ts";
+import {
+  disturbance,
+  failPod,
+  inTurn,
+  patchSpec,
+  rollout,
+  SETTLE,
+  type Step,
+  scale,
+  slowRollout,
+  undo,
+} from "./steps.ts";
+
+const kinds = ["Deployment"] as const;
+
+const RECREATE = { strategy: { type: "Recreate", rollingUpdate: null } };
+
+const FULL_SURGE = { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: "100%", maxUnavailable: 0 } } };
+
+/** The API refuses two zeros, but a small percentage may round to 0. */
+const rolling = fc
+  .record({
+    maxSurge: fc.constantFrom<(number | string)[]>(0, "0%", 1, 3, "10%", "60%", "100%"),
+    maxUnavailable: fc.constantFrom<(number | string)[]>(0, 1, 7, "10%", "60%", "100%"),
+  })
+  .filter(({ maxSurge, maxUnavailable }) => maxUnavailable !== 0 || (maxSurge !== 0 && maxSurge !== "0%"))
+  .map((rollingUpdate) => ({ strategy: { type: "RollingUpdate", rollingUpdate } }));
+
+/** The largest 32-bit integer turns the deadline off. */
+const NO_DEADLINE = 2 ** 31 - 1;
+
+function pause(plan: WorkloadPlan, paused: boolean) {
+  return fc.constant<Step>((atMs, session) => ({ kind: "rolloutPause", atMs, session, ...workloadRef(plan), paused }));
+}
+
+export const DEPLOYMENT_FEATURES: FeatureTable = {
+  recreate: {
+    kinds,
+    weight: 1.5,
+    groups: ["strategy"],
+    forWorkload: (plan, context) => {
+      const change = fc.oneof(rollout(plan), undo(plan), scale(plan));
+      return fc.record({
+        spec: fc.constant(RECREATE),
+        workload: inTurn(context, fc.oneof(failPod(plan), disturbance(plan)), SETTLE, rollout(plan), change),
+      });
+    },
+  },
+
+  rollingBounds: {
+    kinds,
+    weight: 1.5,
+    groups: ["strategy"],
+    forWorkload: (plan, context) =>
+      fc.record({
+        spec: rolling,
+        workload: inTurn(context, fc.oneof(rollout(plan), slowRollout(plan)), rollout(plan)),
+      }),
+  },
+
+  strategyChanges: {
+    kinds,
+    weight: 0.7,
+    forWorkload: (plan, context) => {
+      const change = patchSpec(plan, fc.oneof(rolling, fc.constant(RECREATE)));
+      return fc.record({ workload: inTurn(context, slowRollout(plan), change, rollout(plan)) });
+    },
+  },
+
+  /** Two or three sets have replicas when the size changes. */
+  scaledInRollout: {
+    kinds,
+    weight: 1.5,
+    forWorkload: (plan, context) => {
+      const change = fc.oneof(scale(plan), slowRollout(plan));
+      // Small changes of size leave nothing to distribute.
+      const farAway = scale(plan, fc.constantFrom(...(plan.replicas > 3 ? [1, 2] : [5, 6])));
+      return fc.record({ workload: inTurn(context, slowRollout(plan), farAway, change, scale(plan), rollout(plan)) });
+    },
+  },
+
+  paused: {
+    kinds,
+    weight: 1.5,
+    forWorkload: (plan, context) => {
+      const change = fc.oneof(rollout(plan), slowRollout(plan), scale(plan));
+      const end = fc.oneof({ weight: 4, arbitrary: pause(plan, false) }, { weight: 1, arbitrary: scale(plan) });
+      const changed = inTurn(context, change, pause(plan, true), fc.oneof(rollout(plan), scale(plan)), end);
+      // The new set has all its replicas when the pause begins, so the old ones go in spite of it.
+      const surge = patchSpec(plan, fc.constant(FULL_SURGE));
+      const saturated = inTurn(context, surge, rollout(plan, fc.constant("slow:v2")), pause(plan, true), SETTLE, end);
+      return fc.record({
+        spec: fc.constantFrom({}, {}, {}, { paused: true }),
+        workload: fc.oneof(changed, changed, saturated),
+      });
+    },
+  },
+
+  /** The API demands a deadline above minReadySeconds. */
+  progressDeadline: {
+    kinds,
+    weight: 1.5,
+    groups: ["minReadySeconds"],
+    forWorkload: (plan, context) => {
+      const deadline = fc.record({
+        progressDeadlineSeconds: fc.constantFrom(
+          ...[1, 2, 3, 6].map((more) => plan.minReadySeconds + more),
+          NO_DEADLINE,
+        ),
+      });
+      const change = fc.oneof(scale(plan), patchSpec(plan, deadline), slowRollout(plan));
+      return fc.record({ spec: deadline, workload: inTurn(context, slowRollout(plan), change, rollout(plan)) });
+    },
+  },
+};

@@ -1,0 +1,108 @@
+/** The operations that features of workloads bring. */
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { goodImage } from "../../operations.ts";
+import { IMAGES } from "../../workloads.ts";
+
+/** An operation, given its time and its session. */
+export type Step = (atMs: number, session: number) => ClusterOperation;
+
+/** From within one sync up to the start of a few pods. */
+const gapMs = fc.oneof(fc.integer({ min: 1, max: 100 }), ...[1500, 6000].map((max) => fc.integer({ min: 300, max })));
+
+/** Among steps: the next one waits until pods have had the time to start or to end. */
+export const SETTLE = "settle";
+
+const settlingMs = fc.integer({ min: 2000, max: 4000 });
+
+/** The steps in their order, in one session. They move closer together if the fault phase is too short for them. */
+export function inTurn(
+  context: ClusterEpisodeContext,
+  ...parts: (Arbitrary<Step> | typeof SETTLE)[]
+): Arbitrary<ClusterOperation[]> {
+  const steps = parts.flatMap((part, i) =>
+    part === SETTLE ? [] : [fc.tuple(parts[i - 1] === SETTLE ? settlingMs : gapMs, part)],
+  );
+  const timed = fc.tuple(...steps);
+  return fc.tuple(episodeStart(context, 4000 * steps.length), session, timed).map(([startMs, session, drawn]) => {
+    const totalMs = drawn.reduce((sum, [gap]) => sum + gap, 0);
+    const scale = Math.min(1, (context.chaosMs - startMs) / totalMs);
+    let atMs = startMs;
+    return drawn.map(([gap, step]) => {
+      atMs += Math.floor(gap * scale);
+      return step(atMs, session);
+    });
+  });
+}
+
+/** Mostly one that the workload has not had, so that it gets a new revision. */
+const nextImage = fc.oneof(goodImage, fc.constantFrom("app:v3", "app:v4", "app:v5"));
+
+/** Sets an image whose pods get ready. */
+export function rollout(plan: WorkloadPlan, image: Arbitrary<string> = nextImage): Arbitrary<Step> {
+  return image.map((image) => (atMs, session) => kubectl.setImage(atMs, session, workloadRef(plan), image));
+}
+
+/** Sets an image whose pods get ready late or never. Without a probe, a pod is ready as soon as it runs. */
+export function slowRollout(plan: WorkloadPlan): Arbitrary<Step> {
+  const images = plan.readinessProbe ? ["slow:v2", IMAGES.broken, IMAGES.missing] : [IMAGES.missing, "missing:v2"];
+  return rollout(plan, fc.constantFrom<string[]>(...images));
+}
+
+export function undo(plan: WorkloadPlan): Arbitrary<Step> {
+  return fc
+    .nat(2)
+    .map((toRevision) => (atMs, session) => ({ kind: "rolloutUndo", atMs, session, ...workloadRef(plan), toRevision }));
+}
+
+/** Mostly few, because each pod costs events. */
+const anySize = weighted([2, 0], [3, 1], [3, 2], [3, 3], [2, 4], [1, 5], [1, 6]);
+
+export function scale(plan: WorkloadPlan, replicas: Arbitrary<number> = anySize): Arbitrary<Step> {
+  return replicas.map((replicas) => (atMs, session) => kubectl.scale(atMs, session, workloadRef(plan), replicas));
+}
+
+export function patchSpec(plan: WorkloadPlan, spec: Arbitrary<ManifestSpec>): Arbitrary<Step> {
+  return spec.map((spec) => (atMs, session) => kubectl.patch(atMs, session, workloadRef(plan), { spec }));
+}
+
+/** One of the pods of a workload. Only those of a StatefulSet have known names; of others it is the first. */
+export function anyPod({ kind, name, namespace, replicas }: WorkloadPlan) {
+  const suffix = kind === "StatefulSet" ? fc.nat(replicas - 1).map(String) : fc.constant("*");
+  return suffix.map((suffix) => objectRef("pods", namespace, `${name}-${suffix}`));
+}
+
+export function deletePod(plan: WorkloadPlan): Arbitrary<Step> {
+  return anyPod(plan).map((pod) => (atMs, session) => kubectl.delete(atMs, session, pod));
+}
+
+export function patchPod(plan: WorkloadPlan, metadata: Arbitrary<ManifestSpec>): Arbitrary<Step> {
+  return fc.tuple(anyPod(plan), metadata).map(
+    ([pod, metadata]) =>
+      (atMs, session) =>
+        kubectl.patch(atMs, session, pod, { metadata }),
+  );
+}
+
+/** A running pod gets a deadline that has passed. It fails, and stays until its controller deletes it. */
+export function failPod(plan: WorkloadPlan): Arbitrary<Step> {
+  const spec = { activeDeadlineSeconds: 1 };
+  return anyPod(plan).map((pod) => (atMs, session) => kubectl.patch(atMs, session, pod, { spec }));
+}
+
+/** A pod gets an image that does not exist, and so stops being ready. */
+export function breakPod(plan: WorkloadPlan): Arbitrary<Step> {
+  return anyPod(plan).map((pod) => (atMs, session) => ({
+    ...kubectl.setImage(atMs, session, pod, IMAGES.missing),
+    container: "main",
+  }));
+}
+
+/** Something happens to a workload shortly before or during a rollout. */
+export function disturbance(plan: WorkloadPlan): Arbitrary<Step> {
+  return fc.oneof(failPod(plan), failPod(plan), deletePod(plan), slowRollout(plan));
+}

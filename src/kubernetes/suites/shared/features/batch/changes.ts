@@ -1,0 +1,45 @@
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { kubectl, objectRef, session } from "../../episode.ts";
+import type { FeatureContext } from "../feature.ts";
+
+/** The time between two steps of a feature: within one sync, within one batch of changes, or long after it. */
+export const pauseMs = fc.constantFrom(20, 300, 1100, 2500, 4000, 7000);
+
+/** A time from which on the first Jobs of a run have pods, and before most of them have finished. */
+export function whileJobsRun({ chaosMs }: FeatureContext): Arbitrary<number> {
+  return fc
+    .constantFrom(7000, 14_000)
+    .chain((max) => fc.integer({ min: Math.min(3000, chaosMs), max: Math.min(max, chaosMs) }));
+}
+
+/** The Job of a workload. For a CronJob, it is the oldest one. */
+export function jobRef({ kind, name, namespace }: WorkloadPlan) {
+  return objectRef("jobs", namespace, kind === "Job" ? name : `${name}-*`);
+}
+
+/** Patches the spec of an object with each of these values in turn. */
+export function specChanges(
+  context: FeatureContext,
+  object: ReturnType<typeof objectRef>,
+  specs: Arbitrary<readonly ManifestSpec[]>,
+): Arbitrary<readonly ClusterOperation[]> {
+  return fc
+    .tuple(specs, whileJobsRun(context), session, pauseMs)
+    .map(([drawn, fromMs, session, everyMs]) =>
+      drawn.map((spec, i) => kubectl.patch(Math.min(fromMs + i * everyMs, context.chaosMs), session, object, { spec })),
+    );
+}
+
+/** Up to this many values. */
+export function upTo<T>(maxLength: number, value: Arbitrary<T>, minLength = 0): Arbitrary<T[]> {
+  return fc.array(value, { minLength, maxLength, size: "max" });
+}
+
+/** Turns `suspend` over several times, beginning with the opposite of its first value. */
+export function suspensions(isSuspended: boolean): Arbitrary<readonly ManifestSpec[]> {
+  const counts = isSuspended ? fc.constantFrom(0, 1, 1, 1, 3) : fc.constantFrom(1, 2, 2, 2, 4);
+  return counts.map((length) => Array.from({ length }, (_, i) => ({ suspend: (i % 2 === 1) === isSuspended })));
+}

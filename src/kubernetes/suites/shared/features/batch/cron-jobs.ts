@@ -1,0 +1,194 @@
+import { note } from "../../../../../../models/controllers/cronjob/notes.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import type { Trigger } from "../../../../../engine/generators/episode.ts";
+import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { IMAGES } from "../../workloads.ts";
+import type { FeatureContext, FeatureTable } from "../feature.ts";
+import { specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { anyRule, atRule, heldRequests, lateEvents } from "./disturbances.ts";
+
+const CRON_JOBS = ["CronJob"] as const;
+
+/** Runs begin on Thursday, 1 January, at midnight. These fire within minutes. */
+const SOON = ["* * * * *", "1-3 0 * jan *", "*/2 * 1 * mon", "* * 15 * thu"];
+
+/** One field of each keeps it from firing. */
+const LATER = ["@hourly", "* 1 * * *", "* * 2 * *", "* * * feb *", "* * * * fri"];
+
+const historyLimits = fc.record({
+  successfulJobsHistoryLimit: fc.constantFrom(0, 0, 1, 1, 2),
+  failedJobsHistoryLimit: fc.nat(2),
+});
+
+/**
+ * Features of CronJobs. A Job is named after the minute of its run, so a short interval gives another Job only if the
+ * last one is gone, or a minute has begun.
+ */
+export const CRON_JOB_FEATURES: FeatureTable = {
+  cronInterval: {
+    kinds: CRON_JOBS,
+    weight: 2,
+    forWorkload: () => fc.constantFrom(2, 3, 5).map((seconds) => ({ spec: { schedule: `@every ${seconds}s` } })),
+  },
+  // Such a CronJob goes on while the run settles.
+  cronSchedules: {
+    kinds: CRON_JOBS,
+    weight: 0.7,
+    forWorkload: () =>
+      fc
+        .record({ schedule: fc.constantFrom(...SOON, ...SOON, ...LATER), timeZone: fc.constantFrom(null, "Etc/UTC") })
+        .map((spec) => ({ spec })),
+  },
+  concurrencyPolicy: {
+    kinds: CRON_JOBS,
+    weight: 2,
+    forWorkload: () =>
+      fc
+        .constantFrom("Allow", "Forbid", "Replace", "Replace")
+        .map((concurrencyPolicy) => ({ spec: { concurrencyPolicy } })),
+  },
+  startingDeadline: {
+    kinds: CRON_JOBS,
+    forWorkload: () =>
+      fc.constantFrom(0, 3, 7, 8, 12, 20).map((startingDeadlineSeconds) => ({ spec: { startingDeadlineSeconds } })),
+  },
+  historyLimits: {
+    kinds: CRON_JOBS,
+    weight: 2,
+    forWorkload: () => historyLimits.map((spec) => ({ spec })),
+  },
+  // As `kubectl create job --from=cronjob/…`. These Jobs fill the history without the cost of pods.
+  manualRuns: {
+    kinds: CRON_JOBS,
+    weight: 3,
+    forWorkload(plan, context) {
+      const step = fc.record({ limits: upTo(1, historyLimits), succeeds: weighted([2, true], [1, false]) });
+      return fc.tuple(whileJobsRun(context), session, upTo(5, step, 3)).map(([fromMs, session, steps]) => {
+        const timeOf = (i: number) => Math.min(fromMs + i * 1100, context.chaosMs);
+        const limit = (i: number, spec: ManifestSpec) => kubectl.patch(timeOf(i), session, workloadRef(plan), { spec });
+        const runs = steps.flatMap(({ limits, succeeds }, i) => [
+          ...limits.map((spec) => limit(i, spec)),
+          // Their names are not in the order of their start.
+          kubectl.apply(timeOf(i), session, [manualRun(plan, (i * 3) % 5, succeeds)]),
+        ]);
+        // Without a history, each interval would start a Job with pods.
+        return {
+          workload: [...runs, limit(steps.length, { successfulJobsHistoryLimit: 2, failedJobsHistoryLimit: 1 })],
+        };
+      });
+    },
+  },
+  cronSuspension: {
+    kinds: CRON_JOBS,
+    weight: 1.5,
+    forWorkload: (plan, context) =>
+      fc.boolean().chain((suspend) =>
+        specChanges(context, workloadRef(plan), suspensions(suspend)).map((workload) => ({
+          spec: { suspend },
+          workload,
+        })),
+      ),
+  },
+  jobTemplateMetadata: {
+    kinds: CRON_JOBS,
+    forWorkload: () =>
+      fc.constant({ spec: { jobTemplate: { metadata: { labels: { team: "a" }, annotations: { note: "a" } } } } }),
+  },
+  // The first status after a run lists its Job as active.
+  cronJobsDeleted: {
+    kinds: CRON_JOBS,
+    weight: 1.5,
+    forWorkload({ name, namespace }, context) {
+      const atStatus = fc.integer({ min: 1, max: 6 }).map(
+        (nth) =>
+          ({
+            atMs: 0,
+            on: { effect: "send", detail: "apiCall update cronjobs/status", nth, edge: "after" },
+          }) as const,
+      );
+      const start = fc.oneof(atStatus, atStatus, fc.record({ atMs: whileJobsRun(context) }));
+      return fc.tuple(upTo(3, start, 1), session).map(([starts, session]) => ({
+        workload: starts.map((start) => ({
+          ...kubectl.delete(0, session, objectRef("jobs", namespace, `${name}-*`)),
+          ...start,
+        })),
+      }));
+    },
+  },
+  // The Job of a run is created, but the status cannot say so at first.
+  cronStatusContested: {
+    kinds: CRON_JOBS,
+    weight: 1.5,
+    forWorkload: (plan, context) =>
+      fc.tuple(anyRule(note.created, note.created, note.finishedSeen), session).map(([start, session]) => ({
+        faults: heldRequests(context, "update cronjobs/status", start, 200),
+        workload: [{ ...kubectl.label(0, session, workloadRef(plan), { contested: "true" }), ...start }],
+      })),
+  },
+  cronEventsLate: {
+    kinds: CRON_JOBS,
+    forWorkload: (_plan, context) =>
+      lateEvents(context, anyRule(note.created, note.created, note.historyTrimmed), "jobs", "cronjobs").map(
+        (faults) => ({
+          faults,
+        }),
+      ),
+  },
+  // A minute passes as soon as a Job starts, so that the next run is due beside it. That comes late, because the jump
+  // ends the deadlines and backoffs of all Jobs. A policy that forbids the run may then change.
+  overlappingRuns: {
+    kinds: CRON_JOBS,
+    weight: 1.5,
+    forWorkload: (plan, context) =>
+      fc
+        .tuple(
+          fc.constantFrom("Forbid", "Forbid", "Forbid", "Replace"),
+          fc.constantFrom("Forbid", "Replace", "Replace", "Allow"),
+          session,
+        )
+        .map(([concurrencyPolicy, next, session]) => ({
+          spec: { schedule: "@every 12s", concurrencyPolicy, startingDeadlineSeconds: null },
+          faults: clockJumps(context, atRule(note.created, 1, Math.min(12_000, context.chaosMs)), 60_000),
+          workload: [
+            {
+              ...kubectl.patch(0, session, workloadRef(plan), { spec: { concurrencyPolicy: next } }),
+              ...atRule(note.forbidden),
+            },
+          ],
+        })),
+  },
+  // Several runs are missed.
+  skippedMinutes: {
+    weight: 0.7,
+    forCluster(context) {
+      const { plans, chaosMs } = context;
+      if (!plans.some(({ kind }) => kind === "CronJob")) return null;
+      const atMs = fc.integer({ min: Math.ceil(chaosMs / 2), max: chaosMs });
+      const jump = fc.tuple(atMs, fc.constantFrom(60_000, 150_000, 900_000));
+      return upTo(2, jump, 1).map((jumps) => ({
+        faults: jumps.flatMap(([atMs, byMs]) => clockJumps(context, { atMs }, byMs)),
+      }));
+    },
+  },
+};
+
+function clockJumps({ cast }: FeatureContext, start: Trigger, byMs: number): readonly Fault[] {
+  return cast.masters.map((target) => ({ kind: "clockJump", ...start, target, byMs }));
+}
+
+/** A Job of the CronJob that ends before it has a pod. */
+function manualRun({ name, namespace }: WorkloadPlan, number: number, succeeds: boolean): ManifestSpec {
+  const uid = `uidOf/cronjobs/${namespace}/${name}`;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: IMAGES.job }] } };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: `${name}-manual-${number}`, namespace, ownerReferences },
+    spec: { ...(succeeds ? { completions: 0 } : { activeDeadlineSeconds: 0 }), template },
+  };
+}

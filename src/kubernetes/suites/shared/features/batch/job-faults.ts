@@ -1,0 +1,94 @@
+import { note } from "../../../../../../models/controllers/job/notes.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import { kubectl, session } from "../../episode.ts";
+import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
+import type { FeatureContext, FeatureTable } from "../feature.ts";
+import { jobRef, upTo } from "./changes.ts";
+import { anyRule, heldRequests, lateEvents, restartAfter } from "./disturbances.ts";
+
+/** Rules of the controller, with the requests that follow them. */
+const REQUESTS = [
+  [note.creating, "create pods"],
+  [note.deleting, "delete pods"],
+  [note.finalizerRemoved, "patch pods"],
+  [note.counted, "update jobs/status"],
+  [note.folded, "update jobs/status"],
+] as const;
+
+/** Faults in the work of the Job controller. */
+export const JOB_FAULT_FEATURES: FeatureTable = {
+  jobEventsLate: {
+    weight: 3,
+    forCluster(context) {
+      const start = anyRule(
+        note.creating,
+        note.creating,
+        note.finalizerRemoved,
+        note.finalizerRemoved,
+        note.deleting,
+        note.folded,
+      );
+      const lag = lateEvents(context, start, "pods", "pods", "pods", "jobs");
+      return withJobs(context, upTo(4, lag, 2));
+    },
+  },
+  // A request times out, and takes effect later.
+  jobRequestsLate: {
+    forCluster(context) {
+      const { requestTimeoutMs } = context.system.config.client;
+      const late = fc
+        .constantFrom(...REQUESTS)
+        .chain(([rule, request]) =>
+          anyRule(rule).map((start) => heldRequests(context, request, start, requestTimeoutMs + 300)),
+        );
+      return withJobs(context, upTo(2, late, 1));
+    },
+  },
+  // Somebody labels the Jobs while a status is on its way, so that it meets a conflict.
+  jobStatusContested: {
+    weight: 2,
+    forCluster(context) {
+      const jobs = context.plans.filter(isJob).map(jobRef);
+      const start = anyRule(note.complete, note.complete, note.backoff, note.counted, note.finalizerRemoved);
+      if (jobs.length === 0) return null;
+      return fc.tuple(upTo(3, start, 2), session).map(([starts, session]) => ({
+        faults: starts.flatMap((start) => heldRequests(context, "update jobs/status", start, 200)),
+        workload: starts.flatMap((start, i) =>
+          jobs.map((job) => ({ ...kubectl.label(0, session, job, { contested: `${i}` }), ...start })),
+        ),
+      }));
+    },
+  },
+  // The cache of the controller still has the shorter time when that ends.
+  timeToLiveExtended: {
+    kinds: ["Job"],
+    weight: 0.6,
+    forWorkload: (plan, { cast, chaosMs }) =>
+      fc.tuple(fc.integer({ min: 8000, max: 14_000 }), session).map(([fromMs, session]) => {
+        const atMs = Math.min(fromMs, chaosMs);
+        return {
+          job: { ttlSecondsAfterFinished: 6 },
+          faults: delayedWatchEvents(cast, "jobs", { atMs }, 6000),
+          workload: [kubectl.patch(atMs, session, jobRef(plan), { spec: { ttlSecondsAfterFinished: 15 } })],
+        };
+      }),
+  },
+  jobControllerRestarts: {
+    weight: 1.2,
+    forCluster(context) {
+      const restart = restartAfter(context, "create pods", "create pods", "create pods", "patch pods", "create jobs");
+      return withJobs(context, fc.tuple(restart));
+    },
+  },
+};
+
+function isJob({ kind }: WorkloadPlan): boolean {
+  return kind === "Job" || kind === "CronJob";
+}
+
+/** These faults, if the run has Jobs. */
+function withJobs({ plans }: FeatureContext, faults: Arbitrary<readonly (readonly Fault[])[]>) {
+  return plans.some(isJob) ? faults.map((drawn) => ({ faults: drawn.flat() })) : null;
+}

@@ -1,0 +1,43 @@
+/** Features of CustomResourceDefinitions, whose controllers run in the API servers. */
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { episodeStart, kubectl, objectRef } from "../episode.ts";
+import type { ClusterPart, FeatureContext } from "./feature.ts";
+import { type Action, sequence } from "./lifecycle/actions.ts";
+import { definitionOf } from "./lifecycle/definitions.ts";
+
+const SESSION = 2;
+const FIRST = objectRef("customresourcedefinitions.apiextensions.k8s.io", "", "locks.example.com");
+
+/** All of these want the same short name. */
+function rival(kind: string): ManifestSpec {
+  const definition = definitionOf(kind);
+  const spec = definition["spec"] as { readonly names: object };
+  return { ...definition, spec: { ...spec, names: { ...spec.names, shortNames: ["lk"] } } };
+}
+
+function lock(name: string, finalizers: readonly string[]): ManifestSpec {
+  return { apiVersion: "example.com/v1", kind: "Lock", metadata: { name, namespace: "default", finalizers } };
+}
+
+const ABSENT_OWNER = { apiVersion: "v1", kind: "Namespace", name: "absent", uid: "absent-namespace" };
+
+const addRival: Action = (atMs) => [kubectl.apply(atMs, SESSION, [rival("Latch")])];
+const abandon: Action = (atMs) => [
+  kubectl.patch(atMs, SESSION, FIRST, { metadata: { ownerReferences: [ABSENT_OWNER] } }),
+];
+const rename: Action = (atMs) => [kubectl.patch(atMs, SESSION, FIRST, { spec: { names: { shortNames: ["lck"] } } })];
+const release: Action = (atMs) => [
+  kubectl.patch(atMs, SESSION, objectRef("locks.example.com", "default", "held"), { metadata: { finalizers: null } }),
+];
+
+/** A definition waits for a name of another, which is renamed, or deleted by the garbage collector while an object is held. */
+export function competingDefinitions(context: FeatureContext): Arbitrary<ClusterPart> {
+  return fc
+    .tuple(episodeStart(context, 12_000), fc.constantFrom([abandon, release], [abandon, release], [rename, abandon]))
+    .chain(([atMs, actions]) => sequence(atMs, [addRival, ...actions]))
+    .map((workload) => ({
+      objects: [rival("Lock"), lock("free", []), lock("held", ["example.com/hold"])],
+      workload,
+    }));
+}

@@ -1,0 +1,107 @@
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { episodeStart, kubectl, objectRef } from "../../episode.ts";
+import { IMAGES } from "../../workloads.ts";
+import { heldRequests } from "../batch/disturbances.ts";
+import { controllerSettings, type FeatureTable } from "../feature.ts";
+import { type Action, barePod, HOLD, release } from "./actions.ts";
+import { definitionOf } from "./definitions.ts";
+
+const SESSION = 1;
+const NAMESPACE = "tenant";
+const NAMESPACE_REF = objectRef("namespaces", "", NAMESPACE);
+const metadata = { name: "content", namespace: NAMESPACE };
+
+/** Objects for a namespace, by resource. Each is named `content`. */
+const CONTENTS: readonly (readonly [resource: string, manifest: ManifestSpec])[] = [
+  ["pods", barePod(metadata, {}, IMAGES.stubborn)],
+  ["configmaps", { apiVersion: "v1", kind: "ConfigMap", metadata }],
+  ["secrets", { apiVersion: "v1", kind: "Secret", metadata }],
+  ["services", { apiVersion: "v1", kind: "Service", metadata, spec: { ports: [{ port: 80 }] } }],
+  ["leases", { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: {} }],
+];
+
+/** Settings of the namespace controller: the resources that optional controllers fill. */
+export const OTHER_CONTENTS = { customResources: ["serviceaccounts", "endpoints"] };
+
+/** Requests that are held up until the controller manager has given them up. */
+const failingRequest = fc.constantFrom(
+  "list pods",
+  "list secrets",
+  "deletecollection pods",
+  "deletecollection configmaps",
+);
+
+function namespaceWith(finalizers: readonly string[]): ManifestSpec {
+  return { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE }, spec: { finalizers } };
+}
+
+/** Features of namespaces, and of what is in them. */
+export const NAMESPACE_FEATURES: FeatureTable = {
+  /** A namespace is deleted with its objects. Finalizers hold some of them, and one comes at the last moment. */
+  namespaceDeletion: {
+    weight: 1.5,
+    forCluster: (context) =>
+      fc
+        .record({
+          atMs: episodeStart(context, 10_000),
+          contents: fc.subarray([...CONTENTS], { minLength: 1, maxLength: 3 }),
+          held: fc.subarray(CONTENTS.map(([resource]) => resource)),
+          heldMs: fc.integer({ min: 500, max: 8000 }),
+          lateMs: fc.option(fc.integer({ min: -20, max: 20 }), { freq: 2 }),
+          // Only its owner can remove a finalizer of the spec, so that the namespace stays.
+          finalizers: weighted<readonly string[]>([7, ["kubernetes"]], [1, [HOLD, "kubernetes"]]),
+          isCustom: fc.boolean(),
+          finalizerEstimateSeconds: fc.constantFrom(1, 4),
+          failing: fc.option(failingRequest, { freq: 2 }),
+        })
+        .map(({ atMs, contents, held, heldMs, lateMs, finalizers, isCustom, finalizerEstimateSeconds, failing }) => {
+          const namespace = namespaceWith(finalizers);
+          const objects = contents.map(([resource, manifest]) =>
+            held.includes(resource) ? { ...manifest, metadata: { ...metadata, finalizers: [HOLD] } } : manifest,
+          );
+          const custom = isCustom
+            ? [definitionOf("Widget"), { apiVersion: "example.com/v1", kind: "Widget", metadata }]
+            : [];
+          const late = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "late" } };
+          const releasedAt = Math.min(context.chaosMs, atMs + heldMs);
+          return {
+            faults: failing === null ? [] : heldRequests(context, failing, { atMs }, 6000),
+            objects: [namespace, ...objects, ...custom],
+            system: controllerSettings({ namespace: { finalizerEstimateSeconds, discovers: isCustom } }),
+            workload: [
+              kubectl.delete(atMs, SESSION, NAMESPACE_REF),
+              ...(lateMs === null ? [] : [kubectl.apply(atMs + lateMs, SESSION + 1, [namespace, late])]),
+              ...contents
+                .filter(([resource]) => held.includes(resource))
+                .map(([resource]) => release(releasedAt, SESSION, objectRef(resource, NAMESPACE, metadata.name))),
+            ],
+          };
+        }),
+  },
+
+  /** Controllers keep a service account and the root certificate in each namespace, and people change these. */
+  namespaceContents: {
+    weight: 1.2,
+    forCluster: (context) => {
+      const certificate = objectRef("configmaps", "default", "kube-root-ca.crt");
+      const actions = fc.shuffledSubarray<Action>(
+        [
+          (atMs) => [kubectl.delete(atMs, SESSION, certificate)],
+          (atMs) => [kubectl.patch(atMs, SESSION, certificate, { data: { "ca.crt": "another" } })],
+        ],
+        { minLength: 2 },
+      );
+      const system = controllerSettings({
+        serviceaccount: {},
+        "root-ca-certificate-publisher": { authority: "certificate" },
+        namespace: OTHER_CONTENTS,
+      });
+      // Each change stands alone for a while, because the next one may cause its repair.
+      return fc
+        .tuple(episodeStart(context, 10_000), actions)
+        .map(([atMs, drawn]) => ({ system, workload: drawn.flatMap((act, i) => act(atMs + i * 4000)) }));
+    },
+  },
+};

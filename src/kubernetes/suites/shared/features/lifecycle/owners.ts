@@ -1,0 +1,244 @@
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { onSend, outage } from "../../../../../engine/generators/episode.ts";
+import { episodeStart, kubectl, objectRef, workloadRef } from "../../episode.ts";
+import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
+import { overlay } from "../../overlay.ts";
+import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
+import { type Action, hold, joined, type ObjectRef, propagation, release, sequence } from "./actions.ts";
+
+/** An object that can own others, and be owned. */
+export interface Member {
+  readonly ref: ObjectRef;
+  readonly manifest: ManifestSpec & { readonly apiVersion: string; readonly kind: string };
+}
+
+/** Holds and their releases share a session, so that they stay in order. */
+const SESSION = 0;
+
+function member(kind: string, namespace: string, name: string, fields: ManifestSpec = {}): Member {
+  const metadata = namespace === "" ? { name } : { name, namespace };
+  return {
+    ref: objectRef(`${kind.toLowerCase()}s`, namespace, name),
+    manifest: { apiVersion: "v1", kind, metadata, ...fields },
+  };
+}
+
+const UNUSED_VOLUME = {
+  capacity: { storage: "1Gi" },
+  accessModes: ["ReadOnlyMany"],
+  storageClassName: "unused",
+  hostPath: { path: "/part" },
+};
+
+/**
+ * Mostly a ConfigMap, or a Secret for a root; otherwise an object of another namespace, or of the cluster. Few have a
+ * finalizer that chooses their propagation policy.
+ */
+function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
+  const plain = weighted(
+    [isRoot ? 6 : 18, member("ConfigMap", "default", name)],
+    [isRoot ? 12 : 2, member("Secret", "default", name)],
+    [1, member("ConfigMap", "kube-public", name)],
+    [1, member("PersistentVolume", "", name, { spec: UNUSED_VOLUME })],
+  );
+  return fc
+    .tuple(plain, weighted<readonly string[]>([10, []], [1, ["orphan"]], [1, ["foregroundDeletion"]]))
+    .map(([one, finalizers]) =>
+      finalizers.length === 0 ? one : { ...one, manifest: overlay(one.manifest, { metadata: { finalizers } }) },
+    );
+}
+
+function referenceTo({ ref: { resource, namespace, name }, manifest: { apiVersion, kind } }: Member, blocks: boolean) {
+  return { apiVersion, kind, name, uid: `uidOf/${resource}/${namespace}/${name}`, blockOwnerDeletion: blocks };
+}
+
+/**
+ * Mostly the member before it in the list, so that chains are long, and perhaps a second one. Few references close a
+ * cycle, have the UID of a member under a wrong name, or its name with the UID of an earlier object.
+ */
+function ownersFor(members: readonly Member[], at: number): Arbitrary<readonly ManifestSpec[]> {
+  const to = (owners: readonly Member[]) =>
+    fc.tuple(fc.constantFrom(...owners), mostly(true)).map(([owner, blocks]) => referenceTo(owner, blocks));
+  const others = to(members.toSpliced(at, 1));
+  if (at === 0)
+    return weighted([7, 0], [1, 1]).chain((length) => fc.array(others, { minLength: length, maxLength: length }));
+  const earlier = to(members.slice(0, at));
+  return fc
+    .oneof({ weight: 2, arbitrary: to([members[at - 1]!]) }, { weight: 1, arbitrary: earlier })
+    .chain((first) =>
+      fc
+        .oneof(
+          { weight: 8, arbitrary: fc.constant([]) },
+          { weight: 4, arbitrary: earlier.map((second) => (second.uid === first.uid ? [] : [second])) },
+          { weight: 1, arbitrary: others.map((second) => (second.uid === first.uid ? [] : [second])) },
+          { weight: 1, arbitrary: fc.constant([{ ...first, name: "misnamed" }]) },
+          { weight: 1, arbitrary: others.map((second) => [{ ...second, uid: `earlier-${second.name}` }]) },
+        )
+        .map((more) => [...more, first]),
+    );
+}
+
+function setOwners(atMs: number, session: number, { ref }: Member, owners: readonly ManifestSpec[]): ClusterOperation {
+  return kubectl.patch(atMs, session, ref, { metadata: { ownerReferences: owners.length === 0 ? null : owners } });
+}
+
+function deletionOf({ ref }: Member): Arbitrary<Action> {
+  return propagation.map((policy) => (atMs) => [{ ...kubectl.delete(atMs, SESSION, ref), propagation: policy }]);
+}
+
+function graphAction(members: readonly Member[]): Arbitrary<Action> {
+  return fc.nat(members.length - 1).chain((at) => {
+    const one = members[at]!;
+    return fc.oneof(
+      deletionOf(one),
+      ownersFor(members, at).map(
+        (owners): Action =>
+          (atMs) => [setOwners(atMs, SESSION, one, owners)],
+      ),
+      fc.constantFrom<Action>(
+        (atMs) => [kubectl.apply(atMs, SESSION, [one.manifest])],
+        (atMs) => [hold(atMs, SESSION, one.ref)],
+        (atMs) => [release(atMs, SESSION, one.ref)],
+      ),
+    );
+  });
+}
+
+/** Somebody changes an object while the collector's request to delete it is on its way. */
+function rivalOf({ cast }: FeatureContext, members: readonly Member[]) {
+  const change = fc.tuple(fc.constantFrom(...members), fc.boolean());
+  return change.map(([owner, adopts]) => (atMs: number) => {
+    const detail = "apiCall delete configmaps";
+    const on = onSend("managerLeader", detail, 1, "before");
+    const others = members.filter((one) => one !== owner).slice(-3);
+    const workload = others.map((one, i) => ({
+      ...(adopts
+        ? setOwners(atMs, i + 1, one, [referenceTo(owner, true)])
+        : kubectl.label(atMs, i + 1, one.ref, { seen: "yes" })),
+      on,
+    }));
+    const faults = cast.apiServers.map(
+      (to): Fault => ({ kind: "clog", atMs, on, from: "managerLeader", to, messages: [detail], durationMs: 300 }),
+    );
+    return { workload, faults };
+  });
+}
+
+/** The collector sees the dependents of one kind late, or their owners. Or it restarts, and sees them in any order. */
+function viewFaults({ cast }: FeatureContext, atMs: number): Arbitrary<readonly Fault[]> {
+  const late = (resource: string) => delayedWatchEvents(cast, resource, { atMs }, 1800);
+  return weighted<readonly Fault[]>(
+    [7, []],
+    [6, late("configmaps")],
+    [2, late("secrets")],
+    [1, [outage("kill", { atMs }, "managerLeader", 100)]],
+  );
+}
+
+/** Four objects get their owners, and finalizers hold some. Then one of the first is deleted, perhaps twice. */
+export function family(context: FeatureContext, name: string, draw = anyMember): Arbitrary<ClusterPart> {
+  const anyMembers = fc.tuple(...[1, 2, 3, 4].map((number) => draw(`${name}-${number}`, number === 1)));
+  return fc
+    .tuple(anyMembers, episodeStart(context, 8000), weighted([4, 0], [1, 1]))
+    .chain(([members, atMs, target]) => {
+      const deletions = fc.array(deletionOf(members[target]!), { minLength: 1, maxLength: 2 });
+      // The first dependent stops blocking the deletion, or leaves its owner.
+      const retreat = fc.constantFrom([], [referenceTo(members[target]!, false)]).map(
+        (owners): Action =>
+          (at) => [setOwners(at, SESSION, members[target + 1]!, owners)],
+      );
+      const others = fc.array(fc.oneof(graphAction(members), retreat), { maxLength: 2 });
+      const actions = fc.tuple(deletions, others).map((lists) => lists.flat());
+      return fc
+        .record({
+          owners: fc.tuple(...members.map((_, at) => ownersFor(members, at))),
+          held: fc.tuple(...members.map(() => weighted([2, false], [1, true]))),
+          changes: actions.chain((drawn) => sequence(atMs + 1, drawn)),
+          view: viewFaults(context, atMs),
+          rival: fc.oneof(
+            { weight: 3, arbitrary: fc.constant(null) },
+            { weight: 1, arbitrary: rivalOf(context, members) },
+          ),
+        })
+        .map(({ owners, held, changes, view, rival }) => {
+          const { workload = [], faults = [] } = rival?.(atMs) ?? {};
+          const releasedAt = Math.min(context.chaosMs, changes.at(-1)!.atMs + 3000);
+          return {
+            objects: members.map(({ manifest }) => manifest),
+            workload: [
+              ...members.flatMap((one, at) =>
+                owners[at]!.length === 0 ? [] : setOwners(atMs, SESSION, one, owners[at]!),
+              ),
+              ...members.flatMap(({ ref }, at) => (held[at] ? hold(atMs, SESSION, ref) : [])),
+              ...changes,
+              ...workload,
+              ...members.map(({ ref }) => release(releasedAt, SESSION, ref)),
+            ],
+            faults: [...view, ...faults],
+          };
+        });
+    });
+}
+
+/** Objects of different scopes come in any order, and name the same owner, which has never existed. */
+function strays(context: FeatureContext): Arbitrary<ClusterPart> {
+  const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name: "absent", uid: "absent-owner" }];
+  const members = [
+    member("PersistentVolume", "", "stray", { spec: UNUSED_VOLUME }),
+    member("ConfigMap", "default", "stray"),
+    member("ConfigMap", "kube-public", "stray"),
+  ];
+  const creations = members.map(
+    ({ manifest }): Action =>
+      (atMs) => [kubectl.apply(atMs, SESSION, [overlay(manifest, { metadata: { ownerReferences } })])],
+  );
+  return fc
+    .tuple(episodeStart(context), fc.shuffledSubarray(creations, { minLength: 2 }))
+    .chain(([atMs, drawn]) => sequence(atMs, drawn))
+    .map((workload) => ({ workload }));
+}
+
+/** Features of owners, dependents and finalizers. */
+export const OWNER_FEATURES: FeatureTable = {
+  /** Objects own each other. They are deleted with any policy, held by finalizers, created again, and change owners. */
+  ownerGraph: {
+    weight: 2.5,
+    forCluster: (context) =>
+      joined([...["a", "b", "c", "d"].map((name) => family(context, `part-${name}`)), strays(context)]),
+  },
+
+  /** Pods get a finalizer from their template. It is one of the collector's, which removes it when they are deleted. */
+  podFinalizers: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.4,
+    forWorkload: () => fc.constant({ podMetadata: { finalizers: ["foregroundDeletion"] } }),
+  },
+
+  /** A finalizer holds a workload while it is deleted, perhaps twice and with different policies. */
+  heldDeletion: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.4,
+    forWorkload: (plan, context) =>
+      fc
+        .record({
+          atMs: episodeStart(context),
+          policies: fc.array(propagation, { minLength: 1, maxLength: 2 }),
+          gapMs: fc.constantFrom(10, 500),
+          heldMs: fc.integer({ min: 600, max: 6000 }),
+        })
+        .map(({ atMs, policies, gapMs, heldMs }) => {
+          const ref = workloadRef(plan);
+          const deletions = policies.map((policy, i) => ({
+            ...kubectl.delete(atMs + i * gapMs, SESSION, ref),
+            propagation: policy,
+          }));
+          const releasedAt = Math.min(context.chaosMs, atMs + heldMs);
+          return { workload: [hold(atMs, SESSION, ref), ...deletions, release(releasedAt, SESSION, ref)] };
+        }),
+  },
+};

@@ -1,0 +1,124 @@
+import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../../../../models/machinery/well-known.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
+import type { FeatureContext, FeatureTable } from "../feature.ts";
+import { type Action, barePod, deletePod, timeline } from "./actions.ts";
+
+const SESSION = 3;
+const KEYS = ["example.com/repair", "example.com/reserved"] as const;
+const value = fc.constantFrom("a", "a", "b");
+
+/** A toleration of one key, of a key with one value, or of all NoExecute taints. Null seconds mean for ever. */
+function tolerationOf(key: string, seconds: Arbitrary<number | null>) {
+  const match = fc.oneof(
+    { weight: 4, arbitrary: fc.constant({ key, operator: "Exists" }) },
+    { weight: 2, arbitrary: value.map((one) => ({ key, operator: "Equal", value: one })) },
+    { weight: 1, arbitrary: fc.constant({ operator: "Exists" }) },
+  );
+  return fc.tuple(match, seconds).map(([fields, tolerationSeconds]) => ({
+    ...fields,
+    effect: "NoExecute",
+    ...(tolerationSeconds !== null && { tolerationSeconds }),
+  }));
+}
+
+/** A toleration that does not apply to NoExecute taints. */
+const otherEffect = fc.constantFrom(...KEYS).map((key) => ({ key, operator: "Exists", effect: "NoSchedule" }));
+
+function taint(atMs: number, node: string, key: string, taintValue: string | null): ClusterOperation {
+  const fields = { key, value: taintValue ?? "", effect: "NoExecute", remove: taintValue === null } as const;
+  return { kind: "taint", atMs, session: SESSION, node, ...fields };
+}
+
+/** A NoExecute taint comes, and goes after some seconds. Another one with the same key changes its value. */
+function taintAction({ chaosMs }: FeatureContext, node: Arbitrary<string>): Arbitrary<Action> {
+  return fc
+    .tuple(node, fc.constantFrom(...KEYS), value, fc.integer({ min: 500, max: 12_000 }))
+    .map(([name, key, drawn, forMs]) => (atMs) => [
+      taint(atMs, name, key, drawn),
+      taint(Math.min(chaosMs, atMs + forMs), name, key, null),
+    ]);
+}
+
+/** Features of NoExecute taints, and of the tolerations that delay evictions. */
+export const TAINT_FEATURES: FeatureTable = {
+  /** Pods tolerate taints for a while. The scheduler may send their successors to the same node, so never for 0 s. */
+  timedTolerations: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.7,
+    groups: ["tolerations"],
+    forWorkload: (_plan, context) => {
+      const tolerations = fc.tuple(...KEYS.map((key) => tolerationOf(key, fc.constantFrom(null, 2, 4, 8))));
+      return fc
+        .tuple(tolerations, timeline(context, taintAction(context, anyNode(context)), 1))
+        .map(([drawn, workload]) => ({ pod: { tolerations: drawn }, workload }));
+    },
+  },
+
+  /** Pods with all kinds of tolerations share a node whose taints overlap. They are replaced, and their times change. */
+  taintedNode: {
+    forCluster: (context) => {
+      const seconds = fc.constantFrom(null, null, -1, 0, 1, 3, 3, 6, 10);
+      const tolerations = fc
+        .shuffledSubarray([...KEYS, ...KEYS, NOT_READY_TAINT, UNREACHABLE_TAINT], { minLength: 3 })
+        .chain((keys) => fc.tuple(otherEffect, ...keys.map((key) => tolerationOf(key, seconds))));
+      const start = episodeStart(context, context.chaosMs);
+      return fc
+        .tuple(anyNode(context), fc.array(tolerations, { minLength: 2, maxLength: 3 }), start)
+        .chain(([nodeName, lists, atMs]) => {
+          const names = lists.map((_, i) => `guest-${i + 1}`);
+          const pods = names.map((name, i) => barePod({ name }, { nodeName, tolerations: lists[i] }));
+          const podAction = fc.tuple(fc.nat(pods.length - 1), fc.option(fc.nat(8), { freq: 2 })).map(
+            ([i, later]): Action =>
+              (at) => {
+                const ref = objectRef("pods", "default", names[i]!);
+                const changed = lists[i]!.map((one) =>
+                  one.effect === "NoExecute" ? { ...one, tolerationSeconds: later } : one,
+                );
+                return later === null
+                  ? [
+                      { ...deletePod(at, SESSION, names[i]!), gracePeriodSeconds: 0 } as ClusterOperation,
+                      kubectl.apply(at, SESSION, [pods[i]!]),
+                    ]
+                  : [
+                      {
+                        kind: "patch",
+                        atMs: at,
+                        session: SESSION,
+                        ...ref,
+                        type: "merge",
+                        patch: { spec: { tolerations: withDefaults(changed) } },
+                      },
+                    ];
+              },
+          );
+          const onNode = taintAction(context, fc.constant(nodeName));
+          const newcomer = fc.tuple(onNode, tolerations).map(
+            ([taints, list]): Action =>
+              (at) => [
+                ...taints(at),
+                kubectl.apply(at + 100, SESSION, [
+                  barePod({ name: `guest-at-${at}` }, { nodeName, tolerations: list }),
+                ]),
+              ],
+          );
+          return timeline(context, fc.oneof(onNode, newcomer, podAction), 5).map((changes) => ({
+            workload: [kubectl.apply(Math.min(atMs, changes[0]!.atMs), SESSION, pods), ...changes],
+          }));
+        });
+    },
+  },
+};
+
+/** Tolerations cannot be removed, so a new list must have those that admission may have added. */
+function withDefaults(tolerations: readonly object[]): readonly object[] {
+  const added = [NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({
+    key,
+    operator: "Exists",
+    effect: "NoExecute",
+    tolerationSeconds: 300,
+  }));
+  return [...tolerations, ...added];
+}

@@ -1,0 +1,96 @@
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
+import { IMAGES } from "../../workloads.ts";
+import type { FeatureTable } from "../feature.ts";
+import { type Action, barePod, deletePod, sequence } from "../lifecycle/actions.ts";
+
+const SESSION = 3;
+const KEY = "needed";
+
+type Kind = "Secret" | "ConfigMap";
+
+/** The ways in which a pod can name a Secret or a ConfigMap. */
+function references(kind: Kind, name: string, optional: boolean): readonly WorkloadPatch[] {
+  const field = kind === "Secret" ? "secret" : "configMap";
+  const items = [{ key: KEY, path: "file" }];
+  const mounted = (source: object): WorkloadPatch => ({
+    pod: { volumes: [{ name: "needed", ...source }] },
+    container: { volumeMounts: [{ name: "needed", mountPath: "/needed" }] },
+  });
+  return [
+    { container: { envFrom: [{ [`${field}Ref`]: { name, optional } }] } },
+    { container: { env: [{ name: "NEEDED", valueFrom: { [`${field}KeyRef`]: { name, key: KEY, optional } } }] } },
+    mounted({ [field]: { [kind === "Secret" ? "secretName" : "name"]: name, items, optional } }),
+    mounted({ projected: { sources: [{ [field]: { name, items, optional } }] } }),
+  ];
+}
+
+/** What a kubelet must find on its node, or in the API, before it starts a pod. */
+export const DEPENDENCY_FEATURES: FeatureTable = {
+  /** The Secret or ConfigMap of a pod comes late, lacks a key, or is deleted. In most runs it is right in the end. */
+  requiredSecret: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.5,
+    forWorkload: ({ name: workload, namespace }, context) =>
+      fc
+        .tuple(fc.constantFrom<Kind>("Secret", "ConfigMap"), weighted([5, false], [1, true]))
+        .chain(([kind, optional]) => {
+          const name = `needed-by-${workload}`;
+          const withKey = (key: string): ManifestSpec => ({
+            apiVersion: "v1",
+            kind,
+            metadata: { name, namespace },
+            data: { [key]: "dmFsdWU=" },
+          });
+          const put =
+            (key: string): Action =>
+            (atMs) => [kubectl.apply(atMs, SESSION, [withKey(key)])];
+          const remove: Action = (atMs) => [
+            kubectl.delete(atMs, SESSION, objectRef(`${kind.toLowerCase()}s`, namespace, name)),
+          ];
+          const actions = fc.constantFrom([put(KEY)], [put("other"), put(KEY)], [remove, put(KEY)], [put(KEY), remove]);
+          return fc
+            .record({
+              reference: fc.constantFrom(...references(kind, name, optional)),
+              objects: fc.constantFrom([], [withKey("other")], [withKey(KEY)]),
+              workload: fc
+                .tuple(episodeStart(context, 10_000), actions)
+                .chain(([atMs, drawn]) => sequence(atMs, drawn)),
+            })
+            .map(({ reference, ...part }) => ({
+              ...reference,
+              ...part,
+              system: { config: { kubelet: { awaitsSecrets: true } } },
+            }));
+        }),
+  },
+
+  /** Pods that name their node ask for the same host port, or for another address or protocol. Some share its network. */
+  takenHostPort: {
+    weight: 0.5,
+    forCluster: (context) =>
+      anyNode(context).chain((nodeName) => {
+        const variant = fc.constantFrom({}, {}, { protocol: "UDP" }, { hostIP: "127.0.0.1" }, { hostIP: "127.0.0.2" });
+        const creation = (name: string) =>
+          fc
+            .tuple(variant, weighted([2, false], [1, true]), weighted([3, false], [1, true]))
+            .map(([more, hostNetwork, isOfSidecar]): Action => {
+              const main = { name: "main", image: IMAGES.v1 };
+              const listener = { ...main, ports: [{ containerPort: 7000, hostPort: 7000, ...more }] };
+              const containers = isOfSidecar
+                ? { initContainers: [{ ...listener, name: "listener", restartPolicy: "Always" }] }
+                : { containers: [listener] };
+              const pod = barePod({ name }, { nodeName, ...containers, ...(hostNetwork && { hostNetwork }) });
+              return (atMs) => [kubectl.apply(atMs, SESSION, [pod])];
+            });
+        const removal = fc.constant<Action>((atMs) => [deletePod(atMs, SESSION, "port-1")]);
+        return fc
+          .tuple(episodeStart(context, 10_000), creation("port-1"), creation("port-2"), removal, creation("port-3"))
+          .chain(([atMs, ...actions]) => sequence(atMs, actions))
+          .map((workload) => ({ workload, system: { config: { kubelet: { checksHostPorts: true } } } }));
+      }),
+  },
+};

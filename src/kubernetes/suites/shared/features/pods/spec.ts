@@ -1,0 +1,112 @@
+import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { type FeatureTable, SERVING_KINDS } from "../feature.ts";
+
+const guaranteed = { cpu: "100m", memory: "64Mi" };
+
+/** Fields that the API server checks or completes, and that do not change how a pod runs. */
+const PLAIN_FIELDS = {
+  pod: {
+    serviceAccountName: "default",
+    dnsPolicy: "Default",
+    enableServiceLinks: false,
+    hostname: "host",
+    subdomain: "domain",
+    securityContext: { runAsNonRoot: true },
+    volumes: [{ name: "scratch", emptyDir: {} }],
+  },
+  container: {
+    command: ["serve"],
+    args: ["--quiet"],
+    env: [{ name: "MODE", value: "test" }],
+    envFrom: [{ configMapRef: { name: "settings", optional: true } }],
+    volumeMounts: [{ name: "scratch", mountPath: "/scratch" }],
+    terminationMessagePath: "/scratch/message",
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    securityContext: { readOnlyRootFilesystem: true },
+  },
+};
+
+/** Features of a pod as a whole, and operations on the pods of a workload. */
+export const SPEC_FEATURES: FeatureTable = {
+  /** Programs use 32 MiB, so the last two requests are below and at their use. */
+  qosClass: {
+    kinds: WORKLOAD_KINDS,
+    groups: ["resources"],
+    forWorkload: () =>
+      fc
+        .constantFrom<(object | null)[]>(
+          null,
+          { requests: guaranteed, limits: guaranteed },
+          { requests: { memory: "16Mi" }, limits: { memory: "64Mi" } },
+          { requests: { memory: "32Mi" } },
+        )
+        .map((resources) => ({ container: { resources } })),
+  },
+  criticalPods: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.3,
+    groups: ["priority"],
+    forWorkload: () =>
+      fc
+        .constantFrom("system-cluster-critical", "system-node-critical")
+        .map((priorityClassName) => ({ pod: { priorityClassName } })),
+  },
+  gracePeriod: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.5,
+    groups: ["grace"],
+    // Without a grace period, a StatefulSet does not promise that an identity runs only once.
+    forWorkload: ({ kind }) =>
+      fc
+        .constantFrom(kind === "StatefulSet" ? 1 : 0, 3, 10)
+        .map((terminationGracePeriodSeconds) => ({ pod: { terminationGracePeriodSeconds } })),
+  },
+  podDeadline: {
+    kinds: ["Job", "CronJob"],
+    weight: 0.5,
+    forWorkload: () =>
+      fc
+        .integer({ min: 1, max: 8 })
+        .map((activeDeadlineSeconds) => ({ pod: { activeDeadlineSeconds }, job: { backoffLimit: 2 } })),
+  },
+  /** Nothing in a run writes conditions of its own, so the gate is a condition that the kubelet writes. */
+  readinessGate: {
+    kinds: SERVING_KINDS,
+    weight: 0.3,
+    forWorkload: () =>
+      fc
+        .constantFrom("PodReadyToStartContainers", "ContainersReady")
+        .map((conditionType) => ({ pod: { readinessGates: [{ conditionType }] } })),
+  },
+  hostNetwork: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.3,
+    groups: ["hostPort"],
+    forWorkload: () => fc.constant({ pod: { hostNetwork: true } }),
+  },
+  plainFields: { kinds: WORKLOAD_KINDS, weight: 0.2, forWorkload: () => fc.constant(PLAIN_FIELDS) },
+  /** A person gives a running pod a deadline. It fails and stays, and its workload needs another. */
+  podsFail: {
+    kinds: WORKLOAD_KINDS,
+    forWorkload: ({ name, namespace }, context) =>
+      fc.tuple(episodeStart(context), session, fc.integer({ min: 1, max: 10 })).map(([atMs, from, seconds]) => {
+        const pod = objectRef("pods", namespace, `${name}-*`);
+        return { workload: [kubectl.patch(atMs, from, pod, { spec: { activeDeadlineSeconds: seconds } })] };
+      }),
+  },
+  /** A person deletes a pod twice, with different grace periods. */
+  graceChanges: {
+    kinds: WORKLOAD_KINDS,
+    weight: 0.5,
+    forWorkload({ name, namespace }, context) {
+      const grace = fc.integer({ min: 1, max: 8 });
+      return fc.tuple(episodeStart(context), session, grace, grace, fc.nat(2000)).map(([atMs, from, one, two, ms]) => {
+        const remove = kubectl.delete(atMs, from, objectRef("pods", namespace, `${name}-*`));
+        const again = { ...remove, atMs: atMs + ms, gracePeriodSeconds: two };
+        return { workload: [{ ...remove, gracePeriodSeconds: one }, again] };
+      });
+    },
+  },
+};

@@ -1,0 +1,177 @@
+/** Volumes that limit where a pod can run. */
+import { NO_PROVISIONER, ZONE_LABEL } from "../../../../../../models/machinery/well-known.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { anyNode, episodeStart, kubectl } from "../../episode.ts";
+import { overlay } from "../../overlay.ts";
+import type { FeatureTable } from "../feature.ts";
+import type { PlacementTable } from "./placement.ts";
+
+/**
+ * Storage classes. Volumes of `zonal` exist, each in one zone, and are bound when the pod has a node. Volumes of `made`
+ * are provisioned when the pod has a node, and those of `confined` only in the first zone. Volumes of `instant` exist,
+ * and are bound at once.
+ */
+export const ZONAL_CLASS = "zonal";
+export const PROVISIONED_CLASS = "made";
+export const CONFINED_CLASS = "confined";
+export const IMMEDIATE_CLASS = "instant";
+
+/** The driver that provisions volumes. */
+export const DRIVER = "disks.example.com";
+
+export const STORAGE_CLASSES: readonly ManifestSpec[] = [
+  { name: ZONAL_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "WaitForFirstConsumer" },
+  { name: PROVISIONED_CLASS, provisioner: DRIVER, volumeBindingMode: "WaitForFirstConsumer" },
+  {
+    name: CONFINED_CLASS,
+    provisioner: DRIVER,
+    volumeBindingMode: "WaitForFirstConsumer",
+    allowedTopologies: [{ matchLabelExpressions: [{ key: ZONE_LABEL, values: ["zone-1"] }] }],
+  },
+  { name: IMMEDIATE_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "Immediate" },
+].map(({ name, ...rest }) => ({
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name },
+  ...rest,
+}));
+
+/** A volume that can only be used in a zone. */
+export function zonalVolume(name: string, zone: string, storageClassName = ZONAL_CLASS): ManifestSpec {
+  const matchExpressions = [{ key: ZONE_LABEL, operator: "In", values: [zone] }];
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name },
+    spec: {
+      capacity: { storage: "1Gi" },
+      accessModes: ["ReadWriteOnce"],
+      persistentVolumeReclaimPolicy: "Retain",
+      storageClassName,
+      hostPath: { path: `/data/${name}` },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    },
+  };
+}
+
+/** The label by which some claims select volumes. */
+const SPEED = "example.com/speed";
+
+/** Volumes that differ in zone, size, modes and labels. Some name their zones in a label instead of an affinity. */
+export function variedVolumes(prefix: string, storageClass: string, zones: number, countMax: number) {
+  const volume = fc.record({
+    zone: fc.integer({ min: 1, max: zones }).map((number) => `zone-${number}`),
+    storage: weighted([3, "1Gi"], [2, "2Gi"], [1, "3Gi"]),
+    isLabelled: weighted([2, false], [1, true]),
+    more: weighted<object>(
+      [5, {}],
+      [3, { metadata: { labels: { [SPEED]: "fast" } }, spec: { accessModes: ["ReadWriteMany"] } }],
+      [1, { metadata: { labels: { [ZONE_LABEL]: "zone-1__zone-2" } } }],
+      [1, { spec: { volumeMode: "Block" } }],
+    ),
+  });
+  return fc.array(volume, { maxLength: countMax, size: "max" }).map((list) =>
+    list.map(({ zone, storage, isLabelled, more }, i): ManifestSpec => {
+      const labelled = { metadata: { labels: { [ZONE_LABEL]: zone } }, spec: { nodeAffinity: null } };
+      const local = { spec: { hostPath: null, local: { path: `/disks/${i + 1}` } } };
+      const parts = [{ spec: { capacity: { storage } } }, isLabelled ? labelled : local, more];
+      return parts.reduce<ManifestSpec>(overlay, zonalVolume(`${prefix}-${i + 1}`, zone, storageClass));
+    }),
+  );
+}
+
+export function claimSpec(storageClassName: string) {
+  return { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+}
+
+/** Fields of a claim's spec that make it choosy. */
+export const claimDemand: Arbitrary<object> = weighted<object>(
+  [6, {}],
+  [2, { resources: { requests: { storage: "2Gi" } } }],
+  [1, { selector: { matchLabels: { [SPEED]: "fast" } } }],
+  [1, { accessModes: ["ReadWriteMany"] }],
+  [1, { volumeMode: "Block" }],
+);
+
+export function claim(name: string, storageClassName: string, more: object = {}): ManifestSpec {
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name, namespace: "default" },
+    spec: { ...claimSpec(storageClassName), ...more },
+  };
+}
+
+export function claimTemplates(specs: readonly object[]): WorkloadPatch {
+  const volumeClaimTemplates = specs.map((spec, i) => ({ metadata: { name: `placed-${i + 1}` }, spec }));
+  return { spec: { volumeClaimTemplates } };
+}
+
+/** A disk that pods on one node can only share if both may read it. */
+export const inlineDisk: Arbitrary<WorkloadPatch> = fc
+  .tuple(weighted([3, "a"], [1, "b"]), fc.boolean())
+  .chain(([name, readOnly]) =>
+    fc.constantFrom<object[]>(
+      { gcePersistentDisk: { pdName: name, readOnly } },
+      { awsElasticBlockStore: { volumeID: `vol-${name}`, readOnly } },
+      { iscsi: { targetPortal: "portal.example", iqn: `iqn.2026-01.example:${name}`, lun: 0, readOnly } },
+      { rbd: { monitors: ["monitor.example"], pool: "pool", image: name, readOnly } },
+    ),
+  )
+  .map((source) => ({ pod: { volumes: [{ name: "inline-disk", ...source }] } }));
+
+export const VOLUME_PLACEMENTS: PlacementTable = {
+  inlineDisk: { blocks: true, draw: () => inlineDisk },
+};
+
+/** Says how many volumes of each driver a node can attach. */
+export function csiNode(name: string, count: number, driverNames: readonly string[] = [DRIVER]): ManifestSpec {
+  const drivers = driverNames.map((driver) => ({ name: driver, nodeID: name, allocatable: { count } }));
+  return { apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name }, spec: { drivers } };
+}
+
+/** Features that bring their own claims and volumes. All of them may leave pods without a node. */
+export const CLAIM_FEATURES: FeatureTable = {
+  /** Each pod has one or two claims of its own. There may be too few volumes for them. */
+  placedClaims: {
+    kinds: ["StatefulSet"],
+    forWorkload: ({ name }, { system }) =>
+      weighted<string>([3, ZONAL_CLASS], [1, IMMEDIATE_CLASS], [2, PROVISIONED_CLASS], [1, CONFINED_CLASS]).chain(
+        (storageClass) => {
+          const isStatic = storageClass === ZONAL_CLASS || storageClass === IMMEDIATE_CLASS;
+          const demands = fc.array(isStatic ? claimDemand : fc.constant({}), { minLength: 1, maxLength: 2 });
+          const volumes = variedVolumes(`placed-${name}`, storageClass, system.zones, isStatic ? 8 : 0);
+          return fc.tuple(demands, volumes).map(([drawn, objects]) => ({
+            ...claimTemplates(drawn.map((demand) => ({ ...claimSpec(storageClass), ...demand }))),
+            objects: [...STORAGE_CLASSES, ...objects],
+          }));
+        },
+      ),
+  },
+  /** Each node can attach only a few provisioned volumes. Later, one of them can attach more. */
+  volumeLimits: {
+    forCluster: (context) => {
+      const { nodes } = context.cast;
+      const counts = fc.tuple(...nodes.map(() => fc.integer({ min: 0, max: 2 })));
+      return fc.tuple(counts, anyNode(context), episodeStart(context, 0)).map(([drawn, raised, atMs]) => ({
+        system: { config: { scheduler: { csi: true } } },
+        objects: nodes.map((name, i) => csiNode(name, drawn[i]!)),
+        workload: [kubectl.apply(atMs, 1, [csiNode(raised, 4)])],
+      }));
+    },
+  },
+  /** All pods with this feature want one claim, which only one pod at a time may use. */
+  exclusiveClaim: {
+    kinds: WORKLOAD_KINDS,
+    forWorkload: ({ namespace }) => {
+      const exclusive = claim("exclusive", PROVISIONED_CLASS, { accessModes: ["ReadWriteOncePod"] });
+      return fc.constant({
+        pod: { volumes: [{ name: "exclusive", persistentVolumeClaim: { claimName: "exclusive", readOnly: true } }] },
+        objects: [...STORAGE_CLASSES, overlay(exclusive, { metadata: { namespace } })],
+      });
+    },
+  },
+};

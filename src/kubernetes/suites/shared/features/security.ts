@@ -1,0 +1,119 @@
+/** Features of roles, service accounts and Pod Security. None of them touches the workloads of a run. */
+import { CLUSTER_ROLES, RBAC_GROUP } from "../../../../../models/machinery/rbac.ts";
+import {
+  ACCOUNT_NAME_ANNOTATION,
+  POD_SECURITY_ENFORCE_LABEL,
+  TOKEN_SECRET_TYPE,
+} from "../../../../../models/machinery/well-known.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { kubectl, objectRef } from "../episode.ts";
+import { overlay } from "../overlay.ts";
+import { IMAGES } from "../workloads.ts";
+import { namespaced } from "./admission/policies.ts";
+import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "./feature.ts";
+import { type Action, timeline } from "./lifecycle/actions.ts";
+
+const SESSION = 2;
+
+function clusterRole(name: string, into: string, content: object): ManifestSpec {
+  return { apiVersion: `${RBAC_GROUP}/v1`, kind: "ClusterRole", metadata: { name, labels: { into } }, ...content };
+}
+
+/** `admins` selects `readers`, and both select roles that people add, change and delete. */
+function aggregatedRoles(context: FeatureContext): Arbitrary<ClusterPart> {
+  const aggregate = (name: string, into: string) =>
+    clusterRole(name, into, { aggregationRule: { clusterRoleSelectors: [{ matchLabels: { into: name } }] } });
+  const action = fc
+    .tuple(
+      fc.constantFrom("part-1", "part-2"),
+      fc.constantFrom("readers", "admins", "none", null),
+      fc.constantFrom("get", "list"),
+    )
+    .map(([name, into, verb]): Action => {
+      if (into === null) return (atMs) => [kubectl.delete(atMs, SESSION, objectRef(CLUSTER_ROLES, "", name))];
+      const rules = [{ verbs: [verb], apiGroups: [""], resources: ["pods"] }];
+      return (atMs) => [kubectl.apply(atMs, SESSION, [clusterRole(name, into, { rules })])];
+    });
+  const objects = [aggregate("admins", "none"), aggregate("readers", "admins")];
+  const system = controllerSettings({ "clusterrole-aggregation": {} });
+  return timeline(context, action, 6).map((workload) => ({ objects, system, workload }));
+}
+
+/** An account and the Secret for its token are created and deleted in any order. */
+function tokenSecrets(context: FeatureContext): Arbitrary<ClusterPart> {
+  const account = namespaced("ServiceAccount", "default", "robot", {});
+  const secret = overlay(namespaced("Secret", "default", "robot-token", { type: TOKEN_SECRET_TYPE }), {
+    metadata: { annotations: { [ACCOUNT_NAME_ANNOTATION]: "robot" } },
+  });
+  const action = fc.constantFrom<Action[]>(
+    (atMs) => [kubectl.apply(atMs, SESSION, [account, secret])],
+    (atMs) => [kubectl.apply(atMs, SESSION, [secret])],
+    (atMs) => [kubectl.delete(atMs, SESSION, objectRef("serviceaccounts", "default", "robot"))],
+  );
+  const system = controllerSettings({ "serviceaccount-token": {} });
+  return timeline(context, action, 4).map((workload) => ({ objects: [account, secret], system, workload }));
+}
+
+const GUARDED = "guarded";
+
+/** It meets the restricted standard. It is gated, so nothing runs for it. */
+export const RESTRICTED_SPEC = {
+  schedulingGates: [{ name: "example.com/hold" }],
+  securityContext: { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
+  containers: [
+    {
+      name: "main",
+      image: IMAGES.v1,
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+    },
+  ],
+};
+
+const inContainer = (securityContext: object) => ({ containers: [{ name: "main", securityContext }] });
+
+/** Changes of that pod. Each meets another control just so, or breaks it. */
+export const SPEC_CHANGES: readonly object[] = [
+  { hostNetwork: true },
+  { volumes: [{ name: "host", hostPath: { path: "/" } }] },
+  { initContainers: [{ name: "init", image: IMAGES.job }] },
+  { initContainers: [{ name: "setup", image: IMAGES.job, securityContext: { privileged: true } }] },
+  { containers: [{ name: "main", ports: [{ containerPort: 80, hostPort: 80 }] }] },
+  { securityContext: { runAsNonRoot: null } },
+  { securityContext: { seccompProfile: null } },
+  ...[0, 1000].map((runAsUser) => ({ securityContext: { runAsUser } })),
+  ...["NET_BIND_SERVICE", "CHOWN", "NET_RAW"].map((name) => inContainer({ capabilities: { add: [name] } })),
+  ...["RuntimeDefault", "Unconfined"].map((type) => inContainer({ seccompProfile: { type } })),
+  ...[true, false].map((runAsNonRoot) => inContainer({ runAsNonRoot })),
+  inContainer({ allowPrivilegeEscalation: null }),
+  inContainer({ capabilities: { drop: null } }),
+];
+
+/** The other plugins that only clients from outside need would refuse or change the pods of other features. */
+const ONLY_POD_SECURITY = ["ServiceAccountToken", "RuntimeClass", "PersistentVolumeClaimResize", "PodTopologyLabels"];
+
+/** Pods at the edges of the standards are created in a namespace whose standard changes. */
+function podSecurity(context: FeatureContext): Arbitrary<ClusterPart> {
+  const labels = fc.constantFrom("baseline", "restricted").map((level) => ({ [POD_SECURITY_ENFORCE_LABEL]: level }));
+  const specs = fc.array(fc.subarray([...SPEC_CHANGES], { maxLength: 2 }), { minLength: 3, maxLength: 3 });
+  const action = fc.tuple(labels, specs).map(
+    ([values, drawn]): Action =>
+      (atMs) => [
+        kubectl.label(atMs, SESSION, objectRef("namespaces", "", GUARDED), values),
+        ...drawn.map((changes, i) => {
+          const spec = changes.reduce(overlay, RESTRICTED_SPEC);
+          const objects = [namespaced("Pod", GUARDED, `pod-${atMs}-${i}`, { spec })];
+          return { kind: "create", atMs, session: SESSION, objects, manifests: [] } as const;
+        }),
+      ],
+  );
+  const objects = [{ apiVersion: "v1", kind: "Namespace", metadata: { name: GUARDED } }];
+  const system = { config: { apiServer: { disableAdmissionPlugins: ONLY_POD_SECURITY } } };
+  return timeline(context, action, 3).map((workload) => ({ objects, system, workload }));
+}
+
+export const SECURITY_FEATURES: FeatureTable = {
+  aggregatedRoles: { weight: 0.5, forCluster: aggregatedRoles },
+  tokenSecrets: { weight: 0.5, forCluster: tokenSecrets },
+  podSecurity: { weight: 0.7, forCluster: podSecurity },
+};

@@ -1,0 +1,140 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { episodeStart, kubectl, objectRef } from "../episode.ts";
+import { overlay } from "../overlay.ts";
+import { IMAGES } from "../workloads.ts";
+import { controllerSettings, type FeatureContext, type FeatureTable, SERVING_KINDS } from "./feature.ts";
+import { mirroredEndpoints } from "./services-endpoints.ts";
+
+const SINGLE_STACK = { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" };
+
+/** @param index the number of the workload, from which a chosen port follows */
+function serviceSpecs(index: number): readonly object[] {
+  return [
+    SINGLE_STACK,
+    { clusterIP: "None", clusterIPs: ["None"] },
+    { clusterIP: "None", ports: null },
+    { type: "LoadBalancer", allocateLoadBalancerNodePorts: false },
+    { type: "LoadBalancer", loadBalancerClass: "example.com/other" },
+    { type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort: 30_050 + index },
+    { type: "ExternalName", externalName: "example.com", selector: null },
+  ];
+}
+
+function serviceOf({ name: app, namespace }: WorkloadPlan, name: string, more: object) {
+  const spec = overlay({ selector: { app }, ports: [{ name: "web", port: 80 }] }, more);
+  return { apiVersion: "v1", kind: "Service", metadata: { name, namespace, labels: { of: app } }, spec };
+}
+
+/** The fields of a service that decide what its endpoints say. */
+const ENDPOINT_SPECS: readonly object[] = [
+  { publishNotReadyAddresses: true },
+  { trafficDistribution: "PreferClose" },
+  { trafficDistribution: "PreferSameNode" },
+  { ports: [{ name: "web", port: 80, targetPort: 8080 }] },
+  { ports: [{ name: "web", port: 80, targetPort: "metrics" }] },
+  { ports: [{ name: "web", port: 80, appProtocol: "http" }] },
+];
+
+/** Changes that the slices of a service must follow. Each begins at a time, and has a second step after a while. */
+const SERVICE_CHANGES = {
+  spec: (at, service, _plan, spec) => [
+    kubectl.patch(at[0], 0, service, { spec }),
+    kubectl.label(at[1], 0, service, { changed: "yes" }),
+  ],
+  selector: (at, service, { name }) =>
+    ["nobody", name].map((app, i) => kubectl.patch(at[i]!, 0, service, { spec: { selector: { app } } })),
+  /** Only the service selects by this label, so the pod keeps its owner. */
+  podLabel: (at, service, { name, namespace }) => [
+    kubectl.patch(at[0], 0, service, { spec: { selector: { serves: "yes" } } }),
+    ...["yes", "no"].map((serves, i) =>
+      kubectl.label(at[i]!, 0, objectRef("pods", namespace, `${name}-*`), { serves }),
+    ),
+  ],
+  recreated: (at, service, plan) => [
+    kubectl.delete(at[0], 0, service, { wait: true }),
+    kubectl.apply(at[0], 0, [serviceOf(plan, service.name, {})]),
+    kubectl.label(at[1], 0, service, { changed: "again" }),
+  ],
+  endpointsDeleted: (at, service) => [kubectl.delete(at[0], 0, { ...service, resource: "endpoints" })],
+  sliceEdited: (at, { name, namespace }) => [
+    kubectl.patch(at[0], 0, objectRef("endpointslices", namespace, `${name}-*`), {
+      endpoints: [{ addresses: ["192.0.2.1"] }],
+    }),
+  ],
+} as const satisfies Record<
+  string,
+  (
+    at: readonly [number, number],
+    service: ReturnType<typeof objectRef>,
+    plan: WorkloadPlan,
+    spec: object,
+  ) => readonly ClusterOperation[]
+>;
+
+/** One change of a service, in half of the cases while the controller manager sees its slices late. */
+function serviceChange(name: string, plan: WorkloadPlan, context: FeatureContext) {
+  return fc
+    .record({
+      change: fc.constantFrom(...Object.values(SERVICE_CHANGES)),
+      spec: fc.constantFrom(...ENDPOINT_SPECS),
+      atMs: episodeStart(context, 2000, 6000),
+      afterMs: fc.constantFrom(100, 500),
+      isLagging: fc.boolean(),
+    })
+    .map(({ change, spec, atMs, afterMs, isLagging }) => {
+      const lag = { atMs, durationMs: afterMs + 200, to: "managerLeader", messages: ["apiWatchEvents endpointslices"] };
+      return {
+        workload: change([atMs, atMs + afterMs], objectRef("services", plan.namespace, name), plan, spec),
+        faults: isLagging ? context.cast.apiServers.map((from): Fault => ({ kind: "clog", from, ...lag })) : [],
+      };
+    });
+}
+
+/** Services that no client of the suite `network` asks, but that controllers, allocators and proxies have to handle. */
+export const SERVICE_FEATURES: FeatureTable = {
+  serviceWithNamedPort: {
+    kinds: SERVING_KINDS,
+    weight: 0.7,
+    forWorkload: ({ name, namespace }, { plans }) =>
+      fc
+        .tuple(
+          fc.constantFrom(...serviceSpecs(plans.findIndex((plan) => plan.name === name))),
+          weighted([3, false], [1, true]),
+        )
+        .map(([more, isInSidecar]) => {
+          const ports = [{ name: "metrics", port: 9090, targetPort: "metrics", appProtocol: "http" }];
+          const spec = overlay({ selector: { app: name }, ports }, more);
+          const container = { ports: [{ name: "metrics", containerPort: 9100 }] };
+          const sidecar = { name: "exporter", image: IMAGES.v1, restartPolicy: "Always", ...container };
+          return {
+            ...(isInSidecar ? { pod: { initContainers: [sidecar] } } : { container }),
+            objects: [{ apiVersion: "v1", kind: "Service", metadata: { name: `metrics-${name}`, namespace }, spec }],
+          };
+        }),
+  },
+  /** The pods of a Job end, and must then leave their service. */
+  changingService: {
+    kinds: [...SERVING_KINDS, "Job"],
+    weight: 5,
+    forWorkload(plan, context) {
+      const name = `changing-${plan.name}`;
+      const changes = fc.array(serviceChange(name, plan, context), { minLength: 3, maxLength: 3 });
+      return fc.tuple(fc.constantFrom({}, ...ENDPOINT_SPECS), changes).map(([spec, drawn]) => ({
+        objects: [serviceOf(plan, name, spec)],
+        workload: drawn.flatMap(({ workload }) => workload),
+        faults: drawn.flatMap(({ faults }) => faults),
+      }));
+    },
+  },
+  mirroredEndpoints: { forCluster: mirroredEndpoints },
+  smallSlices: {
+    forCluster: () =>
+      fc
+        .record({ maxEndpointsPerSlice: fc.constantFrom(1, 2, 2, 3), updatesBatchUs: fc.constantFrom(0, 0, 300_000) })
+        .map((endpointslice) => ({ system: controllerSettings({ endpointslice }) })),
+  },
+};

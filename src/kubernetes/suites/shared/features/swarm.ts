@@ -1,0 +1,152 @@
+/** Swarm testing (Groce et al., ISSTA 2012): each run turns on a random subset of the features. */
+import { samePlainData } from "../../../../engine/checkers/plain-data.ts";
+import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import type { WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import type { ClusterEpisode } from "../episode.ts";
+import type { WorkloadStep } from "../episodes/perturbed-changes.ts";
+import { overlay } from "../overlay.ts";
+import { manifestsOf } from "../workloads.ts";
+import type { ClusterFeature, ClusterPart, Feature, FeatureContext, FeatureTable, WorkloadFeature } from "./feature.ts";
+
+/** A cluster and its workloads with their features, and the operations and faults that these bring. */
+export interface FeaturedRun {
+  readonly system: ClusterSpec;
+  readonly plans: readonly WorkloadPlan[];
+  readonly episode: ClusterEpisode;
+  readonly steps: readonly WorkloadStep[];
+}
+
+/** The share of features that a run turns on. Few features leave room for long chains of events; many make pairs meet. */
+const density = weighted([1, 0], [3, 0.08], [4, 0.2], [2, 0.4]);
+
+/** The same in a run with emphasised features: for these, and for the others. */
+const densities = fc.record({
+  emphasised: fc.constantFrom(0.2, 0.3, 0.45),
+  others: weighted([2, 0], [3, 0.03], [1, 0.1]),
+});
+
+/** The chance that a workload gets a feature that is turned on. */
+const WORKLOAD_SHARE = 0.75;
+
+/** A cluster has one draw for an emphasised feature, but its workloads have several, so its chance is higher. */
+const CLUSTER_BOOST = 1.6;
+
+/** A feature, and the chance that a workload or the cluster gets it. */
+interface Candidate<F extends Feature = Feature> {
+  readonly feature: F;
+  readonly chance: number;
+}
+
+/**
+ * Draws features for the cluster and the workloads of a run, and adds the objects of the workloads to the cluster.
+ *
+ * @param emphasised the names of features that are always turned on, and that each workload draws by itself
+ */
+export function withFeatures(
+  table: FeatureTable,
+  context: FeatureContext,
+  emphasised: readonly string[] = [],
+): Arbitrary<FeaturedRun> {
+  return candidatesOf(table, emphasised).chain((candidates) => {
+    const ofWorkloads = candidates.filter((one): one is Candidate<WorkloadFeature> => isOfWorkloads(one.feature));
+    const ofCluster = candidates.filter((one): one is Candidate<ClusterFeature> => !isOfWorkloads(one.feature));
+    const partsOf = (plan: WorkloadPlan) =>
+      drawParts(
+        ofWorkloads.filter(({ feature }) => feature.kinds.includes(plan.kind)),
+        (feature) => feature.forWorkload(plan, context),
+      );
+    return fc.tuple(...context.plans.map(partsOf)).chain((parts) => {
+      const plans = context.plans.map((plan, i) => ({ ...plan, patches: parts[i]!.map(patchOf) }));
+      const steps = plans.flatMap((plan, i) =>
+        parts[i]!.flatMap(({ workload = [] }) => workload.map(({ atMs }) => ({ plan, atMs }))),
+      );
+      return drawParts(ofCluster, (feature) => feature.forCluster({ ...context, plans })).map((more) => ({
+        ...assemble(context.system, plans, [...parts.flat(), ...more]),
+        steps: steps.filter(({ atMs }) => atMs < context.chaosMs),
+      }));
+    });
+  });
+}
+
+/** The features that a run turns on. */
+function candidatesOf(table: FeatureTable, emphasised: readonly string[]): Arbitrary<readonly Candidate[]> {
+  const shares = emphasised.length > 0 ? densities : density.map((others) => ({ emphasised: 0, others }));
+  return shares.chain((share) => {
+    const isEmphasised = (name: string) => emphasised.includes(name);
+    const chanceOf = (name: string, feature: Feature) => {
+      if (!isEmphasised(name)) return isOfWorkloads(feature) ? WORKLOAD_SHARE : 1;
+      const boost = isOfWorkloads(feature) ? 1 : CLUSTER_BOOST;
+      return Math.min(WORKLOAD_SHARE, share.emphasised * boost * (feature.weight ?? 1));
+    };
+    return subsetOf(Object.entries(table), ([name, { weight = 1 }]) =>
+      isEmphasised(name) ? 1 : share.others * weight,
+    ).map((entries) => entries.map(([name, feature]) => ({ feature, chance: chanceOf(name, feature) })));
+  });
+}
+
+function isOfWorkloads(feature: Feature): feature is WorkloadFeature {
+  return "kinds" in feature;
+}
+
+function drawParts<F extends Feature, Part>(
+  candidates: readonly Candidate<F>[],
+  draw: (feature: F) => Arbitrary<Part> | null,
+): Arbitrary<readonly Part[]> {
+  return subsetOf(candidates, ({ chance }) => chance).chain((drawn) =>
+    drawCompatible(
+      drawn.map(({ feature }) => feature),
+      draw,
+    ),
+  );
+}
+
+/** Each value with its own probability. */
+function subsetOf<T>(values: readonly T[], probabilityOf: (value: T) => number): Arbitrary<readonly T[]> {
+  const draws = fc.array(fc.nat(999), { minLength: values.length, maxLength: values.length });
+  return draws.map((drawn) => values.filter((value, i) => drawn[i]! < probabilityOf(value) * 1000));
+}
+
+/** Draws the features in the order of their table. Of those that share a group, a random one stays. */
+function drawCompatible<F extends Feature, Part>(
+  features: readonly F[],
+  draw: (feature: F) => Arbitrary<Part> | null,
+): Arbitrary<readonly Part[]> {
+  return fc.shuffledSubarray([...features], { minLength: features.length }).chain((shuffled) => {
+    const taken = new Set<string>();
+    const parts = new Map<F, Arbitrary<Part>>();
+    for (const feature of shuffled) {
+      const { groups = [] } = feature;
+      const part = groups.some((group) => taken.has(group)) ? null : draw(feature);
+      if (part === null) continue;
+      for (const group of groups) taken.add(group);
+      parts.set(feature, part);
+    }
+    return fc.tuple(...features.flatMap((feature) => parts.get(feature) ?? []));
+  });
+}
+
+function patchOf({ objects: _o, system: _s, faults: _f, workload: _w, ...patch }: WorkloadPatch & ClusterPart) {
+  return patch;
+}
+
+function assemble(base: ClusterSpec, plans: readonly WorkloadPlan[], parts: readonly ClusterPart[]) {
+  const objects = new Map<string, ManifestSpec>();
+  for (const object of [
+    ...base.objects,
+    ...parts.flatMap((part) => part.objects ?? []),
+    ...plans.flatMap(manifestsOf),
+  ]) {
+    const { namespace = "", name } = object["metadata"] as { readonly namespace?: string; readonly name: string };
+    const key = `${object["kind"]} ${namespace} ${name}`;
+    const before = objects.get(key);
+    objects.set(key, before === undefined || samePlainData(before, object) ? object : overlay(before, object));
+  }
+  const system = parts.reduce((result, part) => overlay(result, part.system), base);
+  const episode = {
+    faults: parts.flatMap((part) => part.faults ?? []),
+    workload: parts.flatMap((part) => part.workload ?? []),
+  };
+  return { system: clusterWith({ ...system, objects: [...objects.values()] }), plans, episode };
+}

@@ -1,0 +1,87 @@
+/** Probes, hooks and images from which pods are generated, with or without a workload. */
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+
+/** A record that has each of these fields in half of the cases. */
+export function someOf(fields: Readonly<Record<string, Arbitrary<unknown>>>): Arbitrary<ManifestSpec> {
+  const optional = Object.entries(fields).map(([name, value]) =>
+    fc.oneof(
+      fc.constant({}),
+      value.map((drawn) => ({ [name]: drawn })),
+    ),
+  );
+  return fc.tuple(...optional).map((parts) => Object.assign({}, ...parts));
+}
+
+export const HTTP_GET = { path: "/", port: 80, scheme: "HTTP" };
+
+const timing = fc.record({
+  initialDelaySeconds: fc.constantFrom(0, 0, 1, 3),
+  periodSeconds: fc.constantFrom(1, 2, 3),
+  timeoutSeconds: fc.constantFrom(1, 2, 4),
+  failureThreshold: fc.constantFrom(1, 2, 3),
+});
+
+const handler = fc.constantFrom<ManifestSpec[]>(
+  { httpGet: HTTP_GET },
+  { tcpSocket: { port: 80 } },
+  { grpc: { port: 80, service: "health" } },
+  { exec: { command: ["true"] } },
+);
+
+/** A startup or liveness probe that waits `patienceSeconds` for a program before it kills it. */
+export function killingProbe(patienceSeconds: number): Arbitrary<ManifestSpec> {
+  return fc
+    .tuple(handler, timing, someOf({ terminationGracePeriodSeconds: fc.constantFrom(1, 3, 4) }))
+    .map(([how, when, grace]) => {
+      const needed = 1 + Math.ceil((patienceSeconds - when.initialDelaySeconds) / when.periodSeconds);
+      return { ...how, ...when, ...grace, failureThreshold: Math.max(when.failureThreshold, needed) };
+    });
+}
+
+/** Up to three probes of a container. */
+export function probes(patienceSeconds: number): Arbitrary<ManifestSpec> {
+  const killing = killingProbe(patienceSeconds);
+  return someOf({ startupProbe: killing, livenessProbe: killing, readinessProbe });
+}
+
+export const readinessProbe: Arbitrary<ManifestSpec> = fc
+  .tuple(handler, timing, fc.constantFrom(1, 2, 3))
+  .map(([how, when, successThreshold]) => ({ ...how, ...when, successThreshold }));
+
+/** An annotation that makes probes fail for some seconds, up to three times, until their container restarts. */
+export const probeFailures: Arbitrary<ManifestSpec> = fc
+  .array(fc.tuple(fc.nat(6), fc.integer({ min: 1, max: 6 })), { minLength: 1, maxLength: 3, size: "max" })
+  .map((spans) => {
+    let end = 0;
+    const texts = spans.map(([pause, length]) => {
+      end += pause + length;
+      return `${end - length}-${end}`;
+    });
+    return { annotations: { "probes.seatrial/fail-seconds": texts.join(",") } };
+  });
+
+/** A hook that runs a command. Unlike the action `sleep`, it may take longer than the grace period. */
+export const commandHook: Arbitrary<ManifestSpec> = fc
+  .nat(4)
+  .map((seconds) => ({ exec: { command: ["sleep", `${seconds}`] } }));
+
+/** The hooks of a container with this grace period. A request right after the start may fail. */
+export function hooks(graceSeconds: number, requestsAtStart: boolean): Arbitrary<ManifestSpec> {
+  const sleep = fc.nat(graceSeconds).map((seconds) => ({ sleep: { seconds } }));
+  const request = weighted<ManifestSpec>([3, { httpGet: HTTP_GET }], [1, { tcpSocket: { port: 80 } }]);
+  const any = fc.oneof(sleep, commandHook, request);
+  const postStart = requestsAtStart ? any : fc.oneof(sleep, commandHook);
+  return fc.oneof(fc.record({ postStart }), fc.record({ preStop: any }), fc.record({ postStart, preStop: any }));
+}
+
+/** Behaviours that no image of `IMAGES` has. A run that uses one adds it to its system. */
+export const RARE_IMAGES = [
+  { image: "slow-stop:v1", stopsAfterMs: 3000, stopsWithError: true, closesOnSigterm: true },
+  { image: "large:v1", pullMs: 4000 },
+  { image: "slow-hooks:v1", postStartMs: 1500, preStopMs: 2500 },
+] as const;
+
+/** An image without the commands of hooks. */
+export const NO_SHELL_IMAGE = { image: "no-shell:v1", commandsFail: true } as const;

@@ -1,0 +1,213 @@
+import { deepEqual } from "../../../../models/machinery/equality.ts";
+import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
+import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/scenario/schema.ts";
+import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
+import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
+import { type Rename, renameBy, simplerConfigs, withOneDefault, withRenamed } from "../../../engine/generators/simplify.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS } from "./timings.ts";
+
+/** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */
+export function* simplerScenarios(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  yield* fewerHosts(scenario);
+  yield* fewerObjects(scenario);
+  yield* defaultSettings(scenario);
+  yield* defaultConfigs(scenario);
+}
+
+function* fewerHosts(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system } = scenario;
+  for (const masters of [1, 2].filter((fewer) => fewer < system.masters)) {
+    const etcdMembers = Math.min(system.etcdMembers, masters);
+    yield withSystem(scenario, { ...system, masters, etcdMembers });
+  }
+  if (system.etcd === "external") yield withSystem(scenario, { ...system, etcd: "stacked", etcdMembers: 0 });
+  for (const nodes of [1, 2, 3, 5].filter((fewer) => fewer < system.nodes))
+    yield withSystem(scenario, { ...system, nodes });
+  for (let removed = system.nodes; removed >= 1 && system.nodes > 1; removed--) yield withoutNode(scenario, removed);
+}
+
+function* fewerObjects(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system } = scenario;
+  const { objects, images } = system;
+  for (const [i, object] of objects.entries())
+    if (!isReferenced(object, scenario)) yield { ...scenario, system: { ...system, objects: objects.toSpliced(i, 1) } };
+  for (const [i, object] of objects.entries())
+    for (const simpler of fewerReplicas(object))
+      yield { ...scenario, system: { ...system, objects: objects.with(i, simpler) } };
+  const text = JSON.stringify([objects, scenario.workload]);
+  const used = images.filter(({ image }) => text.includes(image.replace("*", "")));
+  if (used.length < images.length) yield { ...scenario, system: { ...system, images: used } };
+  for (const [i, image] of images.entries())
+    if (!(used.includes(image) && exitsByItself(image)))
+      yield { ...scenario, system: { ...system, images: images.toSpliced(i, 1) } };
+}
+
+/**
+ * Whether the program of an image ends. Without such an image, a Job or an init container would run forever, and the
+ * same property might fail for that reason.
+ */
+function exitsByItself({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
+  return exitsAfterMs > 0 && exitsTimes === 0;
+}
+
+type Manifest = ClusterSpec["objects"][number];
+
+/**
+ * Whether another object refers to this class, claim or volume. Without it, that object would be refused or wait
+ * forever, and the same property might fail for that reason.
+ */
+function isReferenced(object: Manifest, { system, workload }: ClusterScenario): boolean {
+  const reference = referenceTo(object);
+  if (reference === null) return false;
+  // A volume or a class that names a class does not wait for it.
+  const referrers = system.objects.filter(({ kind }) => kind !== "PersistentVolume" && kind !== "StorageClass");
+  return JSON.stringify([referrers, workload]).includes(reference);
+}
+
+/** The JSON text by which other objects refer to this one, or null. */
+function referenceTo(object: Manifest): string | null {
+  const { kind, metadata, spec = {} } = object as unknown as Named;
+  switch (kind) {
+    case "PriorityClass":
+      return field("priorityClassName", metadata.name);
+    case "StorageClass":
+      return field("storageClassName", metadata.name);
+    case "PersistentVolumeClaim":
+      return field("claimName", metadata.name);
+    case "PersistentVolume":
+      return field("storageClassName", spec.storageClassName ?? "");
+    default:
+      return null;
+  }
+}
+
+interface Named {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly storageClassName?: string };
+}
+
+function field(name: string, value: string): string {
+  return `${JSON.stringify(name)}:${JSON.stringify(value)}`;
+}
+
+function* fewerReplicas(object: Manifest): Iterable<Manifest> {
+  const spec = object["spec"] as Readonly<Record<string, unknown>> | undefined;
+  for (const field of ["replicas", "completions", "parallelism"]) {
+    const count = spec?.[field];
+    if (typeof count !== "number") continue;
+    for (const fewer of [1, 2, count - 1])
+      if (fewer >= 1 && fewer < count) yield { ...object, spec: { ...spec, [field]: fewer } };
+  }
+}
+
+function* defaultSettings(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system } = scenario;
+  const defaults = clusterWith({});
+  for (const field of ["zones", "runtime", "liveRestore", "node", "nodeOverrides"] as const)
+    if (!deepEqual(system[field], defaults[field]))
+      yield { ...scenario, system: { ...system, [field]: defaults[field] } };
+}
+
+/** The default configuration, that with short timings, and then single fields of one of them. */
+function* defaultConfigs(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system, phases } = scenario;
+  const sessions = Math.max(4, ...scenario.workload.map(({ session = 0 }) => session + 1));
+  const { config } = system;
+  const withConfig = (simpler: ClusterSettings, settleMs: number): ClusterScenario[] => {
+    const next = {
+      ...simpler,
+      kubectl: { ...simpler.kubectl, sessions: Math.max(sessions, simpler.kubectl.sessions) },
+    };
+    if (deepEqual(next, config)) return [];
+    return [{ ...scenario, system: { ...system, config: next }, phases: { ...phases, settleMs } }];
+  };
+  const [real, short] = [settingsWith({}), settingsWith(SHORT_TIMINGS.config)];
+  // Each change leads to the nearer of the two, so that no change undoes another.
+  const isShort = differences(config, short) < differences(config, real);
+  // With real timings, a cluster needs longer to settle.
+  yield* withConfig(real, Math.max(phases.settleMs, isShort ? REAL_TIMINGS.settleMs : 0));
+  if (isShort) yield* withConfig(short, phases.settleMs);
+  for (const simpler of withFieldOf(config, isShort ? short : real)) yield* withConfig(simpler, phases.settleMs);
+}
+
+/** The configuration with one part or field of `base`. */
+function* withFieldOf(config: ClusterSettings, base: ClusterSettings): Iterable<ClusterSettings> {
+  for (const part of Object.keys(config) as (keyof ClusterSettings)[])
+    for (const simpler of simplerConfigs<Part>(config[part], base[part], coupledFieldsOf(part))) {
+      const changed = { ...config, [part]: simpler };
+      if (deepEqual(heartbeatsOf(changed), heartbeatsOf(config))) yield changed;
+    }
+}
+
+type Part = Readonly<Record<string, unknown>>;
+
+/** These only make sense together: a node that renews its lease less often than it has to is lost again and again. */
+function heartbeatsOf({ kubelet, controllers }: ClusterSettings): unknown {
+  return [kubelet.leaseRenewMs, controllers["node-lifecycle"]];
+}
+
+/** The number of fields in which `config` differs from `base`. */
+function differences(config: ClusterSettings, base: ClusterSettings): number {
+  const differing = (own: Part, other: Part) => Object.keys(own).filter((key) => !deepEqual(own[key], other[key]));
+  return (Object.keys(config) as (keyof ClusterSettings)[]).flatMap((part) => differing(config[part], base[part]))
+    .length;
+}
+
+/** Matches the fields that only make sense together. */
+function coupledFieldsOf(part: keyof ClusterSettings): RegExp {
+  return part === "election" || part === "store" ? /Ms$/ : /^$/;
+}
+
+/** Simpler operations: one option at its default or left out, or one object less. */
+export function* simplerOperations(operation: ClusterOperation): Iterable<ClusterOperation> {
+  yield* withOneDefault(OperationSchema, operation);
+  if (!("objects" in operation)) return;
+  for (const [i] of operation.objects.entries())
+    yield { ...operation, objects: operation.objects.toSpliced(i, 1) } as ClusterOperation;
+}
+
+/** The scenario with another system, without faults and operations that name a removed process or host. */
+function withSystem(scenario: ClusterScenario, system: ClusterSpec): ClusterScenario {
+  const before = topologyOf(scenario.system);
+  const after = new Set(namesOf(topologyOf(system)));
+  const table = new Map(namesOf(before).map((name) => [name, after.has(name) ? name : null]));
+  return renamed(
+    { ...scenario, system: { ...system, nodeOverrides: system.nodeOverrides.filter(({ name }) => after.has(name)) } },
+    renameBy(table),
+  );
+}
+
+/** Removes one node, and renumbers those after it. */
+function withoutNode(scenario: ClusterScenario, removed: number): ClusterScenario {
+  const { system } = scenario;
+  const table = new Map<string, string | null>();
+  for (const prefix of ["node-", "kubelet-", "runtime-", "proxy-", "client-"]) {
+    table.set(`${prefix}${removed}`, null);
+    for (let i = removed + 1; i <= system.nodes; i++) table.set(`${prefix}${i}`, `${prefix}${i - 1}`);
+  }
+  const rename = renameBy(table);
+  const nodeOverrides = system.nodeOverrides.flatMap((own) => {
+    const name = rename(own.name);
+    return name === null ? [] : [{ ...own, name }];
+  });
+  return renamed({ ...scenario, system: { ...system, nodes: system.nodes - 1, nodeOverrides } }, rename);
+}
+
+function renamed(scenario: ClusterScenario, rename: Rename): ClusterScenario {
+  const workload: ClusterOperation[] = [];
+  for (const operation of scenario.workload) {
+    const node = "node" in operation ? rename(operation.node) : "";
+    const process = operation.on?.process === undefined ? undefined : rename(operation.on.process);
+    if (node === null || process === null) continue;
+    const point = process !== undefined && { on: { ...operation.on!, process } };
+    workload.push({ ...operation, ...("node" in operation && { node }), ...point } as ClusterOperation);
+  }
+  // Only an operation's `node` and point are renamed: fields in manifests may have the same names, but never name a process.
+  return { ...withRenamed({ ...scenario, workload: [] }, rename), workload };
+}
+
+function namesOf(topology: Topology): readonly string[] {
+  return [...processIdsOf(topology), ...topology.masters, ...topology.nodes, ...topology.memberHosts];
+}

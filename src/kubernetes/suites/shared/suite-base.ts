@@ -1,0 +1,82 @@
+import { API_SERVER_NOTES } from "../../../../models/apiserver/index.ts";
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import { CONTROLLER_MANAGER_NOTES } from "../../../../models/controllers/index.ts";
+import { KUBECTL_NOTES } from "../../../../models/kubectl/index.ts";
+import { KUBELET_NOTES } from "../../../../models/kubelet/index.ts";
+import { CLIENT_NOTES } from "../../../../models/machinery/client/notes.ts";
+import { isDeleting } from "../../../../models/machinery/meta.ts";
+import { RUNTIME_NOTES } from "../../../../models/runtime/index.ts";
+import { SCHEDULER_NOTES } from "../../../../models/scheduler/index.ts";
+import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { manifestReader, remarksOnRefusals } from "../../cluster/scenario/user-manifests.ts";
+import { currentObjects } from "../../cluster/system/objects.ts";
+import { withControllersOfWorkload } from "../../cluster/system/optional-controllers.ts";
+import { KUBECTL } from "../../cluster/system/process-ids.ts";
+import { performOperation } from "../../cluster/system/requests.ts";
+import { clusterSystem } from "../../cluster/system/system.ts";
+import { findScenarioError } from "../../cluster/system/validation.ts";
+import type { Suite } from "../../../engine/harness/suite.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import { simplerOperations, simplerScenarios } from "./simplify.ts";
+
+export type ClusterSuite = Suite<ClusterTypes, ClusterSpec, ClusterOperation>;
+
+/** The rules of all components of a cluster. */
+export const CLUSTER_RULES: readonly string[] = [
+  ...API_SERVER_NOTES,
+  ...CONTROLLER_MANAGER_NOTES,
+  ...SCHEDULER_NOTES,
+  ...KUBELET_NOTES,
+  ...RUNTIME_NOTES,
+  ...KUBECTL_NOTES,
+  ...CLIENT_NOTES,
+];
+
+/** A late request of a lost kubelet may register its node again. So lost nodes are looked for at every so many polls. */
+const LOST_NODES_POLLS = 10;
+
+/** The parts that all suites with a cluster share: processes, operations, shrinking and narration. */
+export const CLUSTER_SUITE_BASE = {
+  rules: CLUSTER_RULES,
+  settle: { pollMs: 1000, stayPolls: 30 },
+  manifests: manifestReader,
+  remarks: ({ system }) => remarksOnRefusals(system.objects),
+  contradiction: findScenarioError,
+  system: (scenario) => clusterSystem(withControllersOfWorkload(scenario)),
+  perform: performOperation,
+  probe(world, poll) {
+    if (poll % LOST_NODES_POLLS === 0) deleteLostNodes(world, poll);
+  },
+  narrator: () => new ClusterNarrator(),
+  simplify: simplerScenarios,
+  simplifyOperation: simplerOperations,
+} as const satisfies Partial<ClusterSuite>;
+
+/**
+ * Deletes the nodes that are permanently lost, as a person or a cloud controller would. Other sessions of kubectl may
+ * be waiting for this, for example to delete a pod of such a node, so it uses a session that no operation uses.
+ */
+function deleteLostNodes(world: World<ClusterTypes>, poll: number): void {
+  const isRegistered = (name: string) =>
+    currentObjects(world.processes, "nodes").some((node) => node.metadata.name === name && !isDeleting(node));
+  for (const { status, config } of world.processes) {
+    if (status !== "dead" || config.kind !== "kubelet" || (poll > 0 && !isRegistered(config.node))) continue;
+    const command = {
+      kind: "delete",
+      resource: "nodes",
+      namespace: "",
+      name: config.node,
+      options: {},
+      wait: false,
+    } as const;
+    const id = poll === 0 ? `lost.${config.node}` : `lost.${config.node}.${poll}`;
+    world.request(KUBECTL, id, { session: spareSession(world), command });
+  }
+}
+
+function spareSession(world: World<ClusterTypes>): number {
+  const { config } = world.process(KUBECTL);
+  return config.kind === "kubectl" ? config.sessions - 1 : 0;
+}

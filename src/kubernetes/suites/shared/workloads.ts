@@ -1,0 +1,226 @@
+import { NO_PROVISIONER, NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../../models/machinery/well-known.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import { overlay } from "./overlay.ts";
+
+/** Images with different behaviours. The programs of `job`, `longJob` and `failingJob` end. */
+export const IMAGES = {
+  v1: "app:v1",
+  v2: "app:v2",
+  /** Takes seconds to get ready. */
+  slow: "slow:v1",
+  /** Ends with an error twice, and then keeps running. */
+  flaky: "flaky:v1",
+  /** Only ends with SIGKILL. */
+  stubborn: "stubborn:v1",
+  /** Never gets ready. */
+  broken: "broken:v1",
+  /** Does not exist in the registry. */
+  missing: "missing:v1",
+  job: "job:v1",
+  /** Runs so long that another pod of the job may fail meanwhile, and ignores SIGTERM. */
+  longJob: "long-job:v1",
+  /** Always ends with an error. */
+  failingJob: "failing-job:v1",
+  /** The first attempt to create its container on a node never returns. */
+  stalling: "stalling:v1",
+  /** Stops answering probes after a while. */
+  hanging: "hanging:v1",
+  /** Use much memory. */
+  hungry: "hungry:v1",
+  greedy: "greedy:v1",
+} as const;
+
+/** The behaviour of these images; any other image gets ready at once, and runs until it is stopped. */
+export const IMAGE_BEHAVIOURS = [
+  { image: "slow:*", readyAfterMs: 4000, startsAfterMs: 2000 },
+  { image: "flaky:*", exitsAfterMs: 1500, exitCode: 1, exitsTimes: 2 },
+  { image: "stubborn:*", ignoresSigterm: true },
+  { image: "broken:*", readyAfterMs: 3_600_000 },
+  { image: "missing:*", pullFails: true },
+  { image: "job:*", exitsAfterMs: 2000 },
+  { image: "long-job:*", exitsAfterMs: 12_000, ignoresSigterm: true },
+  { image: "failing-job:*", exitsAfterMs: 1000, exitCode: 1 },
+  { image: "stalling:*", createStalls: 1 },
+  { image: "hanging:*", hangsAfterMs: 3000, ignoresSigterm: true },
+  { image: "hungry:*", memoryMi: 2500, stopsAfterMs: 1500 },
+  { image: "greedy:*", memoryMi: 4000 },
+] as const;
+
+/** The schedule of a CronJob without features. */
+export const EACH_MINUTE = "*/1 * * * *";
+
+export function resourceOf(kind: WorkloadKind): string {
+  return `${kind.toLowerCase()}s`;
+}
+
+/** The manifests of a workload, beginning with the workload itself. */
+export function manifestsOf(plan: WorkloadPlan): readonly ManifestSpec[] {
+  const { name, namespace, budget, service, given, patches = [] } = plan;
+  if (given !== undefined) return [patches.reduce(applyPatch, withReplicas(given, plan.replicas))];
+  const metadata = { name, namespace, labels: { app: name } };
+  const selector = { matchLabels: { app: name } };
+  const manifests: ManifestSpec[] = [patches.reduce(applyPatch, { ...workloadOf(plan), metadata })];
+  if (budget !== null)
+    manifests.push({ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { ...budget, selector } });
+  if (plan.kind === "StatefulSet" && plan.claims !== "none") manifests.push(...volumesOf(plan));
+  if (service || plan.kind === "StatefulSet")
+    manifests.push({
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
+      spec: { selector: { app: name }, ports: [{ port: 80 }] },
+    });
+  return manifests;
+}
+
+function applyPatch(workload: ManifestSpec, patch: WorkloadPatch): ManifestSpec {
+  const { metadata, spec, job, podMetadata, pod, container } = patch;
+  const containers = container && [{ name: "main", ...container }];
+  const template = { metadata: podMetadata, spec: { containers } };
+  const inPlace = (part: unknown) => ({
+    spec: workload["kind"] === "CronJob" ? { jobTemplate: { spec: part } } : part,
+  });
+  const isJob = workload["kind"] === "Job" || workload["kind"] === "CronJob";
+  const parts = [
+    { metadata, spec },
+    inPlace(isJob ? job : {}),
+    inPlace({ template: { spec: pod } }),
+    inPlace({ template }),
+  ];
+  return parts.reduce<ManifestSpec>(overlay, workload);
+}
+
+/** All volumes that a StatefulSet may ever claim, with a storage class that has no provisioner. */
+function volumesOf({ name, claims, patches = [] }: WorkloadPlan): readonly ManifestSpec[] {
+  const storageClass = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: `local-${name}` },
+    provisioner: NO_PROVISIONER,
+    volumeBindingMode: claims,
+  };
+  const volumes = Array.from({ length: VOLUMES }, (_, i) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: `volume-${name}-${i}` },
+    spec: {
+      capacity: { storage: "1Gi" },
+      accessModes: ["ReadWriteOnce"],
+      storageClassName: `local-${name}`,
+      ...(patches.some(({ csi }) => csi)
+        ? { csi: { driver: "csi.example.com", volumeHandle: `volume-${name}-${i}` } }
+        : { hostPath: { path: `/volumes/${name}-${i}` } }),
+    },
+  }));
+  return [storageClass, ...volumes];
+}
+
+/** The most replicas that any operation or episode can set: three more than the initial maximum of five. */
+const VOLUMES = 8;
+
+function claimTemplatesOf({ name, claims }: WorkloadPlan) {
+  if (claims === "none") return {};
+  const spec = {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: `local-${name}`,
+    resources: { requests: { storage: "1Gi" } },
+  };
+  // Some claims are deleted with their set, the others stay.
+  const whenDeleted = claims === "Immediate" ? "Delete" : "Retain";
+  return {
+    volumeClaimTemplates: [{ metadata: { name: "data" }, spec }],
+    persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled: "Retain" },
+  };
+}
+
+/** The manifest with another number of replicas, if its kind has the field. */
+function withReplicas(manifest: ManifestSpec, replicas: number): ManifestSpec {
+  const scales = ["Deployment", "ReplicaSet", "StatefulSet"].includes(String(manifest["kind"]));
+  return scales ? { ...manifest, spec: { ...(manifest["spec"] as object), replicas } } : manifest;
+}
+
+/**
+ * The strategy of StatefulSets with minReadySeconds. Each update of such a set that reaches its first pod shows
+ * kubernetes#136831, which ends the run. So only those get there that a feature gives another strategy.
+ */
+export const FIRST_POD_HELD_BACK = { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } };
+
+function workloadOf(plan: WorkloadPlan): ManifestSpec {
+  const { kind, name, replicas, surge, unavailable, recreate, parallel } = plan;
+  const selector = { matchLabels: { app: name } };
+  const template = templateOf(plan, "Always");
+  const minReady = plan.minReadySeconds === 0 ? {} : { minReadySeconds: plan.minReadySeconds };
+  switch (kind) {
+    case "Deployment": {
+      const rollingUpdate = { maxSurge: surge, maxUnavailable: unavailable };
+      const strategy = recreate ? { type: "Recreate" } : { type: "RollingUpdate", rollingUpdate };
+      return { apiVersion: "apps/v1", kind, spec: { ...minReady, replicas, selector, strategy, template } };
+    }
+    case "ReplicaSet":
+      return { apiVersion: "apps/v1", kind, spec: { ...minReady, replicas, selector, template } };
+    case "StatefulSet": {
+      const podManagementPolicy = parallel ? "Parallel" : "OrderedReady";
+      const spec = { ...minReady, replicas, serviceName: name, selector, podManagementPolicy, template };
+      const strategy = plan.minReadySeconds === 0 ? {} : FIRST_POD_HELD_BACK;
+      return { apiVersion: "apps/v1", kind, spec: { ...spec, ...strategy, ...claimTemplatesOf(plan) } };
+    }
+    case "DaemonSet": {
+      // With two to four nodes, this share is no whole number.
+      const most = unavailable === 2 || unavailable === "25%" ? "60%" : 1;
+      const rollingUpdate = parallel ? { maxSurge: most, maxUnavailable: 0 } : { maxSurge: 0, maxUnavailable: most };
+      const updateStrategy = { type: "RollingUpdate", rollingUpdate };
+      return { apiVersion: "apps/v1", kind, spec: { ...minReady, selector, updateStrategy, template } };
+    }
+    case "Job":
+      return { apiVersion: "batch/v1", kind, spec: jobSpecOf(plan) };
+    case "CronJob": {
+      const jobTemplate = { spec: jobSpecOf({ ...plan, replicas: 1 }) };
+      const concurrencyPolicy = parallel ? "Allow" : "Forbid";
+      return { apiVersion: "batch/v1", kind, spec: { schedule: EACH_MINUTE, concurrencyPolicy, jobTemplate } };
+    }
+  }
+}
+
+function jobSpecOf(plan: WorkloadPlan) {
+  const template = templateOf(
+    { ...plan, readinessProbe: false, livenessProbe: false },
+    plan.recreate ? "OnFailure" : "Never",
+  );
+  return {
+    completions: plan.replicas,
+    parallelism: Math.max(1, Math.ceil(plan.replicas / 2)),
+    backoffLimit: plan.image === IMAGES.failingJob ? 2 : 20,
+    template,
+  };
+}
+
+function templateOf(plan: WorkloadPlan, restartPolicy: string) {
+  const { name, image, graceSeconds, tolerationSeconds, readinessProbe, livenessProbe } = plan;
+  const probe = { httpGet: { path: "/", port: 80 }, periodSeconds: 2 };
+  const toleration = (key: string) => ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds });
+  return {
+    metadata: { labels: { app: name } },
+    spec: {
+      containers: [
+        {
+          name: "main",
+          image,
+          resources: { requests: { cpu: "100m", memory: "64Mi" } },
+          ...(readinessProbe ? { readinessProbe: probe } : {}),
+          ...(livenessProbe ? { livenessProbe: { ...probe, initialDelaySeconds: 5 } } : {}),
+          ...(livenessProbe ? { startupProbe: { ...probe, failureThreshold: 30 } } : {}),
+        },
+      ],
+      restartPolicy,
+      terminationGracePeriodSeconds: graceSeconds,
+      ...(plan.kind === "DaemonSet"
+        ? {}
+        : { tolerations: [toleration(NOT_READY_TAINT), toleration(UNREACHABLE_TAINT)] }),
+    },
+  };
+}
+
+export function namespaceManifest(name: string): ManifestSpec {
+  return { apiVersion: "v1", kind: "Namespace", metadata: { name } };
+}

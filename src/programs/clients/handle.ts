@@ -1,0 +1,130 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import { quoteValue } from "../../engine/narration/text.ts";
+import { CookieJar } from "../sandbox/node/cookies.ts";
+import type { HttpRequest, HttpResponse } from "../sandbox/node/http.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
+import { type Client, NoAnswerError, type SendOptions } from "./client.ts";
+import type { ClientCall, Ledger, Outcome } from "../../api/clients/history.ts";
+import { describeCall } from "./http-calls.ts";
+import { requestFlawOf } from "./request-check.ts";
+
+type Call = ClientCall<ProgramTypes>;
+
+/** What a client needs from its run. */
+export interface ClientPort extends Pick<Client, "n" | "host" | "hosts" | "shared"> {
+  readonly name: string;
+  /** Those that a request may name. */
+  readonly processes: readonly ProcessId[];
+  readonly ledger: Ledger<ProgramTypes>;
+  /** The client's calls that have ended, in that order. */
+  readonly ended: readonly Call[];
+  call(host: ProcessId, request: HttpRequest, timeoutMs: number): Promise<Call>;
+  sleep(ms: number): Promise<void>;
+  /** Adds a line to the trace. */
+  tell(text: () => string): void;
+}
+
+/** Thrown by `giveUp`. */
+export class GiveUp extends Error {}
+
+const TIMEOUT_MS = 10_000;
+const TRIES_MAX = 40;
+const RETRY_MS = 500;
+
+/** The argument of a client function. Its methods need no `this`, so users can take them apart. */
+export function createClient(port: ClientPort): Client {
+  const { n, host, hosts, shared, ledger, ended } = port;
+  const headers: Record<string, string> = {};
+  const cookies = new CookieJar();
+
+  function send(request: HttpRequest, options: SendOptions = {}): Promise<HttpResponse> {
+    const { host: to = host, timeoutMs = TIMEOUT_MS } = options;
+    const flaw = requestFlawOf(request);
+    if (flaw !== null) throw new TypeError(flaw);
+    if (!port.processes.includes(to)) throw new TypeError(`host: expected one of ${port.processes.join(", ")}`);
+    checkDuration("timeoutMs", timeoutMs);
+    const { path = "/" } = request;
+    const cookie = cookies.headerFor(path);
+    const all = Object.entries({
+      ...(cookie !== "" && { cookie }),
+      ...headers,
+      ...request.headers,
+      ...options.headers,
+    });
+    const merged = Object.fromEntries(all.map(([name, value]) => [name.toLowerCase(), value]));
+    // A copy, because the client may change the body later.
+    const sent: HttpRequest = JSON.parse(JSON.stringify({ ...request, ...(all.length > 0 && { headers: merged }) }));
+    const response = port.call(to, sent, timeoutMs).then((call) => responseOf(call, path));
+    // Of several requests in progress, a client may never await those after the first that fails.
+    response.catch(() => {});
+    return response;
+  }
+
+  function responseOf(call: Call, path: string): HttpResponse {
+    const { answer, outcome } = call;
+    if (answer === undefined) throw new NoAnswerError(describeCall(call), outcome === "failed" ? outcome : "unknown");
+    cookies.take(answer.headers, path);
+    // The history must not change with the client's copy.
+    return structuredClone(answer);
+  }
+
+  const withBody = (method: string) => (path: string, body?: unknown, options?: SendOptions) =>
+    send({ method, path, body }, options);
+
+  async function retry(request: HttpRequest, options?: SendOptions): Promise<HttpResponse> {
+    for (let tries = 0; tries < TRIES_MAX; tries++) {
+      try {
+        const response = await send(request, options);
+        if (response.status < 500) return response;
+      } catch (error) {
+        if (!(error instanceof NoAnswerError)) throw error;
+      }
+      await port.sleep(RETRY_MS);
+    }
+    throw new GiveUp(`${TRIES_MAX} tries have failed`);
+  }
+
+  async function operation<Output>(name: string, input: unknown, perform: () => Promise<Output>): Promise<Output> {
+    if (typeof name !== "string" || typeof perform !== "function")
+      throw new TypeError("operation: expected a name, an input and an async function");
+    const entry = ledger.startOperation({ client: port.name, name, input });
+    const first = ended.length;
+    const end = (outcome: Outcome, output?: Output) => {
+      const result = outcome === "ok" ? `= ${quoteValue(output, 200)}` : `is ${outcome}`;
+      port.tell(() => `${port.name}: ${name}(${input === undefined ? "" : quoteValue(input, 200)}) ${result}`);
+      ledger.end(entry, outcome, outcome === "ok" ? { output } : {});
+    };
+    let output: Output;
+    try {
+      output = await perform();
+    } catch (error) {
+      const isOpen = ledger.history.calls.some(({ client, endMs }) => client === port.name && endMs === null);
+      end(!isOpen && ended.slice(first).every(({ outcome }) => outcome === "failed") ? "failed" : "unknown");
+      throw error;
+    }
+    const last = ended.slice(first).at(-1);
+    end(last?.outcome === "unknown" ? "unknown" : "ok", output);
+    return output;
+  }
+
+  return {
+    ...{ n, host, hosts, headers, shared, send, retry, operation },
+    get: (path, options) => send({ method: "GET", path }, options),
+    delete: (path, options) => send({ method: "DELETE", path }, options),
+    post: withBody("POST"),
+    put: withBody("PUT"),
+    patch: withBody("PATCH"),
+    sleep(ms) {
+      checkDuration("sleep", ms);
+      return port.sleep(ms);
+    },
+    giveUp(reason = "") {
+      throw new GiveUp(reason);
+    },
+  };
+}
+
+function checkDuration(name: string, ms: unknown): void {
+  if (typeof ms !== "number" || !Number.isFinite(ms) || ms < 0)
+    throw new TypeError(`${name}: expected milliseconds, not ${String(ms)}`);
+}

@@ -1,0 +1,16 @@
+import { isObject } from "../../engine/checkers/plain-data.ts";
+import { quoteValue } from "../../engine/narration/text.ts";
+
+const FIELDS = ["method", "path", "headers", "body"];
+
+/** Why a value cannot be sent as an HTTP request; null if it can. It would otherwise count as one without an answer. */
+export function requestFlawOf(request: unknown): string | null {
+  if (!isObject(request) || typeof request["then"] === "function")
+    return `expected a request such as { method: "POST", path: "/orders" }, not ${quoteValue(request)}`;
+  const unknown = Object.keys(request).find((key) => !FIELDS.includes(key));
+  if (unknown !== undefined) return `a request has no field ${quoteValue(unknown)}; expected ${FIELDS.join(", ")}`;
+  const { path = "/" } = request;
+  if (typeof path !== "string" || /[^\u0021-\u00ff]/.test(path))
+    return `the path ${quoteValue(path)} cannot be sent: escape its parts with encodeURIComponent`;
+  return null;
+}

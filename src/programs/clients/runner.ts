@@ -1,0 +1,210 @@
+/**
+ * Runs client functions in virtual time. A run is a synchronous loop, so each event that wakes a client also settles
+ * all promises before it ends. V8 does that only outside a promise job: see `Suite.hasAsyncClients`.
+ */
+import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
+import type { Property } from "../../engine/checkers/property.ts";
+import { ConditionError } from "../../engine/harness/condition-error.ts";
+import { requestId } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
+import { settlePromises } from "../sandbox/node/settle-promises.ts";
+import { hashData } from "../../engine/simulator/hash.ts";
+import { randomInt, randomUniform, type StreamKey, streamKey } from "../../engine/simulator/random.ts";
+import type { World } from "../../engine/simulator/world.ts";
+import { conditionError, FailedAssertion, isAssertionError, mistake } from "../../api/conditions.ts";
+import { type Client, NoAnswerError } from "./client.ts";
+import { type ClientPort, createClient, GiveUp } from "./handle.ts";
+import { type ClientCall, type HistoryContext, historyOf } from "../../api/clients/history.ts";
+import { describeCall, type HttpCallTracker } from "./http-calls.ts";
+
+type Call = ClientCall<ProgramTypes>;
+
+/** One call of the user's function. */
+interface Running {
+  readonly name: string;
+  /** The place of its operation in the workload. */
+  readonly index: number;
+  readonly key: StreamKey;
+  readonly ended: Call[];
+  /** Requests and sleeps so far. */
+  waits: number;
+  requests: number;
+  draws: number;
+  state: "running" | "finished" | "gave up" | "stopped" | "failed";
+}
+
+/** The way of a request to its host, and that of its response. */
+const LATENCY_US = { min: 50, max: 1000 };
+/** The requests and sleeps of one client. An endless loop would otherwise make every run as slow as it can be. */
+const WAITS_MAX = 1000;
+/** The calls of a client that the story of its failed assertion shows. */
+const CALLS_CITED = 6;
+
+const runners = new WeakMap<object, ClientRunner>();
+
+export class ClientRunner {
+  /** Receives what a client throws. Without it, as in the run that only observes, such a client just ends. */
+  onFailure: ((name: string, error: unknown, calls: readonly Call[]) => void) | null = null;
+  readonly #world: World<ProgramTypes>;
+  readonly #calls: HttpCallTracker;
+  readonly #hosts: readonly ProcessId[];
+  readonly #scenario: Scenario;
+  readonly #clients: Running[] = [];
+  readonly #shared = {};
+  readonly #failures: (readonly [Running, unknown])[] = [];
+  /** Clients get half of the time to settle, so that the system can converge after them. */
+  #deadlineUs: Micros | null = null;
+  /** The requests and sleeps of all clients that have not ended. */
+  #waiting = 0;
+  #isSettling = false;
+
+  constructor(world: World<ProgramTypes>, scenario: Scenario, calls: HttpCallTracker, hosts: readonly ProcessId[]) {
+    this.#world = world;
+    this.#calls = calls;
+    this.#hosts = hosts;
+    this.#scenario = scenario;
+    runners.set(calls.ledger.history, this);
+  }
+
+  isBusy(): boolean {
+    return !this.#isOver() && this.#clients.some(({ state }) => state === "running");
+  }
+
+  #isOver(): boolean {
+    return this.#deadlineUs !== null && this.#world.now > this.#deadlineUs;
+  }
+
+  /** How many clients have ended in each way. */
+  counts(): Readonly<Record<string, number>> {
+    const counts: Record<string, number> = {};
+    for (const { state } of this.#clients) {
+      const label = state === "running" ? "stopped" : state;
+      counts[label] = (counts[label] ?? 0) + 1;
+    }
+    return counts;
+  }
+
+  start(n: number, host: ProcessId, index: number, run: (client: Client) => unknown): void {
+    const { seed, phases, workload } = this.#scenario;
+    // The times of a scenario count from the end of its setup.
+    this.#deadlineUs ??= this.#world.now + (phases.chaosMs - workload[index]!.atMs + phases.settleMs / 2) * 1000;
+    const name = `client${n}`;
+    const key = streamKey(seed, name);
+    const client: Running = { name, index, key, ended: [], waits: 0, requests: 0, draws: 0, state: "running" };
+    this.#clients.push(client);
+    const handle = createClient(this.#portOf(client, n, host));
+    this.#wake(client, async () => {
+      try {
+        await run(handle);
+        if (client.state === "running") client.state = "finished";
+      } catch (error) {
+        this.#fail(client, error);
+      }
+    });
+  }
+
+  #portOf(client: Running, n: number, host: ProcessId): ClientPort {
+    const world = this.#world;
+    const { name, ended } = client;
+    const latencyUs = (salt: number) => randomInt(client.key, client.waits, salt, LATENCY_US.min, LATENCY_US.max);
+    return {
+      ...{ name, n, host, ended, hosts: this.#hosts, shared: this.#shared, ledger: this.#calls.ledger },
+      processes: world.processes.map(({ id }) => id),
+      tell: (text) => world.tell(text),
+      sleep: (ms) => this.#wait<void>(client, (resume) => resume(Math.round(ms * 1000), undefined)),
+      call: async (to, request, timeoutMs) => {
+        const call = await this.#wait<Call>(client, (resume) => {
+          const id = requestId(client.index, client.requests++);
+          const backUs = latencyUs(1);
+          // Two runs differ if a client's requests do, even before the program shows it.
+          world.hash.add(hashData(request));
+          world.schedule(world.now + latencyUs(0), () => {
+            const timeOut = () => this.#calls.end(id, { outcome: "unknown", error: `no answer in ${timeoutMs} ms` });
+            world.schedule(world.now + Math.round(timeoutMs * 1000), timeOut);
+            this.#calls.send(name, id, to, request, (result) => resume(backUs, result));
+          });
+        });
+        ended.push(call);
+        return call;
+      },
+    };
+  }
+
+  /** A promise that an event of the run fulfils. That of a client which has to stop stays pending. */
+  #wait<Value>(client: Running, begin: (resume: (afterUs: Micros, value: Value) => void) => void): Promise<Value> {
+    const world = this.#world;
+    return new Promise((resolve) => {
+      // Something real has woken the client, long after its run has reported that.
+      if (!this.#isSettling) return;
+      this.#waiting++;
+      if (++client.waits > WAITS_MAX) {
+        client.state = "stopped";
+        return;
+      }
+      begin((afterUs, value) =>
+        world.schedule(world.now + afterUs, () => {
+          if (this.#isOver()) return;
+          this.#waiting--;
+          this.#wake(client, () => resolve(value));
+        }),
+      );
+    });
+  }
+
+  /** Runs the clients until all of them wait again. */
+  #wake(client: Running, wake: () => void): void {
+    const world = this.#world;
+    const random = () => randomUniform(client.key, client.draws++, 2);
+    this.#isSettling = true;
+    const rejections = settlePromises(wake, {
+      nowMs: world.process(this.#hosts[0]!).clock.read(world.now).wall / 1000,
+      random,
+    });
+    this.#isSettling = false;
+    if (rejections === null)
+      throw new ConditionError(
+        "a client function cannot run in a synchronous call from an async function. Use simulate of seatrial/vitest, or call runScenario in a callback of setImmediate",
+      );
+    for (const reason of rejections) if (!isGivingUp(reason)) this.#fail(client, reason);
+    const stuck = this.#waiting === 0 ? this.#clients.find(({ state }) => state === "running") : undefined;
+    if (stuck !== undefined) this.#fail(stuck, mistake(`${stuck.name} ${WAITS_OUTSIDE}`));
+    for (const [{ name, ended }, error] of this.#failures.splice(0)) this.onFailure?.(name, error, ended);
+  }
+
+  #fail(client: Running, error: unknown): void {
+    if (isGivingUp(error)) {
+      client.state = "gave up";
+      this.#world.tell(() => `${client.name} gives up${error.message === "" ? "" : `: ${error.message}`}`);
+      return;
+    }
+    client.state = "failed";
+    this.#failures.push([client, error]);
+  }
+}
+
+const WAITS_OUTSIDE =
+  "waits for something outside the simulation, such as a real timer, a file or fetch. A client may only await the methods of its argument, such as send and sleep";
+
+function isGivingUp(error: unknown): error is Error {
+  return error instanceof NoAnswerError || error instanceof GiveUp;
+}
+
+/** Reports the failed assertions of client functions. Any other error is a mistake of the simulation. */
+export const clientAssertions: Property<ProgramTypes> = {
+  id: "client assertions",
+  kind: "always",
+  source: "the assertions of the option client",
+  monitor(context) {
+    runners.get(historyOf(context))!.onFailure = (name, error, calls) => {
+      if ((context as HistoryContext<ProgramTypes>).isBlocked?.()) return;
+      if (error instanceof ConditionError) throw error;
+      const last = calls.at(-1);
+      const after = last === undefined ? "" : ` (its last request: ${describeCall(last)})`;
+      if (!isAssertionError(error)) throw conditionError(`${name} throws ${String(error)}${after}`, error);
+      const requests = calls.slice(-CALLS_CITED).map(({ id }) => id);
+      context.violate(`${name}: ${new FailedAssertion(error).message}${after}`, { client: name, requests });
+    };
+    return {};
+  },
+};

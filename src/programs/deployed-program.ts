@@ -1,0 +1,77 @@
+import { CALENDAR_START_MS } from "./sandbox/calendar.ts";
+import { firstUnsupportedCallOrStall, type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
+import { prepareProgram } from "./sandbox/programs.ts";
+import type { Fault } from "../engine/simulator/faults.ts";
+import type { Supervision } from "../engine/simulator/system.ts";
+import { noCrashLoop } from "./deployment/crash-loops.ts";
+import type { SetupProgram } from "./deployment/options.ts";
+import { setupOf } from "./deployment/setup.ts";
+import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
+import { applySettings, stringifyValues } from "./program-settings.ts";
+import type { SuiteDefinition } from "../api/simulate.ts";
+import { programRuns } from "./timing/generator.ts";
+import { waitingForAnswers } from "./timing/open-requests.ts";
+
+const FAULTS: readonly Fault["kind"][] = [
+  "crash",
+  "kill",
+  "partition",
+  "pause",
+  "storm",
+  "clog",
+  "terminate",
+  "rollingRestart",
+];
+
+/** The definition of a suite that runs a program under a supervisor, after its setup, in runs that fit its timers. */
+export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
+  const { setup = [], graceMs, chaosMs, settleMs, mayExit = simulation.restart !== undefined } = simulation;
+  if (!mayExit && simulation.restart !== undefined) throw new Error("restart: has no effect with mayExit: false");
+  const { restart = mayExit ? "on-failure" : "never" } = simulation;
+  const isRestarted = (exitCode: number) => restart === "always" || (restart === "on-failure" && exitCode !== 0);
+  const nodes = Array.from({ length: simulation.nodes }, (_, i) => `n${i + 1}`);
+  const option = simulation.neighbours === undefined ? "services" : "neighbours";
+  const services = simulation[option] ?? {};
+  const jobs = new Map(
+    setup.map((one, i): [string, SetupProgram] => [
+      `setup-${i + 1}`,
+      typeof one === "string" || one instanceof URL ? { program: one } : one,
+    ]),
+  );
+  // To the definition, each is a service that never fails.
+  const hosts = [...jobs].map(([id, job]) => {
+    if (id in services) throw new Error(`${option}: ${id} is the name of a host of the setup`);
+    const env = { ...applySettings(simulation, "n1", nodes).env, ...stringifyValues(job.env) };
+    return [id, { ...job, env, mayFail: false }];
+  });
+  const definition = programSuiteDefinition({
+    ...simulation,
+    mayExit,
+    properties: [...simulation.properties, ...(mayExit ? [noCrashLoop(isRestarted)] : [])],
+    [option]: { ...services, ...Object.fromEntries(hosts) },
+  });
+  // A command line in node_modules works on the project of the tested program.
+  const { root } = definition.configOf("n1", 0);
+  for (const { program } of jobs.values()) prepareProgram(program, undefined, root);
+  const supervision = (): Supervision<ProgramTypes> => ({
+    sigterm: { kind: "sigterm" },
+    // After an unsupported call the run is undecided, and more starts would only cost time.
+    restarts: ({ state, config }) => isRestarted(state.exitCode!) && firstUnsupportedCallOrStall(config) === null,
+    isReady: ({ state }) => realmOfState(state).status.isListening,
+    ...(jobs.size > 0 && { setup: setupOf(Object.keys(services), jobs) }),
+  });
+  return {
+    ...definition,
+    calendarStartMs: CALENDAR_START_MS,
+    faults: simulation.faults ?? FAULTS,
+    workload: waitingForAnswers(definition.workload!),
+    configOf(id, seed, engine) {
+      const config = definition.configOf(id, seed, engine);
+      return jobs.has(id) ? { ...config, root, args: jobs.get(id)!.args ?? [] } : config;
+    },
+    supervision,
+    generator: programRuns({ chaosMs, settleMs }, { deployed: nodes, ...(graceMs !== undefined && { graceMs }) }, [
+      ...jobs.keys(),
+    ]),
+  };
+}

@@ -1,0 +1,38 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { Property } from "../../engine/checkers/property.ts";
+import { truncate } from "../../engine/narration/text.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
+import type { ProcessView } from "../../engine/simulator/system.ts";
+import { exitMessageOf } from "../program-output.ts";
+import { hasEndedByItself } from "./ending.ts";
+
+const EXIT_MESSAGE_MAX = 500;
+
+/** A program that exits by itself is a violation. The explanation has the error that it printed. */
+export const staysUp: Property<ProgramTypes> = {
+  id: "no process ends by itself",
+  kind: "always",
+  source: "an uncaught error or a panic ends a process",
+  monitor({ violate }) {
+    /** A program may print its error in one step, and exit in a later one. */
+    const lastPrinted = new Map<ProcessId, readonly string[]>();
+    let hasHadFault = false;
+    const check = ({ id, state }: ProcessView<ProgramTypes>) => {
+      if (state.printed.length > 0) lastPrinted.set(id, state.printed);
+      if (!hasEndedByItself(state)) return;
+      const why = truncate(exitMessageOf(lastPrinted.get(id) ?? []), EXIT_MESSAGE_MAX).replace(/\.$/, "");
+      const advice = hasHadFault ? "If a supervisor restarts it, set mayExit" : "No fault had been injected yet";
+      violate(`${id} ended with exit code ${state.exitCode}: ${why || "it printed nothing"}. ${advice}`);
+    };
+    return {
+      onBoot(process) {
+        lastPrinted.delete(process.id);
+        check(process);
+      },
+      onStep: check,
+      onFault() {
+        hasHadFault = true;
+      },
+    };
+  },
+};

@@ -1,0 +1,33 @@
+// What the builds of Go programs add to a suite.
+import type { Property } from "../engine/checkers/property.ts";
+import type { Suite } from "../engine/harness/suite.ts";
+import { joinNames } from "../engine/narration/text.ts";
+import type { ProgramTypes } from "./sandbox/node/machine.ts";
+import { isGo, type PreparedProgram } from "./sandbox/programs.ts";
+import { assertionProperties } from "./antithesis.ts";
+
+/** Its cgo file only loads a library of Antithesis' own platform. */
+const ANTITHESIS_LOADER = "github.com/antithesishq/antithesis-sdk-go/internal";
+
+export function binariesOf(programs: readonly PreparedProgram[]): Pick<Suite, "binaries"> {
+  const binaries: Record<string, string> = {};
+  for (const { info, hash } of programs.filter(isGo)) {
+    let name = info.package;
+    // One package may be built with different options.
+    for (let n = 2; (binaries[name] ?? hash) !== hash; n++) name = `${info.package} (${n})`;
+    binaries[name] = hash;
+  }
+  return Object.keys(binaries).length === 0 ? {} : { binaries };
+}
+
+/** A package without its cgo files compiles, but may behave differently. */
+export function remarksOnBuilds(programs: readonly PreparedProgram[]): readonly string[] {
+  const all = new Set(programs.filter(isGo).flatMap(({ info }) => info.withoutCgo));
+  const packages = [...all].filter((name) => name !== ANTITHESIS_LOADER);
+  return packages.length === 0 ? [] : [`built as with CGO_ENABLED=0, without the cgo files of ${joinNames(packages)}`];
+}
+
+/** The assertions of Antithesis' SDK in the tested program. */
+export function assertionsIn(program: PreparedProgram): readonly Property<ProgramTypes>[] {
+  return isGo(program) ? assertionProperties(program.info.assertions) : [];
+}

@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { WEIGHT } from "../engine/narration/narrator.ts";
+import type { ProgramTypes } from "./sandbox/node/machine.ts";
+import type { TraceEntry } from "../engine/simulator/trace.ts";
+import { ProgramNarrator } from "./program-narrator.ts";
+import { exitMessageOf } from "./program-output.ts";
+
+const step = (input: object, printed: readonly string[] = []) =>
+  ({ process: { id: "n1", state: { printed } }, what: { kind: "step", input } }) as unknown as TraceEntry<ProgramTypes>;
+
+const LOGGED = '{"level":"error","ts":1,"n":2,"msg":"cannot start","error":"no disk"}';
+const PANIC = ["panic: oh", "", "goroutine 1 [running]:", "main.main()", "\tapp/main.go:3 +0x1"];
+
+test("a log entry or a panic has one line, and its raw lines are kept", () => {
+  const printed = ["plain", LOGGED, ...PANIC];
+  const lines = new ProgramNarrator().tell(step({ kind: "timer" }, printed));
+  expect(lines.filter(({ weight }) => weight > WEIGHT.plumbing).map(({ what }) => what)).toEqual([
+    "prints plain",
+    "logs ERROR cannot start: no disk (n=2)",
+    "prints panic: oh, at app/main.go:3",
+    "  at app/main.go:3 (main.main)",
+  ]);
+  expect(lines.flatMap(({ output }) => output ?? [])).toEqual(printed);
+});
+
+test("a binary message shows its size and its words, and only the first between two hosts is no plumbing", () => {
+  const narrator = new ProgramNarrator();
+  const told = ["\u0000\u0086¥Index\u0001", "\u0000", "POST /raft HTTP/1.1\r\nHost: n1\r\n\r\n\u0008\u0001"]
+    .flatMap((text) => narrator.tell(step({ kind: "receive", from: "n2", message: { kind: "data", text } })))
+    .map(({ what, weight }) => [what, weight]);
+  expect(told).toEqual([
+    ["9 binary bytes: Index", WEIGHT.detail],
+    ["1 binary byte", WEIGHT.plumbing],
+    ["POST /raft 2 binary bytes", WEIGHT.change],
+  ]);
+});
+
+test("a Go program has ended because of its panic, or else of its last error", () => {
+  expect(exitMessageOf([LOGGED, ...PANIC])).toBe("panic: oh, at app/main.go:3");
+  expect(exitMessageOf(["failures: 0", LOGGED, "bye"])).toBe("ERROR cannot start: no disk (n=2)");
+});

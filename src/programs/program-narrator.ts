@@ -1,0 +1,148 @@
+import type { ProcessId } from "../../models/kernel/index.ts";
+import { type NarratedLine, type Narrator, WEIGHT, type Weight } from "../engine/narration/narrator.ts";
+import { pluralize } from "../engine/narration/numbers.ts";
+import { truncate, truncateMiddle } from "../engine/narration/text.ts";
+import { describeItem, type LogEntry, type OutputItem, readOutput } from "./sandbox/go/output/index.ts";
+import type { HttpRequest, ProgramTypes } from "./sandbox/node/machine.ts";
+import type { MessageFormatter } from "./sandbox/service.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
+import type { TraceEntry } from "../engine/simulator/trace.ts";
+
+export type MessageFormatters = Readonly<Record<ProcessId, MessageFormatter | undefined>>;
+
+/** The length of a message in a line. */
+const MESSAGE_MAX = 300;
+/** The length of the words that are shown of a binary message. */
+const WORDS_MAX = 80;
+/** The frames that are shown of a panic. Its whole stack is plumbing. */
+const FRAMES_MAX = 8;
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: no text has them
+const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
+
+const LOG_WEIGHTS: Readonly<Record<LogEntry["level"], Weight>> = {
+  debug: WEIGHT.detail,
+  info: WEIGHT.change,
+  warn: WEIGHT.change,
+  error: WEIGHT.turn,
+  fatal: WEIGHT.turn,
+};
+
+/** Narrates a run of a program: what clients ask, what goes over connections, and what the program prints. */
+export class ProgramNarrator implements Narrator<ProgramTypes> {
+  readonly #formatters: MessageFormatters;
+  /** The pairs of processes between which a binary message has been told. */
+  readonly #binaryLinks = new Set<string>();
+
+  /** @param formatters how to read what goes to and from some hosts; for all others, it is http */
+  constructor(formatters: MessageFormatters = {}) {
+    this.#formatters = formatters;
+  }
+
+  tell({ what, process }: TraceEntry<ProgramTypes>): readonly NarratedLine[] {
+    if (process === null) return [];
+    const who = process.id;
+    if (what.kind === "lost") return [];
+    if (what.kind === "effect") {
+      const { effect } = what;
+      if (effect.kind !== "reply" || effect.id.startsWith("look")) return [];
+      const { response } = effect;
+      const answer = "error" in response ? `fails: ${response.error}` : `${response.status} ${short(response.body)}`;
+      return [{ who, what: `answers ${effect.id}: ${answer}`, weight: WEIGHT.turn, about: [effect.id] }];
+    }
+    if (what.kind !== "step") return [];
+    return [...this.#input(what.input, who), ...printedBy(process)];
+  }
+
+  tellStart({ process }: TraceEntry<ProgramTypes>): readonly NarratedLine[] {
+    return process === null ? [] : printedBy(process);
+  }
+
+  #format(from: ProcessId, to: ProcessId, text: string): readonly [words: string, weight: Weight] {
+    const known = this.#formatters[to]?.(text, false) ?? this.#formatters[from]?.(text, true);
+    if (known !== undefined) return [short(known), WEIGHT.turn];
+    if (!BINARY.test(text)) return [short(firstLine(text)), WEIGHT.turn];
+    const head = /^[ -~]*HTTP\/1\.[01].*?\r\n\r\n/s.exec(text)?.[0];
+    if (head !== undefined) return [short(firstLine(head) + describeBytes(text.slice(head.length))), WEIGHT.change];
+    // Nobody can tell a heartbeat from other messages here, and most are heartbeats.
+    const isFirst = !this.#binaryLinks.has(`${from} ${to}`);
+    this.#binaryLinks.add(`${from} ${to}`);
+    return [describeBytes(text), isFirst ? WEIGHT.detail : WEIGHT.plumbing];
+  }
+
+  #input(
+    input: Extract<TraceEntry<ProgramTypes>["what"], { readonly kind: "step" }>["input"],
+    who: string,
+  ): readonly NarratedLine[] {
+    if (input.kind === "timer") return [];
+    if (input.kind === "request") {
+      if ("look" in input.body) return [];
+      const { method = "GET", path = "/", body } = input.body as HttpRequest;
+      const text = body === undefined ? "" : ` ${short(typeof body === "string" ? body : JSON.stringify(body))}`;
+      const asked = `is asked ${input.id}: ${method} ${path}${text}`;
+      return [{ who, what: asked, weight: WEIGHT.turn, about: [input.id] }];
+    }
+    const { from, message } = input;
+    if (from === who) return [];
+    const told = (words: string, weight: Weight): readonly NarratedLine[] => [
+      { who: from, whom: who, what: words, weight, about: [], alike: `${from} ${who} ${words.replace(/\d+/g, "0")}` },
+    ];
+    switch (message.kind) {
+      case "data":
+      case "datagram":
+        return told(...this.#format(from, who, message.text ?? ""));
+      case "refused":
+        return told("refuses the connection", WEIGHT.change);
+      case "reset":
+        return told("resets the connection", WEIGHT.change);
+      case "gone":
+        return told("has ended, and its connections are reset", WEIGHT.change);
+      default:
+        return told(message.kind, WEIGHT.plumbing);
+    }
+  }
+}
+
+function printedBy({ id, state }: ProcessView<ProgramTypes>): readonly NarratedLine[] {
+  return readOutput(state.printed).flatMap((item) => {
+    const what = `${item.kind === "log" ? "logs" : "prints"} ${describeItem(item)}`;
+    const alike = item.kind === "log" && { alike: `${id} ${item.entry.message.replace(/\d+/g, "0")}` };
+    const [first, ...rest] = item.lines.map((output) => ({
+      who: id,
+      what: `prints ${output}`,
+      weight: WEIGHT.plumbing,
+      about: [],
+      output,
+    }));
+    const frames = (item.kind === "panic" ? item.panic.frames.slice(0, FRAMES_MAX) : []).map((frame) => ({
+      who: id,
+      what: `  at ${frame.file}:${frame.line} (${frame.function.slice(frame.function.lastIndexOf("/") + 1)})`,
+      weight: WEIGHT.detail,
+      about: [],
+    }));
+    return [{ ...first!, what, weight: weightOf(item), ...alike }, ...frames, ...rest];
+  });
+}
+
+function weightOf(item: OutputItem): Weight {
+  if (item.kind === "log") return LOG_WEIGHTS[item.entry.level];
+  if (item.kind !== "assertion") return WEIGHT.turn;
+  return item.hit?.kind === "always" && !item.hit.condition ? WEIGHT.turn : WEIGHT.plumbing;
+}
+
+/** The size of a binary message, and the words in it. Each character stands for one byte. */
+function describeBytes(bytes: string): string {
+  const words = [...new Set(bytes.match(/[A-Za-z/][\w./:=-]{4,}/g))].join(" ");
+  return `${pluralize(bytes.length, "binary byte")}${words === "" ? "" : `: ${truncate(words, WORDS_MAX)}`}`;
+}
+
+/** Of http, the request or the status, and the body. */
+function firstLine(text: string): string {
+  const [head = "", ...body] = text.split("\r\n\r\n");
+  const first = (head.split("\r\n")[0] ?? "").replace(/ ?HTTP\/1\.[01] ?/, "");
+  return [first, ...body].join(" ");
+}
+
+function short(text: string): string {
+  return truncateMiddle(text.replace(/\s+/g, " ").trim(), MESSAGE_MAX);
+}

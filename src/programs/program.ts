@@ -1,0 +1,212 @@
+import type { ProcessId } from "../../models/kernel/index.ts";
+import type { Property } from "../engine/checkers/property.ts";
+import { printable } from "../engine/narration/text.ts";
+import { programMachine } from "./sandbox/machine.ts";
+import { connectionRefusal, digestProgram, type HttpRequest, type ProgramTypes } from "./sandbox/node/machine.ts";
+import { loadResident } from "./sandbox/node/resident.ts";
+import { checkPlatform } from "./sandbox/node/self-test.ts";
+import { isGo, prepareProgram } from "./sandbox/programs.ts";
+import type { Service } from "./sandbox/service.ts";
+import type { Fault } from "../engine/simulator/faults.ts";
+import type { World } from "../engine/simulator/world.ts";
+import type { ClientBehaviour } from "./clients/client.ts";
+import { clientAssertions } from "./clients/runner.ts";
+import { programWorkload, type Requests } from "../api/clients/workload.ts";
+import { staysUp } from "./deployment/exits.ts";
+import type { DeploymentOptions } from "./deployment/options.ts";
+import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
+import type { RaftOption } from "../api/invariants/raft/status.ts";
+import { ProgramNarrator } from "./program-narrator.ts";
+import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
+import type { ConditionContext } from "../api/properties.ts";
+import { guardProperties } from "./sandbox-limits.ts";
+import type { SuiteDefinition } from "../api/simulate.ts";
+
+/** An ordinary Node or Go program on several hosts. Only `program`, `nodes` and `properties` are needed. */
+export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
+  /**
+   * The main file in JavaScript or TypeScript, the folder of a Go main package, or a module from `seatrial build`. A
+   * path is relative to the directory in which the command runs. A URL, such as
+   * `new URL("./server.ts", import.meta.url)`, works from everywhere.
+   */
+  readonly program: string | URL;
+  /** How many hosts run it. They are called `n1`, `n2`, …, and find each other by these names. */
+  readonly nodes: number;
+  /** Safety and liveness properties. `state.exports` has the program's exports, `state.seen` its answer to `probe`. */
+  readonly properties: readonly Property<ProgramTypes>[];
+  /**
+   * For a Raft of your own: reads a process's term, role, log and commit index. Adds the properties of Raft, and aims
+   * faults at the leader.
+   */
+  readonly raft?: RaftOption<ProgramTypes>;
+  /**
+   * The n-th request of a run, from 0; or a fast-check arbitrary of requests. They go to the program's `port`.
+   * Left out: no requests.
+   */
+  readonly request?: Requests<HttpRequest>;
+  /**
+   * An async function that sends requests and uses their answers. Several of them run side by side. `withInput` and
+   * `commands` give it a generated input.
+   */
+  readonly client?: ClientBehaviour;
+  /** The hosts that clients ask. Left out: all. */
+  readonly requestTo?: readonly ProcessId[];
+  /**
+   * Databases and other programs beside the tested one. Each runs on a host that has the name of its key:
+   * `{ cache: redis() }` is found at `cache:6379`.
+   */
+  readonly services?: Readonly<Record<ProcessId, Service>>;
+  /** Services that the program also finds on `localhost`, at their usual ports: `["db"]` for `localhost:5432`. */
+  readonly localhost?: readonly ProcessId[];
+  /** The older name of `services`. */
+  readonly neighbours?: Readonly<Record<ProcessId, Service>>;
+  /**
+   * Kinds of fault to inject (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog, terminate,
+   * rollingRestart].
+   */
+  readonly faults?: readonly Fault["kind"][];
+  /**
+   * A program may end by itself, and a supervisor restarts it if it has failed. Left out: an exit is a violation,
+   * except after SIGTERM.
+   */
+  readonly mayExit?: boolean;
+  /**
+   * How long faults and requests go on, in milliseconds of virtual time [5000, and longer in runs with a fault that
+   * outlasts a lock or timer].
+   */
+  readonly chaosMs?: number;
+  /**
+   * The time limit for liveness properties after the faults have ended, in milliseconds [30,000, or three times the
+   * longest lock or timer].
+   */
+  readonly settleMs?: number;
+}
+
+/** The definition of a suite that runs a program. */
+export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
+  const { program, nodes, request, client, mayExit = false, settleMs = 30_000, ...rest } = simulation;
+  const probe = simulation.probe ?? simulation.look;
+  const services = simulation.services ?? simulation.neighbours ?? {};
+  const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
+  const beside = Object.keys(services);
+  const formatters = Object.fromEntries(beside.map((name) => [name, services[name]!.wording]));
+  const spared = beside.filter((name) => services[name]!.mayFail === false);
+  for (const name of beside) checkName(simulation.services === undefined ? "neighbours" : "services", name, ids);
+  const requestTo = simulation.requestTo ?? ids;
+  const hasClients = request !== undefined || client !== undefined;
+  const engines = beside.flatMap((name) =>
+    services[name]!.engine === undefined ? [] : [[name, services[name]!.engine]],
+  );
+  const local = localPorts(simulation.localhost ?? [], services);
+  // Whoever defines a simulation learns at once what cannot run.
+  checkPlatform();
+  const own = prepareProgram(program, simulation.go);
+  const bundles = new Map(beside.map((name) => [name, prepareProgram(services[name]!.program)]));
+  const programs = [own, ...bundles.values()];
+  const goPeers = [...ids, ...beside].filter((id) => isGo(bundles.get(id) ?? own));
+  const properties = [
+    ...[...simulation.properties, ...assertionsIn(own)].map((property) => onNodes(property, ids)),
+    ...(client === undefined ? [] : [clientAssertions]),
+  ];
+  return {
+    ...rest,
+    settleMs,
+    machine: programMachine,
+    properties: guardProperties(
+      mayExit ? properties : [...properties, staysUp],
+      beside.filter((name) => isBuiltIn(services[name]!)),
+    ),
+    // Services start before the programs that need them.
+    ids: [...beside, ...ids],
+    ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),
+    requestTo: hasClients ? requestTo : [],
+    workload: programWorkload({ ids: [...beside, ...ids], asked: requestTo }, request, client),
+    engines: Object.fromEntries(engines),
+    remarks: (named) => [
+      ...remarksOnBuilds(programs),
+      ...beside.flatMap((name) => {
+        const { remark, remarkWithoutEngine = remark } = services[name]!;
+        const limit = Object.hasOwn(named, name) ? remark : remarkWithoutEngine;
+        return limit === undefined ? [] : [`${name} ${limit}`];
+      }),
+    ],
+    configOf(id, seed, engine) {
+      const service = services[id];
+      const { file, root } = bundles.get(id) ?? own;
+      const settings =
+        service === undefined
+          ? applySettings(simulation, id, ids)
+          : {
+              ...applySettings({ ...simulation, env: {}, args: [], port: undefined }, id, ids),
+              env: stringifyValues(service.env),
+            };
+      const config = {
+        id,
+        program: file,
+        root,
+        seed,
+        peers: [...ids, ...beside],
+        ...(goPeers.length > 0 && { goPeers }),
+        ...settings,
+        ...(!simulation.localhost?.includes(id) && { services: local }),
+      };
+      const { resident } = service ?? {};
+      return resident === undefined ? config : { ...config, resident: () => loadResident(id, resident(engine)) };
+    },
+    system: {
+      connected: () => true,
+      retransmits: () => true,
+      isDatagram: ({ kind }) => kind === "datagram",
+      refusal: connectionRefusal,
+      reset: () => ({ kind: "gone" }),
+      digestState: digestProgram,
+    },
+    more: {
+      ...binariesOf(programs),
+      probe: (world: World<ProgramTypes>, poll) => {
+        if (probe === undefined || poll % PROBE_POLLS !== 0) return;
+        for (const id of ids) world.request(id, `look${poll}.${id}`, { look: probe });
+      },
+      narrator: () => new ProgramNarrator(formatters),
+    },
+  };
+}
+
+/** The service behind each address such as `localhost:5432`. */
+function localPorts(names: readonly ProcessId[], services: Readonly<Record<ProcessId, Service>>) {
+  const local: Record<string, readonly ProcessId[]> = {};
+  for (const name of new Set(names)) {
+    const port = Object.hasOwn(services, name) ? services[name]!.port : undefined;
+    if (port === undefined) throw new Error(`localhost: ${printable(JSON.stringify(name))} is no service with a port`);
+    const [other] = local[`localhost:${port}`] ?? [];
+    if (other !== undefined) throw new Error(`localhost: ${other} and ${name} both have the port ${port}`);
+    local[`localhost:${port}`] = [name];
+  }
+  return local;
+}
+
+function checkName(option: string, name: string, ids: readonly ProcessId[]): void {
+  if (ids.includes(name)) throw new Error(`${option}: ${name} is the name of a host that runs the program`);
+  if (!/^[a-z][a-z0-9-]*$/.test(name))
+    throw new Error(`${option}: ${JSON.stringify(name)} is no name of a host: use a-z, 0-9 and -`);
+}
+
+/** A property sees the hosts that run the program apart from the services. */
+function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): Property<ProgramTypes> {
+  return {
+    ...property,
+    monitor(context) {
+      const processes = context.processes.filter(({ id }) => ids.includes(id));
+      const neighbours = context.processes.filter(({ id }) => !ids.includes(id));
+      const seen: ConditionContext<ProgramTypes> = { ...context, processes, neighbours };
+      return property.monitor(seen);
+    },
+  };
+}
+
+/** Polls of a converging system between two probes. */
+const PROBE_POLLS = 5;
+
+function isBuiltIn({ program }: Service): boolean {
+  return String(program).startsWith(new URL("./sandbox/", import.meta.url).href);
+}

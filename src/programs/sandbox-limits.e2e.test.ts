@@ -1,0 +1,177 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { afterAll, describe, expect, test } from "vitest";
+import { runScenario } from "../engine/harness/run.ts";
+import type { Scenario } from "../engine/harness/scenario.ts";
+import { decode } from "../engine/harness/schema.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import type { ProgramTypes } from "./sandbox/node/machine.ts";
+import { runStandalone } from "./sandbox/node/standalone.ts";
+import type { ProgramSimulation } from "./program.ts";
+import { always, eventually } from "../api/properties.ts";
+import { simulate } from "../api/simulate.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "seatrial-obstacles-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+let files = 0;
+
+function write(source: string): string {
+  const program = join(directory, `p${++files}.js`);
+  writeFileSync(program, source);
+  return program;
+}
+
+/** Runs without faults. */
+function run(suite: AnySuite, parts: object = {}) {
+  const scenario = { suite: suite.name, phases: { chaosMs: 5000 }, ...parts };
+  return runScenario(suite, decode(suite.schema, scenario, "a scenario") as Scenario);
+}
+
+const define = (source: string, options: Partial<ProgramSimulation> = {}): AnySuite =>
+  simulate("s", { program: write(source), nodes: 1, properties: [], stepLimitMs: 200, ...options });
+
+const violation = (property: string, explanation: RegExp) => ({
+  kind: "violated",
+  violation: { property: `s/${property}`, explanation: expect.stringMatching(explanation) },
+});
+const undecided = (reason: RegExp) => ({ kind: "unknown", reason: expect.stringMatching(reason) });
+
+const cpuMs = () => process.cpuUsage().user / 1000;
+
+describe("a step that does not return", () => {
+  test.each([
+    ["a timer", "let ready = false;\nsetTimeout(function wait() {\n  while (!ready);\n}, 1000);", /wait \(.*\.js:3:/],
+    ["the start", "\nfor (;;) {}", /\.js:2:/],
+    ["the outer of two loops", "const f = () => { for (let i = 0; i < 99; i++); };\nfor (;;) f();", /step at \S+:2:/],
+    ["a loop that catches", "const f = () => { for (;;); };\nfor (;;) try { f(); } catch {}", /at f \(\S+:1:.*:2:/],
+    ["a loop that awaits", "(async function poll() {\n  for (;;) await null;\n})();", /poll \(\S+:2:/],
+    ["a chain of promises", "(function again() { Promise.resolve().then(again); })();", /again \(\S+:1:/],
+    ["a chain of ticks", "(function again() { process.nextTick(again); })();", /again \(\S+:1:/],
+    [
+      "a program that handles errors",
+      "process.on('uncaughtException', () => {});\nsetTimeout(() => { for (;;); });",
+      /:2:/,
+    ],
+    ["what the program exports", "export const a = {\n  toJSON() { for (;;); } };", /toJSON \(\S+:2:/],
+  ])("is a violation with its place: %s", (_name, source, place) => {
+    const { verdict } = run(define(source, { mayExit: true }));
+    expect(verdict).toMatchObject(violation("every-step-returns", /^n1 does not return from a step at /));
+    expect(verdict).toMatchObject(violation("every-step-returns", place));
+  });
+
+  test("in a handler of http names its host, and leaves the next run as it was", () => {
+    const suite = define(
+      `require("http").createServer((request, response) => {
+         if (process.env.HOSTNAME === "n2") while (request.url) console.log("again");
+         response.end();
+       }).listen(80);`,
+      { nodes: 2, request: () => ({}) },
+    );
+    const ask = (to: string) => run(suite, { workload: [{ kind: "request", atMs: 10, to, n: 0 }] });
+    const before = ask("n1");
+    expect(before.verdict).toEqual({ kind: "holds" });
+    expect(ask("n2").verdict).toMatchObject({ violation: { evidence: { host: "n2" } } });
+    expect(ask("n1")).toEqual(before);
+  });
+
+  test("has the same result each time, and takes the whole limit only once", () => {
+    const source =
+      "export const a = { n: 0 }; setTimeout(() => { for (;;) if (a.n++ % 1e6 === 0) console.log(a.n); });";
+    const suite = define(source, { stepLimitMs: 1500 });
+    const started = cpuMs();
+    const first = run(suite);
+    const once = cpuMs() - started;
+    expect([run(suite), run(suite), run(suite)]).toEqual([first, first, first]);
+    expect(cpuMs() - started - once).toBeLessThan(once);
+  });
+
+  test("is a violation beside a cluster, too", () => {
+    const suite = simulate("s", { cluster: {}, program: write("for (;;);"), properties: [], stepLimitMs: 100 });
+    expect(run(suite, { system: {} }).verdict).toMatchObject(
+      violation("every-step-returns", /^operator-1 does not return/),
+    );
+  });
+
+  test("is undecided if it waits for the clock, which would come in Node", () => {
+    const { verdict } = run(define("const end = Date.now() + 5;\nwhile (Date.now() < end);"));
+    expect(verdict).toMatchObject(undecided(/n1 reads the clock in a loop that does not end at \S+:2:/));
+  });
+
+  test("is not one that waits for a CPU", () => {
+    const source =
+      "setTimeout(() => { for (let i = 0; i < 64 * 40; i++) if (i % 64 === 0) Atomics.wait(cell, 0, 0, 25); });";
+    const suite = define(`const cell = new Int32Array(new SharedArrayBuffer(4)); ${source}`);
+    expect(run(suite).verdict).toEqual({ kind: "holds" });
+  });
+});
+
+describe("a gap of the simulator", () => {
+  test.each([
+    ["require('child_process').spawn('ls');", /n1 uses child_process.spawn at .*p\d+\.js:1:.*cannot be simulated/],
+    ["import * as all from 'node:child_process'; all.fork('a');", /child_process.fork/],
+    ["new (require('worker_threads').Worker)('a');", /worker_threads.Worker/],
+    ["require('dns').resolveSrv('a', () => {});", /dns.resolveSrv/],
+    ["require('fs').watchFile('/data', () => {});", /Node's binding fs.StatWatcher/],
+    ["require('fs').statfsSync('/');", /Node's binding fs.statfs/],
+    ["require('dgram').createSocket('udp4').addSourceSpecificMembership('1.1.1.1', '232.1.1.1');", /addSourceSpec/],
+    ["crypto.subtle.importKey();", /crypto.subtle.importKey/],
+    ["process.dlopen({}, 'engine.node');", /process.dlopen/],
+    ["import('data:text/javascript,');", /import of a URL/],
+  ])("is named, and no violation: %s", (source, reason) => {
+    expect(run(define(source)).verdict).toMatchObject(undecided(reason));
+  });
+
+  test("is node:sqlite, where Node has it", () => {
+    const { verdict } = run(define("import('node:sqlite').then(({ DatabaseSync }) => new DatabaseSync(':memory:'));"));
+    const absent = violation("no-process-ends-by-itself", /No such built-in module: node:sqlite/);
+    expect(verdict).toMatchObject(isBuiltin("node:sqlite") ? undecided(/sqlite.DatabaseSync/) : absent);
+  });
+
+  const CAUGHT = "export const a = {}; try { require('child_process').execSync('git log'); a.ok = true; } catch {}";
+
+  test("makes no property fail, and none hold, when the program catches its error", () => {
+    const never = () => false;
+    for (const properties of [[], [always("a", never)], [eventually("e", never)]])
+      expect(run(define(CAUGHT, { properties })).verdict).toMatchObject(undecided(/child_process.execSync/));
+  });
+
+  test("leaves a run undecided in which only another property is watched", () => {
+    const suite = define(CAUGHT, { properties: [always("a", () => true)] });
+    const only = { ...suite, properties: suite.properties.slice(0, 1) };
+    expect(run(only).verdict).toMatchObject(undecided(/^s\/a is not decided/));
+  });
+
+  test("is an ordinary error if the simulation allows it", () => {
+    const allowUnsupported = ["child_process.execSync"];
+    expect(run(define(CAUGHT, { allowUnsupported })).verdict).toEqual({ kind: "holds" });
+  });
+
+  test("does not hide a violation that comes before it", () => {
+    const suite = define("setTimeout(() => process.dlopen(), 9);", { properties: [always("a", () => false)] });
+    expect(run(suite).verdict).toMatchObject(violation("a", /does not hold/));
+  });
+
+  test.each(["null.a;", "require('fs').readFileSync();", "require('assert').deepStrictEqual([1], [2]);"])(
+    "is not the program's own mistake: %s",
+    (source) => {
+      expect(run(define(source)).verdict).toMatchObject(violation("no-process-ends-by-itself", /exit code 1/));
+    },
+  );
+});
+
+test("a handler of uncaught errors that throws ends the process, as in Node", () => {
+  const program = write("process.on('uncaughtException', () => { throw new Error('again'); }); null.a;");
+  expect(runStandalone(program)).toMatchObject({ printed: expect.stringContaining("Error: again"), exitCode: 7 });
+});
+
+test.each([
+  [{ MODE: "test", PORT: 80 as never }, ["test", "80"]],
+  [(id: string) => ({ MODE: id }), ["n1", null]],
+])("env may be %o", (env, expected) => {
+  const properties = [always<ProgramTypes>("sees", ([node]) => JSON.stringify(node!.state.exports))];
+  const { verdict } = run(define("module.exports = [process.env.MODE, process.env.PORT];", { env, properties }));
+  expect(verdict).toMatchObject({ violation: { explanation: JSON.stringify(expected) } });
+});

@@ -1,0 +1,152 @@
+import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
+import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
+import {
+  firstUnsupportedCallOrStall,
+  isProgramConfig,
+  type ProgramTypes,
+  type UnsupportedCallOrStall,
+} from "./sandbox/node/machine.ts";
+import { explainWithheld } from "./sandbox/node/modules/withheld.ts";
+import { explainPostgresGap, explainProbeFailure } from "./sandbox/postgres/gaps.ts";
+import { hasEndedByItself } from "./deployment/ending.ts";
+import { exitMessageOf } from "./program-output.ts";
+import type { ConditionContext } from "../api/properties.ts";
+
+type Blocker =
+  | UnsupportedCallOrStall
+  | { readonly kind: "service"; readonly host: ProcessId; readonly stack: readonly string[]; readonly what: string };
+type Finder = () => Blocker | null;
+type FinderOf<T extends MachineTypes> = (context: MonitorContext<T>) => Finder;
+
+/** Frames in an explanation. The evidence has all of them. */
+const FRAMES_SHOWN = 4;
+
+/**
+ * The properties of a simulation with programs, and the one that every step returns. After an unsupported call or a
+ * stalled step, the rest of the run says nothing about the program: the properties see no more, and are undecided.
+ *
+ * @param builtIn the services that are part of seatrial. If one ends or stalls, that is not the program's fault either
+ */
+export function guardProperties<T extends MachineTypes>(
+  properties: readonly Property<T>[],
+  builtIn: readonly ProcessId[] = [],
+): readonly Property<T>[] {
+  const finderOf = sharedByRun((context: MonitorContext<T>) => blockerFinder(context, builtIn));
+  return [...properties.map((property) => guardProperty(property, finderOf)), stepsReturn(finderOf)];
+}
+
+function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: FinderOf<T>): Property<T> {
+  return {
+    ...property,
+    monitor(context) {
+      const find = finderOf(context);
+      const guardedContext: ConditionContext<T> = {
+        ...context,
+        violate: (...report) => void (find() === null && context.violate(...report)),
+        isBlocked: () => find() !== null,
+      };
+      const monitor = property.monitor(guardedContext);
+      // Conditions may throw on the exports of a program that did not get through its start.
+      const unlessBlocked =
+        <Args extends unknown[], Result>(call: (...args: Args) => Result) =>
+        (...args: Args) =>
+          find() === null ? call.apply(monitor, args) : null;
+      const { onBoot, onStep, pending, atEnd } = monitor;
+      const guarded: Monitor<T> = {
+        ...(onBoot && { onBoot: unlessBlocked(onBoot) }),
+        ...(onStep && { onStep: unlessBlocked(onStep) }),
+        ...(pending && { pending: unlessBlocked(pending) }),
+        atEnd() {
+          const found = find();
+          if (found === null) atEnd?.call(monitor);
+          else context.undecided(explain(found));
+        },
+      };
+      return { ...bindMethods(monitor), ...guarded };
+    },
+  };
+}
+
+/** A monitor may be an instance of a class, whose methods a spread would lose. */
+function bindMethods<T extends MachineTypes>(monitor: Monitor<T>): Monitor<T> {
+  const members: Record<string, unknown> = {};
+  for (let at = monitor; at !== null && at !== Object.prototype; at = Object.getPrototypeOf(at))
+    for (const key of Object.getOwnPropertyNames(at)) {
+      const value: unknown = Reflect.get(monitor, key);
+      members[key] = typeof value === "function" ? value.bind(monitor) : value;
+    }
+  return members;
+}
+
+function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>): Property<T> {
+  return {
+    id: "every step returns",
+    kind: "always",
+    source: "a Node process handles nothing else until its current callback returns",
+    monitor(context) {
+      const find = finderOf(context);
+      const check = () => {
+        const found = find();
+        if (found?.kind === "stall") context.violate(explain(found), { host: found.host, stack: found.stack });
+      };
+      const atEnd = () => {
+        const found = find();
+        if (found !== null) context.undecided(explain(found));
+        for (const { id, state } of context.processes) {
+          const why = explainProbeFailure(id, state);
+          if (why !== null) context.undecided(why);
+        }
+      };
+      return { onBoot: check, onStep: check, atEnd };
+    },
+  };
+}
+
+/** A function that gives the first blocker that it has seen in a run, or null. */
+function blockerFinder<T extends MachineTypes>(
+  { processes }: MonitorContext<T>,
+  builtIn: readonly ProcessId[],
+): Finder {
+  const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
+  const services = processes.filter(({ id }) => builtIn.includes(id));
+  let found: Blocker | null = null;
+  return () => {
+    if (found !== null) return found;
+    for (const config of configs) found ??= firstUnsupportedCallOrStall(config);
+    // The frames of a built-in service are ours, and say nothing to its user.
+    if (found !== null && builtIn.includes(found.host))
+      found = found.kind === "gap" ? { ...found, stack: [] } : brokenService(found.host, "does not return from a step");
+    for (const { id, state } of services) {
+      const own = state as ProgramTypes["state"] | null;
+      if (own !== null && hasEndedByItself(own))
+        found ??= brokenService(id, `has ended: ${exitMessageOf(own.printed)}`);
+    }
+    return found;
+  };
+}
+
+function brokenService(host: ProcessId, what: string): Blocker {
+  return { kind: "service", host, stack: [], what };
+}
+
+function explain(blocker: Blocker): string {
+  const { host, stack } = blocker;
+  const place = stack.length === 0 ? "" : ` at ${stack.slice(0, FRAMES_SHOWN).join(", called from ")}`;
+  switch (blocker.kind) {
+    case "service":
+      return `the simulated service ${host} ${blocker.what}. That is a gap in seatrial, and no fault of the program`;
+    case "stall":
+      return `${host} does not return from a step${place}. If the step is only slow, raise stepLimitMs`;
+    case "busyWait":
+      return `${host} reads the clock in a loop that does not end${place}. Virtual time stands still during a step, so waiting for it cannot be simulated`;
+    case "spinWait":
+      return `${host} runs a loop that does not end${place}. It may be waiting for the clock or for another goroutine without blocking, which cannot be simulated. If the step is only slow, raise stepLimitMs`;
+    case "gap":
+      return (
+        explainPostgresGap(host, blocker.name) ??
+        explainWithheld(host, blocker.name) ??
+        `${host} uses ${blocker.name}${place}, which cannot be simulated. If the program can do without it, name it in allowUnsupported`
+      );
+  }
+}

@@ -1,0 +1,161 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import process from "node:process";
+import { joinNames } from "../../../../engine/narration/text.ts";
+import { compileScript } from "../../node/bundle.ts";
+import { findAssertions } from "../output/assertion-calls.ts";
+import { type PackageFailure, readFailures } from "./compiler-errors.ts";
+import { Instrumenter } from "./instrument.ts";
+import { changeLibrary, libraryHash, refusalOfRelease } from "./library.ts";
+import { Porter } from "./linux/porter.ts";
+import { withBuildInfo } from "./module-file.ts";
+import { Overlay } from "./overlay.ts";
+import type { ProgressReport, ProgressState } from "./progress.ts";
+import { BuildRefusal } from "./refusal.ts";
+import { type Stamp, Stamps } from "./stamps.ts";
+import { type GoOptions, type GoPackage, LINUX, type Toolchain, WASI } from "./toolchain.ts";
+
+export interface BuildResult {
+  readonly module: Buffer;
+  /** What it was made from. */
+  readonly stamps: readonly Stamp[];
+}
+
+/** One build of a main package. It changes nothing but its scratch folder and Go's caches. */
+export class Build {
+  readonly #go: Toolchain;
+  readonly #options: GoOptions;
+  readonly #output: string;
+  readonly #overlay: Overlay;
+  readonly #instrumenter: Instrumenter;
+  readonly #porter: Porter;
+  readonly #stamps: Stamps;
+  #progress: Omit<ProgressState, "total">;
+
+  /**
+   * @param scratch an empty folder
+   * @param label begins each line about its progress
+   */
+  constructor(go: Toolchain, options: GoOptions, scratch: string, label: string) {
+    this.#go = go;
+    this.#options = options;
+    this.#progress = { label, startedMs: Date.now(), compiled: 0 };
+    this.#output = join(scratch, "main.wasm");
+    this.#overlay = new Overlay(scratch);
+    this.#instrumenter = new Instrumenter(go, this.#overlay, dirname(go.settings.GOMOD));
+    this.#porter = new Porter(go, this.#overlay, (one, name) => this.#instrumenter.sourceOf(one, name));
+    this.#stamps = new Stamps(go.settings);
+  }
+
+  /** @throws BuildRefusal */
+  run(): BuildResult {
+    changeLibrary(this.#go, this.#overlay);
+    // Go keeps each package that compiles, so another round costs little.
+    for (;;) {
+      const packages = this.#list();
+      this.#instrumenter.apply(packages);
+      const failures = this.#compile(packages.length);
+      if (failures.length === 0) return this.#result(packages);
+      const hopeless = this.#porter.repair(failures, packages);
+      if (hopeless.length > 0) throw this.#refusalFor(hopeless, packages);
+    }
+  }
+
+  /** All packages of the program. The main package is the last one. */
+  #list(): readonly GoPackage[] {
+    const packages = this.#go.list(WASI, [this.#overlay.flag(), "-deps", "."]);
+    for (const one of packages) this.#stamps.addPackage(one);
+    const { Name = "main" } = packages.at(-1)!;
+    if (Name !== "main")
+      throw new BuildRefusal(this.#go.folder, `is the package ${Name}: give the folder of a main package`);
+    if (this.#porter.portEvident(packages)) return this.#list();
+    const failures = packages.flatMap(({ ImportPath, Error: error }): PackageFailure[] => {
+      const message = [error?.Pos, error?.Err].filter(Boolean).join(": ");
+      return error === undefined ? [] : [{ importPath: ImportPath, errors: [{ file: null, line: 0, message }] }];
+    });
+    if (failures.length > 0) throw this.#refusalFor(failures, packages);
+    return packages;
+  }
+
+  #compile(total: number): readonly PackageFailure[] {
+    const { command, folder, tags } = this.#go;
+    // The host needs the names of functions, which -s would remove. The last value of a flag counts.
+    const ldflags = this.#options.ldflags === undefined ? "" : `${this.#options.ldflags} -s=false`;
+    const flags = ["-v", "-trimpath", "-pgo=off", `-tags=${tags}`, `-ldflags=${ldflags}`];
+    const build = [command, "build", ...flags, this.#overlay.flag(), "-o", this.#output, "."];
+    const script = compileScript("../go/build/progress", ["", ""]);
+    const state: ProgressState = { ...this.#progress, total };
+    const { error, status, stdout } = spawnSync(process.execPath, [script, JSON.stringify(state), ...build], {
+      cwd: folder,
+      env: { ...this.#go.env(WASI), NODE_OPTIONS: "" },
+      stdio: ["ignore", "pipe", "inherit"],
+      encoding: "utf8",
+      maxBuffer: 2 ** 28,
+    });
+    if (status !== 0) throw new BuildRefusal(folder, "the build was interrupted", error?.message);
+    const { hasFailed, compiled, output } = JSON.parse(stdout) as ProgressReport;
+    this.#progress = { ...this.#progress, compiled };
+    if (!hasFailed) return [];
+    const failures = readFailures(output, folder);
+    if (failures.length === 0) throw new BuildRefusal(folder, '"go build" fails', output);
+    return failures.map(({ importPath, errors }) => ({
+      importPath,
+      errors: errors.map((one) => ({ ...one, file: one.file && this.#overlay.pathOf(one.file) })),
+    }));
+  }
+
+  #result(packages: readonly GoPackage[]): BuildResult {
+    const onLinux = this.#onLinuxWithCgo(packages);
+    const files = packages.flatMap(({ Dir, GoFiles = [] }) => GoFiles.map((name) => join(Dir!, name)));
+    const info = {
+      library: libraryHash(),
+      goVersion: this.#go.settings.GOVERSION,
+      package: packages.at(-1)!.ImportPath,
+      withoutCgo: onLinux.filter(usesCgo).map(({ ImportPath }) => ImportPath),
+      assertions: findAssertions(onLinux as readonly (GoPackage & { readonly Dir: string })[]),
+      counted: this.#instrumenter.countedAmong(files.map((file) => this.#porter.originOf(file))),
+    };
+    return { module: withBuildInfo(readFileSync(this.#output), info), stamps: this.#stamps.list() };
+  }
+
+  /** The packages outside the standard library, as a native build sees them. */
+  #onLinuxWithCgo(packages: readonly GoPackage[]): readonly GoPackage[] {
+    const paths = packages.filter(({ Standard }) => Standard !== true).map(({ ImportPath }) => ImportPath);
+    return paths.length === 0 ? [] : this.#go.list({ ...LINUX, CGO_ENABLED: "1" }, paths);
+  }
+
+  #refusalFor(failures: readonly PackageFailure[], packages: readonly GoPackage[]): BuildRefusal {
+    const { folder } = this.#go;
+    const failing = packages.filter((one) => failures.some(({ importPath }) => importPath === one.ImportPath));
+    const details = failures.flatMap(({ errors }) =>
+      errors.map(({ file, line, message }) =>
+        file === null ? message : `${shortened(this.#porter.originOf(file))}:${line}: ${message}`,
+      ),
+    );
+    const names = joinNames(failures.map(({ importPath }) => importPath));
+    if (failing.some(({ Standard }) => Standard === true)) return refusalOfRelease(this.#go, details.join("\n"));
+    const withCgo = this.#onLinuxWithCgo(failing).find(usesCgo);
+    if (withCgo === undefined) return new BuildRefusal(folder, `cannot compile ${names}`, details.join("\n"));
+    const chain = importChainTo(withCgo.ImportPath, packages);
+    return new BuildRefusal(
+      folder,
+      `the package ${withCgo.ImportPath} needs cgo, which WebAssembly lacks (${joinNames(withCgo.CgoFiles!, 3)})`,
+      [...(chain.length > 1 ? [`imported by ${chain.slice(1).join(", imported by ")}`] : []), ...details].join("\n"),
+    );
+  }
+}
+
+const usesCgo = ({ CgoFiles = [] }: GoPackage): boolean => CgoFiles.length > 0;
+
+/** A package, one that imports it, and so on up to the main package. */
+function importChainTo(path: string, packages: readonly GoPackage[]): readonly string[] {
+  const importer = packages.findLast(({ Imports }) => Imports?.includes(path));
+  return importer === undefined ? [path] : [path, ...importChainTo(importer.ImportPath, packages)];
+}
+
+/** A path from the directory in which the command runs, if it is below it. */
+export function shortened(path: string): string {
+  const fromHere = relative(process.cwd(), path);
+  return fromHere.startsWith("..") ? path : fromHere || ".";
+}

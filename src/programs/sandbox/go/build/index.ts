@@ -1,0 +1,139 @@
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
+import { basename, dirname } from "node:path";
+import process from "node:process";
+import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
+import { printable } from "../../../../engine/narration/text.ts";
+import { cacheFor, createAtomically } from "../../node/modules/cache.ts";
+import { Build, shortened } from "./build.ts";
+import { cachePath, exclusively, removeUnused, sha256, use } from "./cache.ts";
+import { countersSource } from "./instrument.ts";
+import { libraryHash } from "./library.ts";
+import { simulatedCalls } from "./linux/syscall-package.ts";
+import { type BuildInfo, readBuildInfo } from "./module-file.ts";
+import { BuildRefusal } from "./refusal.ts";
+import { type Shipment, shippedFor } from "./shipped.ts";
+import { isUnchanged, type Stamp } from "./stamps.ts";
+import { type GoOptions, readSettings, Toolchain } from "./toolchain.ts";
+
+export { BuildRefusal, type GoOptions };
+
+/** A Go program that is ready to run. */
+export interface GoProgram {
+  /** Its WebAssembly module, in the cache. */
+  readonly file: string;
+  /** The directory that it sees as `/app`: that of its go.mod, or of a module that was built earlier. */
+  readonly root: string;
+  /** The SHA-256 of the module. */
+  readonly hash: string;
+  readonly info: BuildInfo;
+}
+
+/** What the cache knows about the last build of a package. */
+interface CacheEntry {
+  readonly program: GoProgram;
+  readonly stamps: readonly Stamp[];
+  /** The module of the build before. A campaign may still be running it. */
+  readonly previous: string | null;
+}
+
+const nameFor = cacheFor(new URL("./", import.meta.url));
+
+/** Whether a path means a Go program: a folder, a Go file or a WebAssembly module. */
+export function isGoProgram(path: string): boolean {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  return stat === undefined ? shippedFor(path).length > 0 : stat.isDirectory() || /\.(go|wasm)$/.test(path);
+}
+
+const prepared = new Map<string, Shipment & { readonly program: GoProgram }>();
+
+/** The Go programs that this thread has prepared. */
+export function preparedGoPrograms(): readonly (Shipment & { readonly program: GoProgram })[] {
+  return [...prepared.values()];
+}
+
+/**
+ * Builds a main package, unless the cache has its module, or checks a module that was built earlier. Worker threads get
+ * what their parent has prepared, so an edit during a campaign does not change it.
+ *
+ * @param path absolute: the package's folder or one of its files, or a module
+ * @throws BuildRefusal
+ */
+export function prepareGoProgram(path: string, options: GoOptions = {}): GoProgram {
+  const key = `seatrial:go:${JSON.stringify([path, options])}`;
+  const inherited = isMainThread ? undefined : (getEnvironmentData(key) as GoProgram | undefined);
+  const program = inherited ?? findOrBuild(path, options);
+  setEnvironmentData(key, program);
+  prepared.set(key, { path, options, program });
+  return program;
+}
+
+function findOrBuild(path: string, options: GoOptions): GoProgram {
+  const shipped = shippedFor(path).find((one) => JSON.stringify(one.options) === JSON.stringify(options));
+  if (shipped !== undefined) return store(path, readFileSync(shipped.module), shipped.root);
+  const isFolder = statSync(path).isDirectory();
+  const isModule = !isFolder && path.endsWith(".wasm");
+  if (isModule && Object.keys(options).length > 0)
+    throw new BuildRefusal(path, "is built already, so the option go has no effect");
+  return isModule
+    ? store(path, readFileSync(path), dirname(path))
+    : buildUnlessCached(realpathSync(isFolder ? path : dirname(path)), options);
+}
+
+function buildUnlessCached(folder: string, options: GoOptions): GoProgram {
+  if (!readdirSync(folder).some((name) => name.endsWith(".go")))
+    throw new BuildRefusal(folder, "has no Go files: give the folder of a Go main package, or a main file for Node");
+  const settings = readSettings(folder);
+  const inputs = JSON.stringify([folder, options, settings]);
+  const entryFile = cachePath(
+    `${basename(nameFor(inputs, libraryHash(), countersSource(), ...simulatedCalls().flat()))}.json`,
+  );
+  const label = `Building ${printable(shortened(folder))}`;
+  const update = (): GoProgram => {
+    const last = use(entryFile) ? (JSON.parse(readFileSync(entryFile, "utf8")) as CacheEntry) : null;
+    if (last !== null && isUnchanged(last.stamps) && use(last.program.file)) return last.program;
+    tell(`${label} with ${settings.GOVERSION}`);
+    const scratch = mkdtempSync(cachePath("build-"));
+    try {
+      const { module, stamps } = new Build(new Toolchain(folder, settings, options), options, scratch, label).run();
+      const program = store(folder, module, dirname(settings.GOMOD));
+      const [previous = null, ...old] = [last?.program.file, last?.previous].filter(
+        (file): file is string => typeof file === "string" && file !== program.file,
+      );
+      createAtomically(entryFile, (draft) =>
+        writeFileSync(draft, JSON.stringify({ program, stamps, previous } satisfies CacheEntry)),
+      );
+      for (const file of old) rmSync(file, { force: true });
+      return program;
+    } finally {
+      rmSync(scratch, { recursive: true, force: true });
+    }
+  };
+  return exclusively(entryFile, update, (pid) => tell(`${label}: waiting for process ${pid}, which builds it too`));
+}
+
+/** Puts a module into the cache, where nobody overwrites it. */
+function store(origin: string, module: Buffer, root: string): GoProgram {
+  const info = readBuildInfo(origin, module);
+  const hash = sha256(module);
+  const file = cachePath(`${hash}.wasm`);
+  if (!use(file)) {
+    createAtomically(file, (draft) => writeFileSync(draft, module));
+    removeUnused();
+  }
+  return { file, root, hash, info };
+}
+
+function tell(line: string): void {
+  if (isMainThread) process.stderr.write(`${line}\n`);
+  // Here, `process.stderr` would wait for the end of the build.
+  else writeSync(2, `${line}\n`);
+}

@@ -1,0 +1,158 @@
+import type { ClockReading, Effect } from "../../../../models/kernel/index.ts";
+import { type BootDisk, type ProgramConfig, type ProgramTypes, reportUnsupported } from "../node/machine.ts";
+import { findShipped, Project } from "../node/modules/project.ts";
+import { Watchdog } from "../node/watchdog.ts";
+import { Counters } from "./imports/counters.ts";
+import { fileCalls } from "./imports/files.ts";
+import { processCalls, STOPPED } from "./imports/process.ts";
+import { streamCalls } from "./imports/streams.ts";
+import { SystemError } from "./kernel/errors.ts";
+import { Kernel } from "./kernel/kernel.ts";
+import { culpritsOf, type GoFrame } from "./output/stack.ts";
+import type { Calls, Instance, Tenant } from "./wasm/instance.ts";
+import { type Invoke, Journal } from "./wasm/journal.ts";
+import { GoModule } from "./wasm/module.ts";
+
+/** The types of Node have no WebAssembly. */
+declare const WebAssembly: { readonly RuntimeError: ErrorConstructor };
+
+/** Jumps of the program between two polls of the watchdog. */
+const POLL_FUEL = 2048;
+
+const projects = new Map<string, Project>();
+
+/** A Go program in an instance, with its kernel. */
+export class Execution implements Tenant {
+  kernel: Kernel;
+  /** The lines of the step that has not returned; null: there is none. Its later lines depend on the machine. */
+  printedBeforeStall: readonly string[] | null = null;
+  readonly #config: ProgramConfig;
+  readonly #watchdog: Watchdog<GoFrame>;
+  readonly #instance: Instance;
+  #calls: Calls = {};
+  #counters = new Counters();
+  /** Null unless the program is on its way to its first pause. */
+  #journal: Journal | null = null;
+  #hasGap = false;
+  /** The program counter of the last tick. */
+  #pc = 0;
+  #printedAtPoll: number | undefined;
+  readonly #keepSnapshot: (journal: Journal) => void;
+
+  /** @param isRepeated the process has lost its instance to another one */
+  constructor(config: ProgramConfig, reading: ClockReading, disk: BootDisk, isRepeated: boolean) {
+    const { id, program, args, env, stepLimitMs } = config;
+    const module = GoModule.load(program);
+    const key = JSON.stringify([id, args, env]);
+    this.#config = config;
+    this.#watchdog = new Watchdog(program, () => this.#instance.frames(this.#pc), stepLimitMs);
+    this.#keepSnapshot = (journal) => module.keepSnapshot(key, { paused: this.#instance.save(), journal });
+    this.kernel = this.#newKernel(reading, disk);
+    let snapshot = module.snapshot(key);
+    if (snapshot !== undefined && (!snapshot.journal.replay(this.#invoke) || this.#hasGap)) {
+      snapshot = undefined;
+      this.kernel = this.#newKernel(reading, disk);
+    }
+    if (snapshot === undefined) this.#journal = new Journal();
+    this.#instance = module.lend(id, this, snapshot?.paused, isRepeated);
+  }
+
+  get hasInstance(): boolean {
+    return this.#instance.tenant === this;
+  }
+
+  get timersNs(): readonly number[] {
+    return this.#instance.timersNs();
+  }
+
+  /** Runs the program until all its goroutines wait, and returns the effects of the step. */
+  step(kind: "boot" | "step"): readonly Effect<ProgramTypes>[] {
+    this.#watchdog.begin(kind);
+    try {
+      const journal = this.#journal;
+      if (journal !== null) {
+        this.#run();
+        this.#journal = null;
+        if (!this.#hasGap) this.#keepSnapshot(journal);
+      }
+      this.kernel.clock.goLive();
+      this.#run();
+    } catch (error) {
+      if (error !== STOPPED) this.#trapped(error);
+    } finally {
+      this.#watchdog.end();
+    }
+    if (this.printedBeforeStall !== null) return [];
+    this.#counters.collect(this.#config.program, this.#instance.memory);
+    return this.kernel.finish();
+  }
+
+  call(name: string, args: readonly unknown[]): number | bigint {
+    const { memory } = this.#instance;
+    return this.#journal?.record(this.#invoke, memory, name, args) ?? this.#invoke(memory, name, args);
+  }
+
+  tick(pc: number): number {
+    this.#pc = pc;
+    this.#printedAtPoll ??= this.kernel.output.printed.length;
+    const ticks = this.#watchdog.poll(pc, this.#instance.polls);
+    if (ticks > 0) return ticks === 1 ? 1 : POLL_FUEL;
+    const { sites, readsClock } = this.#watchdog.stall!;
+    this.#stall({ kind: readsClock ? "spinWait" : "stall" }, sites);
+    throw STOPPED;
+  }
+
+  readonly #invoke: Invoke = (memory, name, args) => {
+    try {
+      const call = this.#calls[name] ?? this.kernel.unsupported(`the import ${name}`);
+      return (call(memory, ...(args as never[])) ?? 0) as number | bigint;
+    } catch (error) {
+      if (error instanceof SystemError) return error.errno;
+      throw error;
+    }
+  };
+
+  #run(): void {
+    this.#printedAtPoll = undefined;
+    this.#instance.run(POLL_FUEL);
+  }
+
+  #newKernel(reading: ClockReading, disk: BootDisk): Kernel {
+    const config = this.#config;
+    const { root, files = {} } = config;
+    if (!projects.has(root)) projects.set(root, new Project(root));
+    const reportGap = (name: string) => {
+      if (config.allowUnsupported?.includes(name)) return;
+      this.#hasGap = true;
+      // Without an instance, this is the replay of a journal. The program then starts again, and meets the gap itself.
+      const stack = this.#instance === undefined ? null : describe(this.#instance.frames());
+      if (stack !== null) reportUnsupported(config, { kind: "gap", name, host: config.id, stack });
+    };
+    const shippedFile = (path: string) => findShipped(files, projects.get(root)!, path, reportGap);
+    const kernel = new Kernel(config, { shippedFile, reportGap, frames: () => this.#instance.frames() }, reading, disk);
+    this.#counters = new Counters();
+    this.#calls = { ...this.#counters.calls, ...processCalls(kernel), ...streamCalls(kernel), ...fileCalls(kernel) };
+    return kernel;
+  }
+
+  /** WebAssembly has ended the program in a way that Go would not have. */
+  #trapped(error: unknown): void {
+    // V8's stack is far smaller than Go's, and how far it reaches depends on the machine.
+    const isTooDeep = error instanceof RangeError && /call stack/.test(error.message);
+    if (!isTooDeep && !(error instanceof WebAssembly.RuntimeError)) throw error;
+    const name = isTooDeep ? "a very deep recursion" : `a trap of WebAssembly (${error.message})`;
+    if (this.kernel.hasCrashed || this.#config.allowUnsupported?.includes(name))
+      Object.assign(this.kernel, { exitCode: 2, hasCrashed: true });
+    else this.#stall({ kind: "gap", name }, isTooDeep ? this.#instance.frames() : []);
+  }
+
+  #stall(what: { kind: "gap"; name: string } | { kind: "stall" | "spinWait" }, frames: readonly GoFrame[]): void {
+    this.printedBeforeStall = this.kernel.output.printed.slice(0, this.#printedAtPoll);
+    reportUnsupported(this.#config, { ...what, host: this.#config.id, stack: describe(frames) });
+  }
+}
+
+/** The frames outside Go's library, each once: `main.serve (example.com/app/main.go:12)`. */
+function describe(frames: readonly GoFrame[]): readonly string[] {
+  return [...new Set(culpritsOf(frames).map((frame) => `${frame.function} (${frame.file}:${frame.line})`))];
+}

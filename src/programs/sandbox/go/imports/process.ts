@@ -1,0 +1,100 @@
+import { randomInt, streamKey } from "../../../../engine/simulator/random.ts";
+import type { Kernel } from "../kernel/kernel.ts";
+import type { Calls } from "../wasm/instance.ts";
+import { type Memory, textAt } from "../wasm/memory.ts";
+
+/** Thrown through the program, which never goes on. */
+export const STOPPED = new Error("the program has stopped");
+
+const EXECUTABLE = "/app/main";
+/** The garbage collector rests until the heap has this size. Most runs end before. */
+const HEAP_MINIMUM_BYTES = 48n << 20n;
+const MEMORY_MAX_BYTES = 2 ** 30;
+
+/**
+ * The values of `simSchedule` in the overlay, of which each run has one: whether any runnable goroutine may be next; one
+ * in how many locks, and operations on channels, let others run first; one in how many of those also lose time, and how
+ * many microseconds at most.
+ */
+const SCHEDULES = [
+  [0, 0, 0, 0, 0],
+  [1, 0, 0, 0, 0],
+  [1, 32, 8, 0, 0],
+  [1, 32, 8, 0, 0],
+  [1, 8, 2, 0, 0],
+  [1, 32, 8, 64, 2000],
+] as const;
+
+/** The imports for arguments, clocks, random numbers, memory, pauses and the end of a process. */
+export function processCalls(kernel: Kernel): Calls {
+  const { id, seed, args = [], env } = kernel.config;
+  const defaults = {
+    HOSTNAME: id,
+    HOME: "/data",
+    USER: "app",
+    PWD: "/app",
+    ANTITHESIS_SDK_LOCAL_OUTPUT: "/dev/stdout",
+  };
+  const variables = Object.entries({ ...defaults, ...env }).map(([name, value]) => `${name}=${value}`);
+  const answers: Readonly<Record<string, (key: string) => string | undefined>> = {
+    hostname: () => id,
+    executable: () => EXECUTABLE,
+    address: (name) => kernel.network.addressOf(name.replace(/\.$/, "").toLowerCase()),
+    name: (address) => (address === "127.0.0.1" ? "localhost" : kernel.network.names.get(address)),
+  };
+  return {
+    ...listCalls("args", [EXECUTABLE, ...args]),
+    ...listCalls("environ", variables),
+    clock_time_get(memory, clock: number, _precision: bigint, to: number) {
+      memory.setUint64(to, clock === 0 ? kernel.clock.wallNs() : kernel.clock.monotonicNs());
+    },
+    random_get: (memory, to: number, length: number) => memory.setBytes(to, kernel.entropy(length)),
+    sched_yield() {},
+    proc_exit(_memory, code: number) {
+      kernel.exitCode = code & 0xff;
+      throw STOPPED;
+    },
+    crash() {
+      kernel.hasCrashed = true;
+    },
+    grow(memory, end: bigint) {
+      if (end <= MEMORY_MAX_BYTES) return memory.grow(Number(end));
+      kernel.host.reportGap("more than 1 GiB of memory");
+      return -1;
+    },
+    heap_minimum: () => HEAP_MINIMUM_BYTES,
+    schedule(memory, to: number) {
+      const schedule = SCHEDULES[randomInt(streamKey(seed, "goroutines"), 0, 0, 0, SCHEDULES.length - 1)]!;
+      for (const [i, value] of schedule.entries()) memory.setUint32(to + 4 * i, value);
+    },
+    idle(_memory, untilNs: bigint) {
+      kernel.timerUs = untilNs === 0n ? null : kernel.clock.dueUs(untilNs);
+    },
+    next_event: () => kernel.events.shift(),
+    unsupported: (memory, name: number, length: number) => kernel.host.reportGap(textAt(memory, name, length)),
+    look_up(memory, kind: number, kindLength: number, key: number, keyLength: number, to: number, capacity: number) {
+      const answer = answers[textAt(memory, kind, kindLength)]!(textAt(memory, key, keyLength));
+      const bytes = Buffer.from(answer ?? "").subarray(0, capacity);
+      memory.setBytes(to, bytes);
+      return bytes.length;
+    },
+  };
+}
+
+/** The two calls by which WASI hands over a list of strings. */
+function listCalls(name: string, texts: readonly string[]): Calls {
+  const items = texts.map((text) => Buffer.from(`${text}\0`));
+  return {
+    [`${name}_sizes_get`](memory: Memory, count: number, size: number) {
+      memory.setUint32(count, items.length);
+      memory.setUint32(size, Buffer.concat(items).length);
+    },
+    [`${name}_get`](memory: Memory, pointers: number, to: number) {
+      for (const [i, item] of items.entries()) {
+        memory.setUint32(pointers + 4 * i, to);
+        memory.setBytes(to, item);
+        to += item.length;
+      }
+    },
+  };
+}

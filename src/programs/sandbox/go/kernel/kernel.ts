@@ -1,0 +1,208 @@
+import { constants } from "node:fs";
+import type { ClockReading, Effect, Micros, ProcessId } from "../../../../../models/kernel/index.ts";
+import { randomBits, randomUniform, type StreamKey, streamKey } from "../../../../engine/simulator/random.ts";
+import type { HttpAnswer } from "../../node/http.ts";
+import type { BootDisk, ProgramConfig, ProgramTypes } from "../../node/machine.ts";
+import type { ShippedFile } from "../../node/modules/project.ts";
+import { createDisk, type DiskRecord } from "../../node/realm/disk.ts";
+import type { ProgramStatus, SupervisorMessage } from "../../node/realm/lifecycle.ts";
+import { assignAddresses, type Network } from "../../node/realm/sockets.ts";
+import { createTcp, type Segment } from "../../node/realm/tcp.ts";
+import type { GoFrame } from "../output/stack.ts";
+import { Clock } from "./clock.ts";
+import { createDevice, type Descriptor, Descriptors, NO_BYTES } from "./descriptors.ts";
+import { fail, SystemError, UV_ERRNO } from "./errors.ts";
+import { Files } from "./files.ts";
+import { Output } from "./output.ts";
+import { isDrawOfPrime, primeNear } from "./primes.ts";
+import { RequestSocket } from "./requests.ts";
+import { type Listener, Sockets } from "./sockets.ts";
+
+type Message = Segment | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
+
+/** What a kernel needs from outside. */
+export interface KernelHost {
+  shippedFile(path: string): ShippedFile | undefined;
+  reportGap(name: string): void;
+  /** The stack of the call that is being answered, innermost frame first. Not during package initializers. */
+  frames(): readonly GoFrame[];
+}
+
+const SIGTERM = 15;
+/** Requests of clients come from ports that the program's own connections do not reach. */
+const FIRST_CLIENT_PORT = 16_384;
+
+/** The operating system of one start of a Go program. It holds nothing of WebAssembly. */
+export class Kernel {
+  readonly config: ProgramConfig;
+  readonly host: KernelHost;
+  readonly clock: Clock;
+  readonly output = new Output();
+  readonly descriptors = new Descriptors();
+  readonly devices: ReadonlyMap<string, Descriptor>;
+  readonly network: Network<Segment>;
+  readonly files: Files;
+  readonly sockets: Sockets;
+  /** Numbers of signals, and addresses of goroutines whose calls have completed. */
+  readonly events: number[] = [];
+  /** When Go's next timer is due; null: there is none. */
+  timerUs: Micros | null = null;
+  exitCode: number | null = null;
+  hasCrashed = false;
+  /** The answer to the last probe. */
+  seen: HttpAnswer | null = null;
+  #told: ProgramStatus["told"] = null;
+  readonly #tcp: ReturnType<typeof createTcp>;
+  #effects: Effect<ProgramTypes>[] = [];
+  /** Effects that come last: after a synced write, everything behind it waits. */
+  #trailing: Effect<ProgramTypes>[] = [];
+  #tasks: { readonly dueUs: Micros; readonly run: () => void }[] = [];
+  readonly #durable = new Map<number, () => void>();
+  readonly #requests = new Set<RequestSocket>();
+  #armedUs: Micros | null = null;
+  #serial = 0;
+  readonly #key: StreamKey;
+  #draws = 0;
+  readonly #entropyKeys: { readonly initial: StreamKey; readonly live: StreamKey };
+  #entropyWords = 0;
+
+  constructor(config: ProgramConfig, host: KernelHost, reading: ClockReading, { records, hostBoots }: BootDisk) {
+    const { id, peers, services = {}, goPeers = [] } = config;
+    const start = `${id}/${hostBoots}/${reading.now}`;
+    this.config = config;
+    this.host = host;
+    this.clock = new Clock(reading);
+    this.#key = streamKey(config.seed, `kernel/${start}`);
+    this.#entropyKeys = { initial: streamKey(id, "initializers"), live: streamKey(config.seed, `entropy/${start}`) };
+
+    const random = () => this.random();
+    const after = (us: number, run: () => void) =>
+      void this.#tasks.push({ dueUs: this.clock.now + Math.ceil(us), run });
+    const send = (to: ProcessId, message: Message) => void this.#effects.push({ kind: "send", to, message });
+    const shared = { id, peers, services, gateway: config.gateway, uv: UV_ERRNO };
+    this.network = { ...assignAddresses(shared), later: (run) => after(0, run), send };
+    this.#tcp = createTcp(shared, this.network, random, () => `${this.clock.now}.${++this.#serial}`);
+    this.sockets = new Sockets(id, goPeers, this.network, this.#tcp);
+
+    const disk = createDisk(
+      { uv: UV_ERRNO, constants: { fs: constants }, shippedFile: host.shippedFile },
+      {
+        ...{ errors: { UVException: SystemError }, clock: this.clock, random, after },
+        record: (record, sync = false) => void this.#effects.push({ kind: "persist", record, sync }),
+        sync: (record, then) => this.#sync(record, then),
+      },
+      { unsupported: (name) => this.unsupported(name) },
+    );
+    this.files = new Files(disk);
+    // Connections to a host that has lost its power are reset when it starts again.
+    if (disk.mount(records as readonly DiskRecord[], hostBoots))
+      for (const peer of peers) if (peer !== id) send(peer, { kind: "gone" });
+
+    const { stdout, stderr } = this.output;
+    const source = (read: (length: number) => Buffer) => createDevice(read, () => {});
+    const [empty, entropy] = [source(() => NO_BYTES), source((length) => this.entropy(length))];
+    const zero = source((length) => Buffer.alloc(length));
+    const devices = { null: empty, stdin: empty, stdout, stderr, zero, random: entropy, urandom: entropy };
+    this.devices = new Map(Object.entries(devices).map(([name, device]) => [`/dev/${name}`, device]));
+    for (const stream of [empty, stdout, stderr]) this.descriptors.add(stream);
+  }
+
+  get status(): ProgramStatus {
+    return { isListening: this.#clientListener !== undefined, told: this.#told, hasCrashed: this.hasCrashed };
+  }
+
+  /** A number in [0, 1) for a decision of the kernel. */
+  random(): number {
+    return randomUniform(this.#key, this.#draws++, 0);
+  }
+
+  /** Random bytes for the program. Package initializers get the same ones at every start on a host. */
+  entropy(length: number): Buffer {
+    const key = this.#entropyKeys[this.clock.isLive ? "live" : "initial"];
+    const bytes = Buffer.allocUnsafe(length + 3);
+    for (let at = 0; at < length; at += 4) bytes.writeInt32LE(randomBits(key, this.#entropyWords++, 0), at);
+    const drawn = bytes.subarray(0, length);
+    return this.clock.isLive && isDrawOfPrime(length, this.host.frames) ? primeNear(drawn) : drawn;
+  }
+
+  /** Reports a gap, and lets the call fail. */
+  unsupported(name: string): never {
+    this.host.reportGap(name);
+    fail("ENOSYS");
+  }
+
+  /** Takes an input of the simulator. The program runs afterwards. */
+  begin(kind: string, { now, wall }: ClockReading, from: string, body: unknown): void {
+    Object.assign(this.clock, { now, wall });
+    this.output.printed = [];
+    if (kind === "receive") this.#receive(from, body as Message);
+    else if (kind === "request") this.#request(from, body as ProgramTypes["request"]);
+    else this.#armedUs = null;
+    const due = this.#tasks.filter(({ dueUs }) => dueUs <= now);
+    this.#tasks = this.#tasks.filter(({ dueUs }) => dueUs > now);
+    for (const { run } of due) run();
+  }
+
+  /** The effects of the step, once the program has paused or ended. */
+  finish(): readonly Effect<ProgramTypes>[] {
+    if (this.exitCode !== null) {
+      this.output.flush();
+      for (const request of this.#requests) request.close();
+      this.#tcp.closeAll();
+      this.#trailing.push({ kind: "note", name: "exit" });
+    }
+    const effects = [...this.#effects, ...this.#trailing, ...this.#armTimer()];
+    [this.#effects, this.#trailing] = [[], []];
+    return effects;
+  }
+
+  #armTimer(): readonly Effect<ProgramTypes>[] {
+    const first = Math.min(this.timerUs ?? Number.POSITIVE_INFINITY, ...this.#tasks.map(({ dueUs }) => dueUs));
+    const dueUs = this.exitCode === null && Number.isFinite(first) ? first : null;
+    if (dueUs === this.#armedUs) return [];
+    this.#armedUs = dueUs;
+    if (dueUs === null) return [{ kind: "cancelTimer", name: "wake" }];
+    const us = Math.max(1, dueUs - this.clock.now);
+    return [{ kind: "setTimer", name: "wake", minUs: us, maxUs: us }];
+  }
+
+  /** A message to itself tells the process when the write is durable. */
+  #sync(record: DiskRecord, then: () => void): void {
+    const message: Message = { kind: "durable", serial: ++this.#serial };
+    this.#durable.set(message.serial, then);
+    this.#trailing.push({ kind: "persist", record, sync: true }, { kind: "send", to: this.config.id, message });
+  }
+
+  #receive(from: ProcessId, message: Message): void {
+    if (message.kind === "durable") {
+      this.#durable.get(message.serial)?.();
+      this.#durable.delete(message.serial);
+    } else if (message.kind === "sigterm" || message.kind === "runToEnd") {
+      this.#told = message.kind;
+      if (message.kind === "sigterm") this.events.push(SIGTERM);
+    } else if ("connection" in message || message.kind === "gone") this.#tcp.receive(from, message as Segment);
+  }
+
+  get #clientListener(): Listener | undefined {
+    return [...this.sockets.listeners].find(({ local }) => local.port === (this.config.port ?? local.port));
+  }
+
+  #request(id: string, body: ProgramTypes["request"]): void {
+    let socket: RequestSocket | undefined;
+    const respond = (response: HttpAnswer) => {
+      if ("look" in body) this.seen = "error" in response ? response : { status: response.status, body: response.body };
+      this.#effects.push({ kind: "reply", id, response });
+      this.#requests.delete(socket!);
+    };
+    const listener = this.#clientListener;
+    if (listener === undefined) return void respond({ error: "the program listens on no port" });
+    const port = FIRST_CLIENT_PORT + (++this.#serial % FIRST_CLIENT_PORT);
+    try {
+      socket = new RequestSocket(listener, port, "look" in body ? body.look : body, respond);
+    } catch (error) {
+      return void respond({ error: (error as Error).message });
+    }
+    this.#requests.add(socket);
+    listener.backlog.push(socket);
+  }
+}

@@ -1,0 +1,157 @@
+import type { ProcessId } from "../../../../../models/kernel/index.ts";
+import { isLoopback, type Network } from "../../node/realm/sockets.ts";
+import type { createTcp, Segment } from "../../node/realm/tcp.ts";
+import { type Descriptor, FILE_TYPE, takeBytes } from "./descriptors.ts";
+import { ERRNO, fail, SystemError } from "./errors.ts";
+
+type Tcp = ReturnType<typeof createTcp>;
+type Handle = InstanceType<Tcp["bindings"]["tcp_wrap"]["TCP"]>;
+
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
+}
+
+export const LOOPBACK = "127.0.0.1";
+const ANY = "0.0.0.0";
+/** The address of a peer that has none of its own, such as an API server that calls a webhook. */
+const UNNAMED_PEER = "10.0.1.1";
+
+export abstract class Socket implements Descriptor {
+  readonly type = FILE_TYPE.socket;
+  local: Endpoint = { address: ANY, port: 0 };
+  remote: Endpoint = { address: ANY, port: 0 };
+  /** The result of connecting, or the reason that the connection has broken. */
+  errno = 0;
+  /** Whether its peer speaks real TLS. */
+  hasTls = false;
+
+  abstract read(length: number): Buffer | null;
+  abstract write(bytes: Buffer): void;
+  abstract isReady(direction: "read" | "write"): boolean;
+  abstract endWriting(): void;
+  abstract close(): void;
+}
+
+/** One end of a TCP connection. What arrives waits in the handle until the program reads it. */
+class Connection extends Socket {
+  readonly #handle: Handle;
+
+  constructor(handle: Handle) {
+    super();
+    this.#handle = handle;
+    handle.tell = (_bytes, errno) => {
+      this.errno = errno;
+    };
+  }
+
+  read(length: number): Buffer | null {
+    const bytes = takeBytes(this.#handle.arrived, length);
+    if (bytes === null && this.errno !== 0) throw new SystemError(this);
+    return bytes;
+  }
+
+  write(bytes: Buffer): void {
+    if (this.#handle.write({ oncomplete() {} }, bytes) !== 0) fail("EPIPE");
+  }
+
+  isReady(direction: "read" | "write"): boolean {
+    if (this.errno === ERRNO.EINPROGRESS) return false;
+    return direction === "write" || this.errno !== 0 || this.#handle.arrived.length > 0;
+  }
+
+  endWriting(): void {
+    this.#handle.end();
+  }
+
+  close(): void {
+    this.#handle.close();
+  }
+}
+
+export class Listener extends Socket {
+  /** The connections that the program has not accepted yet. */
+  readonly backlog: Socket[] = [];
+  readonly #onClose: () => void;
+
+  constructor(local: Endpoint, onClose: () => void) {
+    super();
+    this.local = local;
+    this.#onClose = onClose;
+  }
+
+  read(): never {
+    fail("ENOTCONN");
+  }
+
+  write(): never {
+    fail("ENOTCONN");
+  }
+
+  isReady(): boolean {
+    return this.backlog.length > 0;
+  }
+
+  endWriting(): never {
+    fail("ENOTCONN");
+  }
+
+  close(): void {
+    this.#onClose();
+    for (const socket of this.backlog) socket.close();
+  }
+}
+
+/** The simulated TCP of Node programs, as a Go program uses it. */
+export class Sockets {
+  /** The oldest comes first. */
+  readonly listeners = new Set<Listener>();
+  readonly #id: ProcessId;
+  readonly #goPeers: readonly ProcessId[];
+  readonly #network: Network<Segment>;
+  readonly #Handle: Tcp["bindings"]["tcp_wrap"]["TCP"];
+
+  constructor(id: ProcessId, goPeers: readonly ProcessId[], network: Network<Segment>, tcp: Tcp) {
+    this.#id = id;
+    this.#goPeers = [id, ...goPeers];
+    this.#network = network;
+    this.#Handle = tcp.bindings.tcp_wrap.TCP;
+  }
+
+  listen(given: string, port: number): Listener {
+    const handle = new this.#Handle(1);
+    const address = given === "::1" ? LOOPBACK : given === "" || given.includes(":") ? ANY : given;
+    if (handle.bind(address, port) !== 0) fail("EADDRINUSE");
+    handle.listen();
+    const listener = new Listener({ address, port: handle.port }, () => {
+      handle.close();
+      this.listeners.delete(listener);
+    });
+    handle.onconnection = (_status, end) => {
+      const from = end.peer === this.#id ? LOOPBACK : (this.#network.addresses[end.peer] ?? UNNAMED_PEER);
+      listener.backlog.push(this.#describe(new Connection(end), end, from));
+    };
+    this.listeners.add(listener);
+    return listener;
+  }
+
+  connect(given: string, port: number): Socket {
+    const address = isLoopback(given) || given.startsWith("127.") ? LOOPBACK : given;
+    const handle = new this.#Handle(0);
+    const socket = new Connection(handle);
+    socket.errno = ERRNO.EINPROGRESS;
+    const oncomplete = (errno: number) => {
+      socket.errno = errno;
+    };
+    handle.connect({ oncomplete }, address, port);
+    if (handle.peer === undefined) fail("EHOSTUNREACH");
+    return this.#describe(socket, handle, address);
+  }
+
+  #describe(socket: Socket, { peer, port, peerPort }: Handle, address: string): Socket {
+    socket.local = { address: peer === this.#id ? LOOPBACK : (this.#network.addresses[this.#id] ?? ANY), port };
+    socket.remote = { address, port: peerPort };
+    socket.hasTls = this.#goPeers.includes(peer);
+    return socket;
+  }
+}

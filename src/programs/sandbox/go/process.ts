@@ -1,0 +1,99 @@
+import type { ClockReading, Effect, Step } from "../../../../models/kernel/index.ts";
+import {
+  type BootDisk,
+  createProgramState,
+  type ProgramConfig,
+  type ProgramTypes,
+  type ProgramView,
+  type RunningProgram,
+} from "../node/machine.ts";
+import type { Duration } from "../node/realm/durations.ts";
+import type { ProgramStatus } from "../node/realm/lifecycle.ts";
+import { Execution } from "./execution.ts";
+
+type Input = readonly [kind: string, reading: ClockReading, from: string, body: unknown];
+
+/** Go programs write `math.MaxInt64` for a timer that must never fire. */
+const NEVER_NS = 2 ** 62;
+
+/**
+ * One start of a Go program as a process of the simulator.
+ *
+ * A later start on the same host takes its instance. If the process is still alive then, as it is when two worlds take
+ * turns, it gets back to its state by taking all its inputs again.
+ */
+export class GoProcess implements RunningProgram {
+  readonly #start: (isRepeated: boolean) => Execution;
+  readonly #inputs: Input[] = [];
+  #execution: Execution;
+  #state: ProgramTypes["state"] | null = null;
+
+  constructor(config: ProgramConfig, { now, wall }: ClockReading, disk: BootDisk) {
+    this.#start = (isRepeated) => new Execution(config, { now, wall }, disk, isRepeated);
+    this.#execution = this.#start(false);
+  }
+
+  get exports(): unknown {
+    return this.#execution.kernel.output.exports;
+  }
+
+  get status(): ProgramStatus {
+    return this.#execution.kernel.status;
+  }
+
+  get durations(): readonly Duration[] {
+    if (this.#execution.kernel.exitCode !== null || this.#execution.printedBeforeStall !== null) return [];
+    return this.#revive().timersNs.flatMap((ns) => (ns < NEVER_NS ? { ms: Math.round(ns / 1e6) } : []));
+  }
+
+  boot(): Step<ProgramTypes> {
+    return this.#observe(this.#execution.step("boot"));
+  }
+
+  take(kind: string, { now, wall }: ClockReading, from = "", body?: unknown): Step<ProgramTypes> {
+    // A process that is stuck in a step takes nothing any more.
+    if (this.#execution.printedBeforeStall !== null) return this.#standStill([]);
+    const execution = this.#revive();
+    this.#inputs.push([kind, { now, wall }, from, body]);
+    execution.kernel.begin(...this.#inputs.at(-1)!);
+    return this.#observe(execution.step("step"));
+  }
+
+  #revive(): Execution {
+    if (this.#execution.hasInstance) return this.#execution;
+    const execution = this.#start(true);
+    execution.step("boot");
+    for (const input of this.#inputs) {
+      if (execution.printedBeforeStall !== null) break;
+      execution.kernel.begin(...input);
+      execution.step("step");
+    }
+    this.#execution = execution;
+    return execution;
+  }
+
+  #observe(effects: readonly Effect<ProgramTypes>[]): Step<ProgramTypes> {
+    const { kernel, printedBeforeStall } = this.#execution;
+    if (printedBeforeStall !== null) return this.#standStill(printedBeforeStall);
+    const { output, seen, exitCode } = kernel;
+    return { state: this.#stateOf({ exports: output.exports, seen, exitCode, printed: output.printed }), effects };
+  }
+
+  /** How far a stalled step got depends on the machine. So it has no effects, and the state is that before it. */
+  #standStill(printed: readonly string[]): Step<ProgramTypes> {
+    const { exports = {}, seen = null } = this.#state ?? {};
+    return { state: this.#stateOf({ exports, seen, exitCode: null, printed }), effects: [] };
+  }
+
+  /** The state is the same object as long as nothing can be seen to have changed. */
+  #stateOf(view: ProgramView): ProgramTypes["state"] {
+    const before = this.#state;
+    const isSame =
+      before?.exports === view.exports &&
+      before!.seen === view.seen &&
+      before!.exitCode === view.exitCode &&
+      before!.printed.length + view.printed.length === 0;
+    this.#state = isSame ? before! : createProgramState(view, this, JSON.stringify(view));
+    return this.#state;
+  }
+}

@@ -1,0 +1,13 @@
+import type { Machine } from "../../../models/kernel/index.ts";
+import { GoProcess } from "./go/process.ts";
+import { nodeProgram, type ProgramTypes } from "./node/machine.ts";
+import { runsGo } from "./node/program-config.ts";
+
+/** A program in Go or for Node as a machine of the simulator. The two differ only in how a process starts. */
+export const programMachine: Machine<ProgramTypes> = {
+  ...nodeProgram,
+  boot(records, config, reading) {
+    if (!runsGo(config)) return nodeProgram.boot(records, config, reading);
+    return new GoProcess(config, reading, { records, hostBoots: reading.hostBoots }).boot();
+  },
+};

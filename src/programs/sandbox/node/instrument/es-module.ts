@@ -1,0 +1,136 @@
+// An ES module as a function. node:vm has ES modules only behind a flag, and cannot share them between realms.
+//
+// An exported variable is a function that reads it. The importer gets that function, and calls it where its source has
+// the name. So bindings are live, and a variable that is not initialized yet throws. `realm/es-modules.ts` runs the result.
+import type { Insertion } from "../../../../instrumentation/insertions.ts";
+import { findReferences, namesIn } from "./references.ts";
+import { childrenOf, FUNCTIONS, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
+
+/** What an ES module imports and exports. A number is an index of `requests`, and the name null is the namespace. */
+export interface ModuleShape {
+  readonly requests: readonly string[];
+  /** The exports that are its own variables. */
+  readonly own: readonly string[];
+  readonly forwarded: readonly (readonly [exported: string, request: number, name: string | null])[];
+  /** The requests of `export *`. */
+  readonly stars: readonly number[];
+  /**
+   * With top-level `await` it is an async function. Otherwise it is a generator with three steps: it gives its exports,
+   * takes its imports, and runs. A function of a module can then be called before the module has run, as in a cycle.
+   */
+  readonly isAsync: boolean;
+}
+
+const DEFAULT = "$$default";
+const nameOf = (node: SyntaxNode) => node.name ?? (node.value as string);
+
+/** @returns `start` opens the function. The insertions of `opening` and `closing` go around all others */
+export function rewriteEsModule(source: string, program: SyntaxNode) {
+  const requests: string[] = [];
+  const imports = new Map<string, readonly [request: number, name: string | null]>();
+  const locals: (readonly [exported: string, local: string])[] = [];
+  const forwarded: ModuleShape["forwarded"][number][] = [];
+  const stars: number[] = [];
+  const [opening, inner, closing]: Insertion[][] = [[], [], []];
+  const blanks: (readonly [start: number, end: number, text: string])[] = [];
+  /** The statements and expressions that stay. */
+  const code: SyntaxNode[] = [];
+  let naming = "";
+
+  function requestOf({ source: from }: SyntaxNode): number {
+    if (!requests.includes(from!.value as string)) requests.push(from!.value as string);
+    return requests.indexOf(from!.value as string);
+  }
+
+  function exportDefault(node: SyntaxNode, declaration: SyntaxNode): void {
+    if (declaration.type.endsWith("Declaration") && declaration.id) {
+      locals.push(["default", declaration.id.name!]);
+      return;
+    }
+    locals.push(["default", DEFAULT]);
+    if (declaration.type === "FunctionDeclaration") {
+      const head = /^(?:\/\*.*?\*\/|\/\/[^\n]*|[^(])*/s.exec(
+        source.slice(declaration.start, declaration.body.start),
+      )![0];
+      inner.push({ offset: declaration.start + head.length, text: ` ${DEFAULT}` });
+      naming = `$$module.nameDefault(${DEFAULT});`;
+      return;
+    }
+    // A class or function without a name gets that of the property.
+    opening.push({ offset: node.start + 1, text: `const ${DEFAULT}={default:` });
+    const end = source[node.end - 1] === ";" ? node.end - 1 : node.end;
+    closing.push({ offset: end, text: "}.default;", isClosing: true });
+  }
+
+  for (const node of childrenOf(program)) {
+    const { type, declaration } = node;
+    if (!/^(Import|Export)\w*Declaration$/.test(type)) {
+      code.push(node);
+      continue;
+    }
+    const end = !declaration ? node.end : (declaration.extra?.parenStart ?? declaration.start);
+    // The semicolon ends the statement before it, as the keyword did.
+    blanks.push([node.start, end, ";"]);
+    if (declaration) code.push(declaration);
+    const request = node.source ? requestOf(node) : null;
+    if (type === "ExportDefaultDeclaration") exportDefault(node, declaration!);
+    else if (type === "ExportAllDeclaration") stars.push(request!);
+    else for (const name of namesIn(declaration)) locals.push([name, name]);
+    for (const { type: kind, local, imported, exported } of node.specifiers ?? []) {
+      if (type === "ImportDeclaration")
+        imports.set(local.name!, [request!, imported ? nameOf(imported) : kind.includes("Default") ? "default" : null]);
+      else if (request === null) locals.push([nameOf(exported), local.name!]);
+      else forwarded.push([nameOf(exported), request, local ? nameOf(local) : null]);
+    }
+  }
+
+  const names = new Set(imports.keys());
+  let isAsync = false;
+  for (const node of code) {
+    findReferences(node, names, (identifier, around) => inner.push(...readImport(identifier, around)));
+    isAsync ||= awaits(node);
+    if (source.slice(node.start, node.end).includes("meta")) blanks.push(...metasIn(node));
+  }
+
+  for (const [exported, local] of locals) if (imports.has(local)) forwarded.push([exported, ...imports.get(local)!]);
+  const own = locals.filter(([, local]) => !imports.has(local));
+  const giving = `${naming}$$module.give([${own.map(([, local]) => `()=>${local}`)}]);`;
+  const taking = [...imports].map(
+    ([local, from]) => `const ${local}=$$module.take(${JSON.stringify(from).slice(1, -1)});`,
+  );
+  const [kind, pause] = isAsync ? ["async function", ""] : ["function*", "yield;"];
+  const start = `${kind}($$module,$$import){"use strict";${giving}${pause}${taking.join("")}${pause}`;
+  const shape: ModuleShape = { requests, own: own.map(([exported]) => exported), forwarded, stars, isAsync };
+  return { start, blanked: withBlanks(source, blanks), opening, inner, closing, shape };
+}
+
+function readImport(identifier: SyntaxNode, around: readonly SyntaxNode[]): readonly Insertion[] {
+  const { start, end, name } = identifier;
+  const call = (text: string): Insertion => ({ offset: end, text, isClosing: true });
+  if (around.at(-1)?.shorthand) return [call(`:${name}()`)];
+  // `new a.B()` must not become `new a().B()`.
+  const outer = around.findLast(({ type }) => type !== "MemberExpression" && type !== "TaggedTemplateExpression");
+  const isConstructed = outer?.type === "NewExpression" && outer.callee.start === start;
+  return isConstructed ? [{ offset: start, text: "(" }, call("())")] : [call("()")];
+}
+
+function awaits(node: SyntaxNode): boolean {
+  if (node.type === "AwaitExpression" || node.await || node.kind === "await using") return true;
+  return !FUNCTIONS.has(node.type) && childrenOf(node).some(awaits);
+}
+
+function metasIn(node: SyntaxNode): readonly (readonly [number, number, string])[] {
+  const isMeta = node.type === "MetaProperty" && node.property?.name === "meta";
+  return isMeta ? [[node.start, node.end, "$$module.$"]] : childrenOf(node).flatMap(metasIn);
+}
+
+/** Overwrites parts of a source with a text and spaces. Their line breaks stay. */
+function withBlanks(source: string, blanks: readonly (readonly [number, number, string])[]): string {
+  let at = 0;
+  let result = "";
+  for (const [start, end, text] of blanks.toSorted(([a], [b]) => a - b)) {
+    result += source.slice(at, start) + text + source.slice(start + text.length, end).replace(/./g, " ");
+    at = end;
+  }
+  return result + source.slice(at);
+}

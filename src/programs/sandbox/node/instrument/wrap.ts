@@ -1,0 +1,98 @@
+import { createHash } from "node:crypto";
+import { type ModuleShape, rewriteEsModule } from "./es-module.ts";
+import type { Insertion } from "../../../../instrumentation/insertions.ts";
+import { childrenOf, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
+import { findTicks } from "./ticks.ts";
+
+/** Every script begins with this. `return ` may take its place, which makes the body of a function of it. */
+export const SCRIPT_START = "void 0,";
+
+/** A module that a source names with a literal. `static`: in a declaration; `dynamic`: in `import()`. */
+export interface StaticRequest {
+  readonly request: string;
+  readonly kind: "static" | "dynamic" | "require";
+  /** Its line in the script, and a column at the end of that line. */
+  readonly at: readonly [line: number, column: number];
+}
+
+/**
+ * Makes a function of a module, as Node does of CommonJS. All code keeps its lines.
+ *
+ * @param isStrict an ES module gets no `require`, `__filename` and `__dirname`
+ * @param isTyped it was compiled from TypeScript
+ * @returns `blanked`: a text of the same length as the source, into which the insertions go
+ */
+export function wrapModule(
+  source: string,
+  program: SyntaxNode,
+  { isModule, isStrict, isTyped }: Readonly<Record<"isModule" | "isStrict" | "isTyped", boolean>>,
+): { blanked: string; insertions: readonly Insertion[]; shape: ModuleShape | null; requests: StaticRequest[] } {
+  const module = isModule ? rewriteEsModule(source, program) : null;
+  const calls = findCalls(source, program, isTyped);
+  // Ticks of different files must have different numbers, which do not depend on the order of loading.
+  const ticks = findTicks(program, createHash("sha1").update(source).digest().readUInt32LE() >>> 3);
+  const parameters = isModule && isStrict ? "" : "exports,require,module,__filename,__dirname";
+  const start =
+    module === null ? `(function(${parameters},$$import){` : `(function(${parameters}){return ${module.start}`;
+  const insertions = [
+    { offset: 0, text: SCRIPT_START + start },
+    // Of insertions at one offset, those that belong to an outer node open first, and close last.
+    ...(module?.opening ?? []),
+    ...ticks.opening,
+    ...calls.insertions,
+    ...(module?.inner ?? []),
+    ...ticks.closing,
+    ...(module?.closing ?? []),
+    { offset: source.length, text: module === null ? "\n})" : "\n}})" },
+  ];
+  return { blanked: module?.blanked ?? source, insertions, shape: module?.shape ?? null, requests: calls.requests };
+}
+
+/** A realm has no loader of modules, so each `import()` becomes `$$import()`. */
+function findCalls(source: string, program: SyntaxNode, isTyped: boolean) {
+  const insertions: Insertion[] = [];
+  const requests: StaticRequest[] = [];
+  const request = (literal: SyntaxNode | null | undefined, kind: StaticRequest["kind"]) => {
+    if (literal?.type === "StringLiteral")
+      requests.push({ request: literal.value as string, kind, at: [literal.loc.start.line, 1e6] });
+  };
+
+  function visitCall({ callee, arguments: args }: SyntaxNode): void {
+    if (callee.type === "Import") {
+      insertions.push({ offset: callee.start, text: "$$" });
+      request(args[0], "dynamic");
+    } else if (callee.name === "require") request(args[0], "require");
+    else if (callee.name === "Function" || callee.name === "eval") {
+      // Packages hide `import()` from compilers in such texts.
+      const text = args.at(-1);
+      if (text?.type !== "StringLiteral" && text?.type !== "TemplateLiteral") return;
+      for (const { index } of source.slice(text.start, text.end).matchAll(/(?<![.\w$])import\(/g))
+        insertions.push({ offset: text.start + index, text: "$$" });
+    } else if (
+      isTyped &&
+      /^(_+metadata|decorateMetadata)$/.test(callee.name ?? callee.property?.name ?? "") &&
+      args.length === 2
+    )
+      for (const type of args[1].type === "ArrayExpression" ? childrenOf(args[1]) : [args[1]]) visitMetadata(type);
+  }
+
+  /**
+   * A compiler that sees one file cannot tell what an imported type is. tsc emits `typeof (_a = …) === "function" ? _a :
+   * Object` for it, and oxc `typeof A === "undefined" ? Object : A`. A whole build would have known an enum.
+   */
+  function visitMetadata({ type, consequent, alternate }: SyntaxNode): void {
+    if (type !== "ConditionalExpression") return;
+    const { start, end, name } = alternate!;
+    if (name === "Object") insertions.push({ offset: start, text: `$$decorators.typeOf(${consequent.name})??` });
+    else insertions.push({ offset: start, text: "$$decorators.typeOf(" }, { offset: end, text: ")" });
+  }
+
+  function visit(node: SyntaxNode): void {
+    if (node.type === "CallExpression" || node.type === "NewExpression") visitCall(node);
+    else request(node.source, "static");
+    for (const child of childrenOf(node)) visit(child);
+  }
+
+  visit(program);
+  return { insertions, requests };
+}

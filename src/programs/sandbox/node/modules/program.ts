@@ -1,0 +1,220 @@
+import { readFileSync, realpathSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import vm from "node:vm";
+import type { ModuleShape } from "../instrument/es-module.ts";
+import { splitAtSourceMap } from "../../../../instrumentation/insertions.ts";
+import { SCRIPT_START } from "../instrument/wrap.ts";
+import { type CompiledModule, compileModule, locatorOf, type ModuleSource } from "./compile.ts";
+import { Project } from "./project.ts";
+import { type RequestKind, Resolver, TYPESCRIPT_FILE } from "./resolver.ts";
+import { becomesCommonJs, needsTsc, SourceError } from "./typescript.ts";
+
+/** A module that can run. All processes of a thread share its script, and so its bytecode. */
+export interface CodeModule {
+  readonly kind: "code";
+  /** Null if it is CommonJS. */
+  readonly shape: ModuleShape | null;
+  /** It is an ES module for Node too, so its default import of CommonJS is always `module.exports`. */
+  readonly isNative: boolean;
+  readonly isTyped: boolean;
+  /** The paths of the ES modules that its requests lead to, as far as a process has found them. */
+  readonly imported: (string | undefined)[];
+  readonly compiled: CompiledModule;
+  readonly path: string;
+  readonly code: string;
+  readonly script: vm.Script;
+}
+
+export type LoadedModule =
+  | CodeModule
+  | { readonly kind: "json"; readonly text: string }
+  /** `invalid`: Node would refuse it too. `unsupported`: V8 refuses what the simulator has made of it. */
+  | { readonly kind: "invalid" | "unsupported"; readonly place: string; readonly message: string };
+
+/** By cached file and name. A program that is prepared again keeps the scripts of its unchanged modules. */
+const scripts = new Map<string, vm.Script>();
+
+/** The modules of a program. Its methods take and return the paths that the program sees, unless they say otherwise. */
+export class Program {
+  readonly project: Project;
+  readonly main: string;
+  /** The real path of its main file, as it was given. */
+  readonly file: string;
+  /** Its own modules, and all others that one of its processes has loaded in this thread. */
+  readonly used = new Set<CodeModule>();
+  readonly #resolver = new Resolver();
+  readonly #instrument: (file: string) => string | null;
+  readonly #resolved = { require: new Map<string, Resolutions>(), import: new Map<string, Resolutions>() };
+  readonly #modules = new Map<string, LoadedModule>();
+  readonly #byPath = new Map<string, { script: string; locate?: ReturnType<typeof locatorOf> }>();
+
+  /**
+   * @param main the real path of its main file
+   * @param instrument returns the text that replaces a real file, or null
+   */
+  constructor(main: string, root: string, instrument: (file: string) => string | null) {
+    this.project = new Project(root);
+    this.main = this.project.seenPath(realpathSync(main));
+    this.file = main;
+    this.#instrument = instrument;
+  }
+
+  /** The module that another one gets for a request; null: there is none. */
+  resolve(request: string, from: string, kind: RequestKind): string | null {
+    const all = this.#resolved[kind];
+    const known = all.get(from) ?? all.set(from, new Map()).get(from)!;
+    let found = known.get(request);
+    if (found === undefined) {
+      const target = request.startsWith("/") ? this.project.realPath(request) : request;
+      const real = target === null ? null : this.#resolver.resolve(target, this.realFile(from), kind);
+      found = real === null ? null : this.project.seenPath(real);
+      known.set(request, found);
+    }
+    return found;
+  }
+
+  /** Its real path. A package finds its dependencies from where it really is, not from a link to it. */
+  realFile(path: string): string {
+    const real = this.project.realPath(path) ?? join(this.project.root, "[eval]");
+    try {
+      return realpathSync.native(real);
+    } catch {
+      return real;
+    }
+  }
+
+  /** The installed packages that it has used in this thread, each with the real folder of an importer. */
+  usedPackages(): readonly (readonly [name: string, from: string])[] {
+    return [...this.#resolver.packages].flatMap(([name, folders]) => [...folders].map((from) => [name, from] as const));
+  }
+
+  isLoaded(path: string): boolean {
+    return this.#modules.has(path);
+  }
+
+  /** The module at a path that `resolve` has returned. */
+  load(path: string): LoadedModule {
+    return this.#modules.get(path) ?? this.#modules.set(path, this.#read(path)).get(path)!;
+  }
+
+  #read(path: string): LoadedModule {
+    const file = this.realFile(path);
+    const text = readFileSync(file, "utf8");
+    if (file.endsWith(".json")) return { kind: "json", text: text.replace(/^\uFEFF/, "") };
+    const source = this.#sourceOf(file, !path.includes("/node_modules/"), text);
+    let compiled: CompiledModule;
+    try {
+      compiled = compileModule(source);
+    } catch (error) {
+      if (!(error instanceof SourceError)) throw error;
+      return { kind: "invalid", place: `${error.line}:${error.column}`, message: error.message };
+    }
+    // Tools for V8's coverage need a real file with the source map. The script's name stays the program's own path.
+    const code = compiled.script + (source.isOwn ? `//# sourceURL=${pathToFileURL(compiled.cacheFile)}\n` : "");
+    const key = `${compiled.cacheFile} ${path}`;
+    try {
+      if (!scripts.has(key)) scripts.set(key, new vm.Script(code, { filename: path }));
+    } catch (error) {
+      return { kind: "unsupported", place: "1:0", message: (error as Error).message };
+    }
+    this.#byPath.set(path, { script: compiled.script });
+    const [isNative, isTyped] = [source.declared === "module", TYPESCRIPT_FILE.test(file)];
+    return {
+      kind: "code",
+      shape: compiled.shape,
+      isNative,
+      isTyped,
+      imported: [],
+      compiled,
+      path,
+      code,
+      script: scripts.get(key)!,
+    };
+  }
+
+  #sourceOf(file: string, isOwn: boolean, text: string): ModuleSource {
+    const resolver = this.#resolver;
+    const declared = resolver.declaredFormatOf(file);
+    const options = TYPESCRIPT_FILE.test(file) ? (resolver.tsconfigOf(file)?.options ?? null) : null;
+    const wantsTsc = options !== null && needsTsc(options, becomesCommonJs(declared, options) ? "commonjs" : "module");
+    const [main, manifest] = ["typescript", "typescript/package.json"].map((name) =>
+      wantsTsc ? resolver.resolve(name, file, "require") : null,
+    );
+    const version: string = manifest ? JSON.parse(readFileSync(manifest, "utf8")).version : "";
+    // From version 7, TypeScript is a native program without this API.
+    const tsc = main && Number.parseInt(version, 10) < 7 ? { file: main, version } : null;
+    return { file, text: this.#instrument(file) ?? text, isOwn, declared, options, tsc };
+  }
+
+  /**
+   * The real paths of the program's own modules that its main file names, directly or not.
+   *
+   * @throws Error that names file and line of a syntax error, or of an import of an own file that is missing
+   */
+  listOwnFiles(): readonly string[] {
+    const paths = new Set([this.main]);
+    // The loop also visits the paths that it adds.
+    for (const path of paths) {
+      const module = this.load(path);
+      if (module.kind === "invalid") throw new Error(`${this.realFile(path)}:${module.place}: ${module.message}`);
+      if (module.kind !== "code") continue;
+      // V8's coverage then has it, even if no process loads it.
+      this.used.add(module);
+      for (const { request, kind, at } of module.compiled.requests) {
+        if (isBuiltin(request)) continue;
+        const found = this.resolve(request, path, kind === "require" ? kind : "import");
+        if (found === null && kind === "static" && request.startsWith(".")) {
+          const { line } = this.#locate(module.path, ...at) ?? { line: at[0] };
+          throw new Error(`${this.realFile(path)}:${line}: there is no module ${JSON.stringify(request)}`);
+        }
+        if (found !== null && !found.includes("/node_modules/") && /\.[cm]?[jt]sx?$/.test(found)) paths.add(found);
+      }
+    }
+    return [...paths].map((path) => this.realFile(path));
+  }
+
+  #locate(path: string, line: number, column: number) {
+    const known = this.#byPath.get(path);
+    if (known === undefined) return null;
+    known.locate ??= locatorOf(splitAtSourceMap(known.script)!.map);
+    const place = known.locate(line, column);
+    return place && { ...place, file: place.file === null ? path : this.project.seenPath(place.file) };
+  }
+
+  /** A place in a script as `file:line:column` of its source; null if it is not in a module of the program. */
+  locate(path: string, line: number, column: number): string | null {
+    const place = this.#locate(path, line, column);
+    return place && `${place.file}:${place.line}:${place.column}`;
+  }
+}
+
+type Resolutions = Map<string, string | null>;
+
+/** The modules of a program as functions of one realm. */
+export class ModuleFunctions {
+  readonly #program: Program;
+  readonly #context: vm.Context;
+  readonly #functions = new Map<CodeModule, unknown>();
+
+  /**
+   * Whenever the evaluation of a script ends, Node settles the promises of its realm, which must not happen in the
+   * middle of a callback. So this evaluates the scripts of all modules that earlier processes have used, before
+   * anything runs.
+   */
+  constructor(program: Program, context: vm.Context) {
+    this.#program = program;
+    this.#context = context;
+    for (const module of program.used) this.#functions.set(module, module.script.runInContext(context));
+  }
+
+  functionOf(module: CodeModule): unknown {
+    const known = this.#functions.get(module);
+    if (known !== undefined) return known;
+    this.#program.used.add(module);
+    // This settles no promises, but shares nothing with other realms. All positions are those of the script.
+    const body = "return".padEnd(SCRIPT_START.length) + module.code.slice(SCRIPT_START.length);
+    return vm.compileFunction(body, [], { filename: module.path, parsingContext: this.#context })();
+  }
+}

@@ -1,0 +1,391 @@
+import type { Effect, MachineTypes } from "../../../../../models/kernel/index.ts";
+import type { HttpAnswer, HttpHeaders, HttpRequest } from "../http.ts";
+import { createBindings } from "./bindings.ts";
+import { installClock } from "./clock.ts";
+import { createDisk, type DiskRecord } from "./disk.ts";
+import { createDns } from "./dns.ts";
+import { isHousekeeping, trackDurations } from "./durations.ts";
+import { createFiles } from "./files.ts";
+import { createGaps } from "./gaps.ts";
+import { installGlobals } from "./globals.ts";
+import type { Callback, Host, Members, RequireModule } from "./host.ts";
+import { installSignals, type ProgramStatus, type SupervisorMessage } from "./lifecycle.ts";
+import { createModules } from "./modules.ts";
+import { createProcess, type Runtime } from "./process.ts";
+import { assignAddresses } from "./sockets.ts";
+import { createTcp, type Segment } from "./tcp.ts";
+import { createUdp, type Datagram } from "./udp.ts";
+
+type Message = Segment | Datagram | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
+type KernelEffect = Effect<MachineTypes & { message: Message; record: DiskRecord; response: HttpAnswer }>;
+type ClientRequest = HttpRequest & { readonly look?: HttpRequest };
+type Task = { readonly dueUs: number; readonly fn: () => void };
+
+/**
+ * The operating system and the event loop of one simulated process. Node's own library runs on it: streams, events,
+ * timers, net, http, fs, fetch. It is evaluated in the realm of the process, and makes one step out of one input.
+ *
+ * Stack traces hide the frames of this folder, but they count towards `Error.stackTraceLimit`: one more call on the way
+ * to an error changes what programs print, and so their trace hashes.
+ */
+export function createKernel(host: Host) {
+  const { id, peers } = host;
+  const { clock, random, stacks } = installClock(host);
+  const gaps = createGaps(host);
+  /** The effects of this step. */
+  let effects: KernelEffect[] = [];
+  /** Lines that the program has printed in this step. */
+  let printed: string[] = [];
+  let exitCode: number | null = null;
+  let hasCrashed = false;
+  let told: ProgramStatus["told"] = null;
+  /** How much the program had done when it called `process.exit`. One that catches everything goes on for a moment. */
+  let done: { readonly effects: number; readonly printed: number } | null = null;
+
+  // ---- Steps that do not return
+
+  /** Thrown by every function and loop of the program, once the watchdog has ended a step. */
+  const STALLED = { toString: () => "a step does not return" };
+  let isStalled = false;
+  let ticksLeft = host.pollTicks;
+  /** The number of lines at the first poll of this step. A stalled step's later lines depend on the machine. */
+  let printedAtPoll: number | undefined;
+  function poll(tick: number) {
+    printedAtPoll ??= printed.length;
+    ticksLeft = host.poll(tick, clock.reads);
+    if (ticksLeft > 0) return;
+    isStalled = true;
+    throw STALLED;
+  }
+  Object.defineProperty(globalThis, "$$tick", {
+    value(tick: number) {
+      if (--ticksLeft <= 0) poll(tick);
+    },
+  });
+
+  // ---- Later turns of the event loop
+
+  const waiting: Task[] = [];
+  let serial = 0;
+  /** Once the program asks for AsyncLocalStorage, callbacks carry its content. Promises do so by themselves. */
+  let carriesContext = false;
+  function carry<T>(fn: T): T {
+    if (!carriesContext || typeof fn !== "function" || isHousekeeping(fn)) return fn;
+    const bound = host.asyncHooks.AsyncResource.bind(fn as Callback);
+    // A function of this realm: a promise calls one that was made outside too late.
+    return ((...args: unknown[]) => bound(...args)) as T;
+  }
+  function importModule(name: string): object {
+    carriesContext ||= name.endsWith("async_hooks");
+    return requireModule(name);
+  }
+  const after = (us: number, fn: () => void) => void waiting.push({ dueUs: clock.now + Math.ceil(us), fn: carry(fn) });
+  const later = (fn: () => void) => after(0, fn);
+  function earliest() {
+    let first: Task | null = null;
+    for (const one of waiting) if (first === null || one.dueUs < first.dueUs) first = one;
+    return first;
+  }
+
+  // ---- Node's library
+
+  /** The program has not started yet. */
+  let isBooting = true;
+  const EXIT = { toString: () => "process.exit" };
+  const print = (text: string) => void printed.push(...text.replace(/\n$/, "").split("\n"));
+  const send = (to: string, message: Message) => void effects.push({ kind: "send", to, message });
+  const network = { ...assignAddresses(host), later, send };
+  const tcp = createTcp(host, network, random, () => `${clock.now}.${++serial}`);
+  const udp = createUdp(host, network);
+  const requireLater = ((name: string) => requireModule(name)) as RequireModule;
+  const runtime: Runtime = { clock, gaps, print, importModule, requireModule: requireLater };
+  const binding = createBindings(host, runtime, later, (): boolean => isBooting || isLoading());
+  Object.assign(binding.bindings, tcp.bindings, { udp_wrap: udp.binding });
+  /** The library keeps the number of timers that keep the event loop alive here. */
+  const timeoutInfo = new Int32Array(1);
+  Object.assign(binding.bindings.timers, { timeoutInfo });
+  const { internalBinding, milliseconds, immediates, timers } = binding;
+  function exit(code?: number | string): never {
+    if (exitCode === null) {
+      exitCode = Number(code ?? process.exitCode ?? 0);
+      process.emit("exit", exitCode);
+      done = { effects: effects.length, printed: printed.length };
+    }
+    throw EXIT;
+  }
+  function abort(code: number): never {
+    exitCode ??= code;
+    done ??= { effects: effects.length, printed: printed.length };
+    throw EXIT;
+  }
+  const process = createProcess(host, runtime, internalBinding, exit);
+  const dns = createDns(host, network.addressOf, (fn) => process.nextTick(fn));
+  const { requireModule, isLoading } = createModules(host, runtime, binding, { process, dns, random, later });
+  stacks.overrides = requireModule("internal/errors").overrideStackTrace;
+  requireModule("internal/util/debuglog").initializeDebugEnv("");
+
+  // ---- The disk
+
+  /** Called when a synced write is durable. */
+  const durable = new Map<number, () => void>();
+  /** Effects that come last: after a synced write, everything behind it waits. */
+  const trailing: KernelEffect[] = [];
+  const record = (record: DiskRecord, sync = false) => void effects.push({ kind: "persist", record, sync });
+  /** The process goes on meanwhile. A message to itself tells it when the write is durable. */
+  function sync(record: DiskRecord, then: () => void) {
+    durable.set(++serial, carry(then));
+    trailing.push({ kind: "persist", record, sync: true });
+    trailing.push({ kind: "send", to: id, message: { kind: "durable", serial } });
+  }
+  const disk = createDisk(host, { errors: requireModule("internal/errors"), clock, random, after, record, sync }, gaps);
+  const files = createFiles(host, disk, gaps);
+  Object.assign(binding.bindings, { fs: Object.assign(disk.binding, files.fs), fs_dir: files.directories });
+
+  // ---- The event loop
+
+  const EventEmitter = requireModule("events");
+  Object.setPrototypeOf(process, Object.create(EventEmitter.prototype));
+  EventEmitter.call(process);
+  const { nextTick, runNextTicks } = requireModule("internal/process/task_queues").setupTaskQueue();
+  process.nextTick = (fn, ...args) => nextTick(carry(fn), ...args);
+  const { processImmediate, processTimers } = requireModule("internal/timers").getTimerCallbacks(runNextTicks);
+  installGlobals(host, { ...runtime, requireModule }, binding, process, carry);
+  const deliverSignal = installSignals(host, runtime, process, later, abort);
+  const durations = trackDurations(requireModule);
+  isBooting = false;
+
+  /** One callback with its ticks and promises. An error that nobody catches ends the process. */
+  function turn(fn: () => void) {
+    if (exitCode !== null || isStalled) return;
+    try {
+      fn();
+      runNextTicks();
+      for (let lost = host.unhandledRejections(); lost.length > 0; lost = host.unhandledRejections()) {
+        for (const { reason, promise } of lost)
+          if (reason === EXIT || !process.emit("unhandledRejection", reason, promise)) throw reason;
+        runNextTicks();
+      }
+    } catch (error) {
+      if (error === EXIT || isStalled) return;
+      // Reading the stack also shows whether the error comes from a gap of the simulator.
+      const { stack, message }: Members = Object(error);
+      if (typeof message === "string" && message.startsWith("$$tick is not defined"))
+        host.reportGap("the source of a function in node:vm");
+      if (process.listenerCount("uncaughtException") > 0) turn(() => handleUncaught(error));
+      else die(stack ?? error, 1);
+    }
+  }
+
+  /** Node gives up, with exit code 7, when the handler itself throws. */
+  function handleUncaught(error: unknown) {
+    try {
+      process.emit("uncaughtException", error, "uncaughtException");
+    } catch (again) {
+      if (again !== EXIT && !isStalled) die((again as Error | null)?.stack ?? again, 7);
+    }
+  }
+
+  function die(why: unknown, code: number) {
+    // An object without a prototype cannot be converted to a string.
+    print(`Uncaught ${typeof why === "object" && !why?.toString ? host.inspecting.inspect(why) : String(why)}`);
+    exitCode = code;
+    hasCrashed = true;
+  }
+
+  /** Whether anything keeps the event loop alive. */
+  function isAlive() {
+    const hasTimers = timeoutInfo[0]! > 0 || immediates[1]! > 0;
+    return hasTimers || waiting.length > 0 || durable.size > 0 || tcp.isAlive() || udp.isAlive();
+  }
+
+  /** Only a program that is expected to end does so when it has nothing more to do. Conditions can see an idle one. */
+  function exitIfIdle() {
+    if (told === null || isAlive()) return;
+    turn(() => process.emit("beforeExit", Number(process.exitCode ?? 0)));
+    if (!isAlive()) turn(() => exit());
+  }
+
+  function runTimers(now: number) {
+    if (timers.dueUs === null || timers.dueUs > now + 1) return;
+    clock.now = Math.max(now, timers.dueUs);
+    timers.dueUs = null;
+    turn(() => {
+      const next = processTimers(milliseconds());
+      if (next !== 0) timers.setDue(Math.abs(next));
+    });
+  }
+
+  function runWaiting() {
+    for (let next = earliest(); exitCode === null && next !== null && next.dueUs <= clock.now + 1; next = earliest()) {
+      waiting.splice(waiting.indexOf(next), 1);
+      turn(next.fn);
+    }
+  }
+
+  // ---- Requests of clients, and the state that properties see
+
+  /** Sends a request to the program's own server, over http. */
+  function ask({ method = "GET", path = "/", headers = {}, body }: HttpRequest): Promise<HttpAnswer> {
+    const port = tcp.clientPort(host.port);
+    if (port === undefined) return Promise.reject(new Error("the program listens on no port"));
+    const isText = typeof body === "string";
+    const type = body === undefined || isText ? {} : { "content-type": "application/json" };
+    return new Promise((resolve, reject) => {
+      const options = { host: "127.0.0.1", port, method, path, headers: { ...type, ...headers }, agent: false };
+      const request = requireModule("http").request(options, (response) => {
+        let text = "";
+        response.setEncoding("utf8");
+        response.on("data", (chunk: string) => {
+          text += chunk;
+        });
+        response.on("end", () =>
+          resolve({ status: response.statusCode!, body: text, headers: response.headers as HttpHeaders }),
+        );
+        response.on("error", reject);
+      });
+      request.on("error", reject);
+      request.end(body === undefined || isText ? body : JSON.stringify(body));
+    });
+  }
+  /** The answer to the last probe. */
+  let seen: HttpAnswer | null = null;
+  let exported: unknown = null;
+  /** What the process has sent to its own sockets, and has not received yet. */
+  const loopback: Message[] = [];
+
+  function request(requestId: string, { look, ...asked }: ClientRequest) {
+    const respond = (response: HttpAnswer) => {
+      if (look !== undefined) seen = "error" in response ? response : { status: response.status, body: response.body };
+      effects.push({ kind: "reply", id: requestId, response });
+    };
+    ask(look ?? asked).then(respond, (error: Error) => respond({ error: error.message }));
+  }
+
+  /**
+   * Clients run in this realm, but a real one gets what the program has written before its exit. So their sockets
+   * read it now. Of all that this causes, only the answers count.
+   */
+  function answerAfterExit() {
+    const segments = loopback.splice(0).filter((one) => "side" in one && one.side === "client") as Segment[];
+    if (segments.length === 0) return;
+    exported = plain(exported);
+    const before = { effects: effects.length, printed: printed.length };
+    for (const segment of segments) {
+      try {
+        tcp.receive(id, segment);
+        runNextTicks();
+      } catch {
+        // What the program still had to do may fail in any way.
+      }
+    }
+    host.unhandledRejections();
+    effects = effects.filter(({ kind }, i) => i < before.effects || kind === "reply");
+    printed.length = before.printed;
+  }
+
+  /** Plain data of a value: maps and sets become lists, functions are left out, and so is what contains itself. */
+  function plain(value: unknown, above: readonly object[] = []): unknown {
+    if (typeof value === "function" || typeof value === "symbol") return undefined;
+    if (typeof value === "bigint") return String(value);
+    if (typeof value !== "object" || value === null) return value;
+    if (above.length > 8 || above.includes(value)) return undefined;
+    const inside = [...above, value];
+    if (value instanceof Map) return [...value].map((entry) => plain(entry, inside));
+    if (Array.isArray(value) || value instanceof Set)
+      return [...value].map((item: unknown) => plain(item, inside) ?? null);
+    if ("toJSON" in value && typeof value.toJSON === "function") return value.toJSON();
+    const fields = Object.keys(value).map((key) => [key, plain((value as Members)[key], inside)]);
+    return Object.fromEntries(fields.filter(([, field]) => field !== undefined));
+  }
+
+  // ---- The simulator's side
+
+  function receive(from: string, message: Message) {
+    if (message.kind === "durable") {
+      turn(durable.get(message.serial)!);
+      durable.delete(message.serial);
+    } else if (message.kind === "datagram") turn(() => udp.receive(from, message));
+    else if (message.kind === "sigterm" || message.kind === "runToEnd") {
+      told = message.kind;
+      if (told === "sigterm") turn(() => deliverSignal("SIGTERM"));
+    } else {
+      if (from === id) loopback.shift();
+      turn(() => tcp.receive(from, message as Segment));
+    }
+  }
+
+  /** Ends a step. */
+  function finish() {
+    exitIfIdle();
+    if (done !== null) {
+      effects.length = Math.min(effects.length, done.effects);
+      printed.length = Math.min(printed.length, done.printed);
+    }
+    for (const effect of effects)
+      if (effect.kind === "send" && effect.to === id && "side" in effect.message) loopback.push(effect.message);
+    if (exitCode === null) return;
+    answerAfterExit();
+    tcp.closeAll();
+    trailing.push({ kind: "note", name: "exit" });
+  }
+
+  return {
+    requireModule: importModule,
+    /**
+     * Takes one input.
+     *
+     * @param text its data, as JSON: an object that is made outside is no Object here
+     * @param main at a boot: loads the program, and gives what it exports
+     */
+    take(kind: string, now: number, wall: number, from: string, text?: string, main?: () => unknown) {
+      const body: unknown = text === undefined ? undefined : JSON.parse(text);
+      clock.now = now;
+      clock.wall = wall;
+      effects = [];
+      printed = [];
+      ticksLeft = host.pollTicks;
+      printedAtPoll = undefined;
+      if (kind === "boot") {
+        const { records, hostBoots } = body as { records: DiskRecord[]; hostBoots: number };
+        disk.connect(globalThis.process);
+        // Connections to a host that has lost its power are reset when somebody uses them after its start.
+        if (disk.mount(records, hostBoots)) for (const peer of peers) if (peer !== id) send(peer, { kind: "gone" });
+        turn(() => {
+          exported = main!();
+        });
+      } else if (kind === "receive") receive(from, body as Message);
+      else if (kind === "request") turn(() => request(from, body as ClientRequest));
+      else runTimers(now);
+      runWaiting();
+      if (immediates[0] > 0 && kind !== "boot") turn(processImmediate);
+      finish();
+    },
+    /** When the process has to run next, in microseconds; null: when something comes. */
+    dueUs() {
+      if (exitCode !== null) return null;
+      const first = earliest();
+      let due = immediates[0] > 0 ? clock.now : null;
+      if (timers.dueUs !== null && (due === null || timers.dueUs < due)) due = timers.dueUs;
+      if (first !== null && (due === null || first.dueUs < due)) due = first.dueUs;
+      return due === null ? null : Math.max(0, due - clock.now);
+    },
+    /** The effects of the input as JSON, or "" for none. */
+    effects() {
+      const all = trailing.length > 0 ? [...effects, ...trailing.splice(0)] : effects;
+      return all.length === 0 ? "" : JSON.stringify(all);
+    },
+    /** The observable state of the process, as JSON. */
+    view: () => JSON.stringify([plain(exported) ?? null, seen, exitCode, printed]),
+    /** As JSON. */
+    status: () =>
+      JSON.stringify({
+        isListening: tcp.clientPort(host.port) !== undefined,
+        told,
+        hasCrashed,
+      } satisfies ProgramStatus),
+    /** As JSON. */
+    durations: () => JSON.stringify(durations()),
+    /** After a step that did not return: what it printed at its beginning, as JSON. */
+    printedBeforeStall: () => JSON.stringify(printed.slice(0, printedAtPoll)),
+  };
+}

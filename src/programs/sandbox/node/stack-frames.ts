@@ -1,0 +1,54 @@
+import type { SourceMapPayload } from "node:module";
+import { programOf } from "./bundle.ts";
+import { splitAtSourceMap } from "../../../instrumentation/insertions.ts";
+
+/**
+ * Where a line of a stack trace is in the user's files, or null if it is not the program's own. The same program then
+ * has the same traces in every directory, and on every machine.
+ *
+ * @param program its main file
+ * @param root the directory of its installation, which it sees as `/app`
+ */
+export function locateStackLine(
+  program: string,
+  root: string,
+  file: string,
+  line: number,
+  column: number,
+): string | null {
+  if (file === "node:lib") return `node:lib:${line}:${column}`;
+  return programOf(program, root).locate(file, line, column);
+}
+
+/** The source map at the end of a script. */
+export function inlineSourceMapOf(script: string): SourceMapPayload | null {
+  return splitAtSourceMap(script)?.map ?? null;
+}
+
+const FRAMES_MAX = 200;
+
+/** The frames of the current stack, innermost first. */
+export function captureCallSites(): readonly NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const holder: { stack?: readonly NodeJS.CallSite[] } = {};
+  Error.prepareStackTrace = (_error, sites) => sites;
+  Error.stackTraceLimit = FRAMES_MAX;
+  try {
+    Error.captureStackTrace(holder);
+    return holder.stack!;
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
+
+/** The frames that are in a program's own files and packages: `waitForReady (/app/node.js:4:11)`. */
+export function describeFrames(program: string, root: string, sites: readonly NodeJS.CallSite[]): readonly string[] {
+  const frames = sites.flatMap((site) => {
+    const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
+    const place = programOf(program, root).locate(file, line, column);
+    const name = site.getFunctionName();
+    return place === null ? [] : [name ? `${name} (${place})` : place];
+  });
+  // A recursion has each of its frames once.
+  return [...new Set(frames)];
+}

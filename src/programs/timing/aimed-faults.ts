@@ -1,0 +1,115 @@
+import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import type { Fault } from "../../engine/simulator/faults.ts";
+import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
+import type { ClientOperation } from "../../api/clients/operations.ts";
+import { type FaultScope, singleFault } from "../../api/faults.ts";
+import type { RequestSpan } from "./observer.ts";
+
+export interface Actions {
+  readonly workload: readonly ClientOperation[];
+  readonly faults: readonly Fault[];
+}
+
+/** Faults that leave a process with work half done come more often. Other kinds have the weight 1. */
+const WEIGHTS: Partial<Record<Fault["kind"], number>> = { pause: 4, kill: 4, partition: 3, crash: 2, terminate: 3 };
+
+/** Adds a fault that hits while a request, or the work that it has caused, is in progress. */
+export function withAimedFault(
+  actions: Actions,
+  scope: FaultScope,
+  requests: readonly RequestSpan[],
+  chaosMs: number,
+): Arbitrary<Actions> {
+  return aimedFault(actions.workload, scope, requests, chaosMs).map((fault) => ({
+    ...actions,
+    faults: inTimeOrder([...actions.faults, fault], chaosMs),
+  }));
+}
+
+/**
+ * Adds such a fault, and postpones everything behind it by `gapMs`. The fault lasts through the gap and beyond it, so
+ * later requests find that a lock has expired while its holder is still away.
+ *
+ * @param windowMs the length of the fault phase without the gap
+ */
+export function withLongFault(
+  actions: Actions,
+  scope: FaultScope,
+  requests: readonly RequestSpan[],
+  windowMs: number,
+  gapMs: number,
+): Arbitrary<Actions> {
+  const { workload } = actions;
+  // Something has to follow the gap.
+  const anchors = workload.filter(({ atMs }) => atMs + BURST_MS < workload.at(-1)!.atMs);
+  return fc
+    .record({
+      fault:
+        scope.kinds.length === 0
+          ? fc.constant(null)
+          : aimedFault(anchors.length > 0 ? anchors : workload, scope, requests, windowMs),
+      anyMs: fc.integer({ min: 0, max: windowMs }),
+      cutAfterMs: fc.oneof({ weight: 3, arbitrary: fc.constant(BURST_MS) }, { weight: 1, arbitrary: fc.nat(1500) }),
+      // The share of the time behind the gap for which the fault goes on.
+      percent: fc.oneof(fc.constant(100), fc.nat(100)),
+      // What a dead process has left behind stays for as long, even if it starts again at once.
+      staysDown: weighted([1, true], [2, false]),
+      isAlone: fc.boolean(),
+    })
+    .map(({ fault, anyMs, cutAfterMs, percent, staysDown, isAlone }) => {
+      const cutMs = Math.min(windowMs, (fault?.atMs ?? anyMs) + cutAfterMs);
+      const postponed = <T extends { readonly atMs: number }>(one: T) =>
+        one.atMs > cutMs ? { ...one, atMs: one.atMs + gapMs } : one;
+      const faults = isAlone ? [] : actions.faults.map(postponed);
+      if (fault !== null) {
+        const ms = Math.ceil(cutMs - fault.atMs + gapMs + ((windowMs - cutMs) * percent) / 100);
+        if ("durationMs" in fault) faults.push({ ...fault, durationMs: ms });
+        else faults.push("downMs" in fault && staysDown ? { ...fault, downMs: ms } : fault);
+      }
+      return { workload: workload.map(postponed), faults: inTimeOrder(faults, windowMs + gapMs) };
+    });
+}
+
+/** Requests that follow each other within this time stay together. */
+const BURST_MS = 50;
+
+function aimedFault(
+  workload: readonly ClientOperation[],
+  scope: FaultScope,
+  requests: readonly RequestSpan[],
+  chaosMs: number,
+): Arbitrary<Fault> {
+  const { ids, kinds, deployed = ids, habits } = scope;
+  // A burst counts once, or nearly all faults would hit it.
+  const starts = workload.filter(({ atMs }, i) => i === 0 || atMs - workload[i - 1]!.atMs > 5);
+  const anchor: Arbitrary<Pick<ClientOperation, "atMs" | "to">> =
+    starts.length > 0 ? fc.constantFrom(...starts) : fc.record({ atMs: fc.integer({ min: 0, max: chaosMs }) });
+  return fc
+    .record({
+      anchor,
+      span: fc.constantFrom(...(requests.length > 0 ? requests : [{ ms: 10, writes: 4 }])),
+      kind: weighted(...kinds.map((kind) => [WEIGHTS[kind] ?? 1, kind] as const)),
+      timerMs: fc.constantFrom(...habits.timersMs),
+      anyHost: fc.constantFrom(...deployed),
+      // Sometimes the fault hits what the host waits for.
+      other: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: fc.constantFrom(...ids) }),
+    })
+    .chain(({ anchor: { atMs, to }, span, kind, timerMs, anyHost, other }) => {
+      const host = to !== undefined && ids.includes(to) ? to : anyHost;
+      const victim = other === null || kind === "terminate" ? host : other;
+      const after = (ms: number) =>
+        fc.nat(Math.ceil(ms)).map((delayMs) => ({ atMs: Math.min(chaosMs, atMs + delayMs) }));
+      const atWrite = fc
+        .record({ nth: fc.integer({ min: 1, max: span.writes + 1 }), edge: fc.constantFrom("before", "after") })
+        .map((point) => ({ atMs, on: { process: host, effect: "send", detail: "data", ...point } }));
+      const when = fc.oneof(
+        { weight: 3, arbitrary: atWrite },
+        { weight: 2, arbitrary: after(span.ms) },
+        // A job that the request has put into a queue.
+        { weight: 2, arbitrary: fc.constantFrom(30, 200, 1000).chain(after) },
+      );
+      return fc
+        .tuple(singleFault(kind, victim, timerMs, scope), when)
+        .map(([fault, at]) => ({ ...fault, ...at }) as Fault);
+    });
+}

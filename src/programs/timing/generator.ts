@@ -1,0 +1,59 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import type { Profile } from "../../engine/harness/suite.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
+import { weighted } from "../../engine/generators/arbitrary.ts";
+import { withTimers } from "../../api/fault-points.ts";
+import { type FaultScope, type RunGenerator, requestsAndFaults } from "../../api/faults.ts";
+import { type Actions, withAimedFault, withLongFault } from "./aimed-faults.ts";
+import { TimingObserver } from "./observer.ts";
+import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
+
+/** Weights are integers. */
+const PARTS = 100_000;
+
+/** The durations that a run without faults does not show. */
+const UNSEEN =
+  "faults were not fitted to deadlines in memory or files, or to timers that start after a fault; set chaosMs for long ones";
+
+/**
+ * Generates runs that fit the timing of programs. Most are as short as those of a machine. The others have one fault
+ * that outlasts a long duration, and go on until the timers of that length have had their effect.
+ *
+ * @param jobs the processes of the setup
+ */
+export function programRuns(
+  given: GivenPhases,
+  deployment: Pick<FaultScope, "deployed" | "graceMs">,
+  jobs: readonly ProcessId[],
+): RunGenerator<ProgramTypes> {
+  const observer = new TimingObserver(jobs);
+  let remarks: readonly string[] = [];
+  return {
+    tell: (entry) => observer.tell(entry),
+    remarks: () => remarks,
+    arbitrary(profile, basic, workload) {
+      const { timing } = observer;
+      const plan = planTime(timing, profile.chaosMsMax, given);
+      remarks = [...plan.remarks, ...(given.chaosMs === undefined && basic.kinds.length > 0 ? [UNSEEN] : [])];
+      const scope = { ...basic, ...deployment, habits: withTimers(basic.habits, plan.shortMs) };
+      const run = ({ gapMs, observeMs }: Omit<LongRun, "share">): Arbitrary<object> => {
+        const windowMs = profile.chaosMsMax - (given.chaosMs === undefined ? 0 : gapMs);
+        const within: Profile = { ...profile, chaosMsMax: windowMs };
+        const phases = { chaosMs: windowMs + gapMs, settleMs: plan.settleMs, observeMs };
+        return requestsAndFaults(within, scope, workload(within)).chain((drawn) => {
+          const actions = drawn as Actions;
+          const more = () => {
+            if (gapMs > 0) return withLongFault(actions, scope, timing.requests, windowMs, gapMs);
+            if (scope.kinds.length === 0) return fc.constant(actions);
+            return fc.oneof(fc.constant(actions), withAimedFault(actions, scope, timing.requests, windowMs));
+          };
+          return fc.noBias(more()).map((changed) => ({ ...drawn, ...changed, phases }));
+        });
+      };
+      const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), one] as const);
+      const rest = long.reduce((left, [parts]) => left - parts, PARTS);
+      return fc.noBias(weighted<Omit<LongRun, "share">>([rest, { gapMs: 0, observeMs: 0 }], ...long)).chain(run);
+    },
+  };
+}

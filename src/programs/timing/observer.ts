@@ -1,0 +1,95 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
+import type { Duration } from "../sandbox/node/realm/durations.ts";
+import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import { DatabaseTraffic } from "./database-traffic.ts";
+
+/** The work of a host from a request to its answer. */
+export interface RequestSpan {
+  readonly ms: number;
+  /** How often it wrote to a connection. */
+  readonly writes: number;
+}
+
+/** What a run without faults shows about the timing of programs. */
+export interface Timing {
+  /** From the shortest to the longest. */
+  readonly durations: readonly Duration[];
+  readonly requests: readonly RequestSpan[];
+  /** The cost of the whole run, and that of a second in which clients do nothing, in steps. */
+  readonly runCost: number;
+  readonly idleCost: number;
+}
+
+/** The start of a process takes about as long as this number of steps. */
+const START_COST = 300;
+/** The time before the heal from which the cost of idle time is taken. */
+const IDLE_US = 1_000_000;
+
+/** Reads the trace of a run without faults. */
+export class TimingObserver {
+  readonly #jobs: readonly ProcessId[];
+  readonly #durations = new Map<string, Duration>();
+  readonly #open = new Map<string, { readonly host: ProcessId; readonly atUs: number; writes: number }>();
+  readonly #requests: RequestSpan[] = [];
+  readonly #stepsUs: number[] = [];
+  readonly #traffic = new DatabaseTraffic();
+  /** How far the calendar of each process is ahead. */
+  readonly #skewsUs = new Map<ProcessId, number>();
+  #starts = 0;
+  #idleSteps = 0;
+
+  /** @param jobs the processes of the setup, whose timers end with them */
+  constructor(jobs: readonly ProcessId[]) {
+    this.#jobs = jobs;
+  }
+
+  get timing(): Timing {
+    return {
+      durations: [...this.#durations.values(), ...this.#traffic.deadlines].sort((a, b) => a.ms - b.ms),
+      requests: this.#requests,
+      runCost: this.#stepsUs.length + START_COST * this.#starts,
+      idleCost: this.#idleSteps / (IDLE_US / 1e6),
+    };
+  }
+
+  tell({ what, process, atUs, text }: TraceEntry<ProgramTypes>): void {
+    const words = what.kind === "words" ? text() : "";
+    if (words === "heal") this.#idleSteps = this.#stepsUs.filter((us) => us > atUs - IDLE_US).length;
+    if (process === null) return;
+    if (words === "boot") this.#starts++;
+    if (what.kind === "step") {
+      this.#stepsUs.push(atUs);
+      const { input } = what;
+      this.#skewsUs.set(process.id, input.wall - atUs);
+      if (input.kind === "request" && !("look" in input.body))
+        this.#open.set(input.id, { host: process.id, atUs, writes: 0 });
+    }
+    if ((what.kind === "step" || words === "boot") && !this.#jobs.includes(process.id))
+      this.#add(realmOfState(process.state).durations);
+    if (what.kind !== "effect") return;
+    const { effect } = what;
+    if (effect.kind === "send" && effect.message.kind === "data") {
+      for (const request of this.#open.values()) if (request.host === process.id) request.writes++;
+      const { connection, text: bytes = "" } = effect.message;
+      // `side` is the receiver's. A database's answers only repeat what it was told.
+      if (effect.message.side === "server")
+        this.#add(
+          this.#traffic.read(
+            `${process.id} ${connection}`,
+            bytes,
+            (atUs + (this.#skewsUs.get(process.id) ?? 0)) / 1000,
+          ),
+        );
+    }
+    const answered = effect.kind === "reply" && this.#open.get(effect.id);
+    if (!answered) return;
+    this.#open.delete(effect.id);
+    this.#requests.push({ ms: (atUs - answered.atUs) / 1000, writes: answered.writes });
+  }
+
+  #add(durations: readonly Duration[]): void {
+    for (const { ms, ...rest } of durations)
+      if (Number.isFinite(ms) && ms > 0) this.#durations.set(`${ms} ${rest.what}`, { ...rest, ms: Math.ceil(ms) });
+  }
+}

@@ -1,0 +1,69 @@
+import type { ValidationError } from "../../engine/harness/schema.ts";
+import type { Fault, FaultPointSpec } from "../../engine/simulator/faults.ts";
+
+/** An error in a scenario that its schema cannot find. */
+export type ScenarioError = ValidationError;
+
+/** Finds names in a scenario that belong to no process and no role. */
+export class NameValidator {
+  readonly #known: ReadonlySet<string>;
+
+  /** @param known ids of processes, and roles */
+  constructor(known: Iterable<string>) {
+    this.#known = new Set(known);
+  }
+
+  /** @param self whether `self` is valid, too: it names the process at whose effect the action happens */
+  unknown(path: ScenarioError["path"], name: string | undefined, self = false): ScenarioError | null {
+    if (name === undefined || this.#known.has(name) || (self && name === "self")) return null;
+    return { path, message: `Expected one of ${[...this.#known, ...(self ? ["self"] : [])].join(", ")}, not ${name}` };
+  }
+
+  /** The first unknown name in an operation: in the given fields, or in `on`. */
+  unknownInOperation(
+    operation: { readonly on?: FaultPointSpec | undefined },
+    index: number,
+    named: readonly (readonly [field: string, name: string | undefined])[],
+  ): ScenarioError | null {
+    for (const [field, name] of named) {
+      const found = this.unknown(["workload", index, field], name, operation.on !== undefined);
+      if (found !== null) return found;
+    }
+    return this.unknownInPoint(["workload", index], operation.on);
+  }
+
+  /** The first unknown name in the point of the fault or operation at this path. */
+  unknownInPoint(path: readonly (string | number)[], on: FaultPointSpec | undefined): ScenarioError | null {
+    return this.unknown([...path, "on", "process"], on?.process) ?? this.unknown([...path, "on", "except"], on?.except);
+  }
+
+  /** The first unknown name in the faults. */
+  unknownInFaults(faults: readonly Fault[]): ScenarioError | null {
+    for (const [i, fault] of faults.entries()) {
+      const named: [(string | number)[], string][] = [];
+      if ("target" in fault) named.push([["target"], fault.target]);
+      if ("from" in fault) named.push([["from"], fault.from], [["to"], fault.to]);
+      if ("order" in fault) for (const [j, name] of fault.order.entries()) named.push([["order", j], name]);
+      if ("side" in fault) for (const [j, name] of fault.side.entries()) named.push([["side", j], name]);
+      if ("groups" in fault)
+        for (const [j, group] of fault.groups.entries())
+          for (const [k, name] of group.entries()) named.push([["groups", j, k], name]);
+      for (const [path, name] of named) {
+        const found = this.unknown(["faults", i, ...path], name, fault.on !== undefined);
+        if (found !== null) return found;
+      }
+      const at = this.unknownInPoint(["faults", i], fault.on);
+      if (at !== null) return at;
+    }
+    return null;
+  }
+
+  /** The first unknown name in a list, such as `phases.stayDown`. */
+  unknownInList(path: ScenarioError["path"], list: readonly string[]): ScenarioError | null {
+    for (const [i, name] of list.entries()) {
+      const found = this.unknown([...path, i], name);
+      if (found !== null) return found;
+    }
+    return null;
+  }
+}

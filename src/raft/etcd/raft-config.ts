@@ -1,0 +1,73 @@
+import * as Schema from "effect/Schema";
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Configuration, MemberId, RaftConfig } from "../../../models/raft/types.ts";
+import { integer, numberIn, withDefault } from "../../engine/harness/schema.ts";
+import type { ScenarioError } from "./name-checks.ts";
+
+/** The configuration of members in a scenario: the fields of RaftConfig, with durations in milliseconds. */
+export const raftConfigFields = {
+  heartbeatIntervalMs: withDefault(numberIn(1, 60_000), 100),
+  electionTimeoutMs: withDefault(numberIn(2, 600_000), 1000),
+  electionTimeoutMaxMs: withDefault(numberIn(2, 600_000), 2000),
+  preVote: withDefault(Schema.Boolean, true),
+  checkQuorum: withDefault(Schema.Boolean, true),
+  readMode: withDefault(Schema.Literals(["readIndex", "lease"]), "readIndex"),
+  clockDriftBound: withDefault(numberIn(1, 2), 1.1),
+  pipelining: withDefault(Schema.Boolean, true),
+  inflightAppendsMax: withDefault(integer(1, 1024), 8),
+  entriesPerAppendMax: withDefault(integer(1, 10_000), 16),
+  fastBackup: withDefault(Schema.Boolean, true),
+  snapshotEntries: withDefault(integer(0, 1_000_000), 0),
+  snapshotCatchUpEntries: withDefault(integer(0, 1_000_000), 5),
+  pendingProposalsMax: withDefault(integer(1, 1_000_000), 256),
+  promotionLagMax: withDefault(integer(0, 1_000_000), 10),
+  forwardReads: withDefault(Schema.Boolean, true),
+  autoLeave: withDefault(Schema.Boolean, true),
+} as const;
+
+export type RaftConfigSpec = Schema.Struct.Type<typeof raftConfigFields>;
+
+/** Converts milliseconds, the unit of scenarios, into microseconds, the unit of machines. */
+export function msToUs(ms: number): Micros {
+  return Math.round(ms * 1000);
+}
+
+/** Names every field, so that all configurations have one shape: members read theirs at every step. */
+export function raftConfigOf(spec: RaftConfigSpec, id: MemberId, initialConfiguration: Configuration): RaftConfig {
+  const { heartbeatIntervalMs, electionTimeoutMs, electionTimeoutMaxMs } = spec;
+  return {
+    preVote: spec.preVote,
+    checkQuorum: spec.checkQuorum,
+    readMode: spec.readMode,
+    clockDriftBound: spec.clockDriftBound,
+    pipelining: spec.pipelining,
+    inflightAppendsMax: spec.inflightAppendsMax,
+    entriesPerAppendMax: spec.entriesPerAppendMax,
+    fastBackup: spec.fastBackup,
+    snapshotEntries: spec.snapshotEntries,
+    snapshotCatchUpEntries: spec.snapshotCatchUpEntries,
+    pendingProposalsMax: spec.pendingProposalsMax,
+    promotionLagMax: spec.promotionLagMax,
+    forwardReads: spec.forwardReads,
+    autoLeave: spec.autoLeave,
+    id,
+    initialConfiguration,
+    heartbeatIntervalUs: msToUs(heartbeatIntervalMs),
+    electionTimeoutUs: msToUs(electionTimeoutMs),
+    electionTimeoutMaxUs: msToUs(electionTimeoutMaxMs),
+  };
+}
+
+/** The first contradiction between Raft's fields in `system.config`. */
+export function raftConfigError(config: RaftConfigSpec): ScenarioError | null {
+  if (config.electionTimeoutMaxMs < config.electionTimeoutMs)
+    return { path: ["system", "config", "electionTimeoutMaxMs"], message: "Expected at least electionTimeoutMs" };
+  if (config.heartbeatIntervalMs >= config.electionTimeoutMs)
+    return { path: ["system", "config", "heartbeatIntervalMs"], message: "Expected less than electionTimeoutMs" };
+  if (config.readMode === "lease" && !config.checkQuorum)
+    return {
+      path: ["system", "config", "readMode"],
+      message: "Expected readIndex, because lease reads need checkQuorum",
+    };
+  return null;
+}

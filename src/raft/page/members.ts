@@ -1,0 +1,82 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import { entryAt, lastIndex } from "../../../models/raft/log.ts";
+import type { Entry, Index, RaftState } from "../../../models/raft/types.ts";
+import { joinNames, truncate } from "../../engine/narration/text.ts";
+import type { RedactingReplacer } from "../../runner/web/changes.ts";
+import { countUpTo, type Recording } from "../../runner/web/recording.ts";
+
+/** A member of Raft after an event. */
+export interface Member {
+  readonly id: ProcessId;
+  /** Of a member that is down, the last state that it had. */
+  readonly state: RaftState<unknown>;
+  readonly isUp: boolean;
+}
+
+/** The processes that are members of Raft, alone or as a part of a store. */
+export function membersAt({ states }: Pick<Recording, "states">, event: number): readonly Member[] {
+  return [...states].flatMap(([id, snapshots]) => {
+    let at = Math.max(0, countUpTo(snapshots, event, (snapshot) => snapshot.event) - 1);
+    const isUp = snapshots[at]!.state !== null;
+    while (at > 0 && snapshots[at]!.state === null) at--;
+    const whole = snapshots[at]!.state as { readonly raft?: unknown } | null;
+    const state = whole?.raft ?? whole;
+    return isRaftState(state) ? [{ id, state, isUp }] : [];
+  });
+}
+
+/** A user's own Raft may have some of these fields, too, but with another log. */
+function isRaftState(state: unknown): state is RaftState<unknown> {
+  const { log, configurations, currentTerm } = (state ?? {}) as Partial<RaftState<unknown>>;
+  return typeof currentTerm === "number" && Array.isArray(configurations) && typeof log?.prevTerm === "number";
+}
+
+/** `leader`, `learner`, or what else the member takes itself for. */
+export function roleOf({ id, state: { role, configurations } }: Member): string {
+  if (role !== "follower") return role === "preCandidate" ? "pre-candidate" : role;
+  const { voters = [], votersOutgoing = [], learners = [] } = configurations.at(-1)?.configuration ?? {};
+  if (voters.includes(id) || votersOutgoing.includes(id)) return role;
+  return learners.includes(id) ? "learner" : "non-member";
+}
+
+/** The first index at which two members have entries of different terms; null: their logs agree. */
+export function firstConflict(members: readonly Member[]): Index | null {
+  const logs = members.map(({ state }) => state.log);
+  const last = Math.max(0, ...logs.map(lastIndex));
+  for (let index = Math.min(last, ...logs.map(({ prevIndex }) => prevIndex)) + 1; index <= last; index++)
+    if (new Set(logs.flatMap((log) => entryAt(log, index)?.term ?? [])).size > 1) return index;
+  return null;
+}
+
+/** The indexes of the log that a text names: `index 5`, `entry 3`. */
+export function indexesIn(text: string): readonly Index[] {
+  return [...text.matchAll(/\b(?:index|entry|entries) (\d+)/g)].map(([, index]) => Number(index));
+}
+
+/** Logs up to this length are shown whole. */
+const COLUMNS_MAX = 20;
+
+/**
+ * The indexes to show, in order. For long logs: the ends of the logs, the commit indexes, the first conflict and the
+ * named indexes, each with the one before and after it.
+ */
+export function indexesToShow(members: readonly Member[], named: readonly Index[]): readonly Index[] {
+  const ends = members.map(({ state }) => lastIndex(state.log));
+  const last = Math.max(0, ...ends);
+  const latest = (count: number) => Array.from({ length: count }, (_, i) => last - i);
+  const points = [...ends, ...members.map(({ state }) => state.commitIndex), firstConflict(members) ?? last, ...named];
+  const wanted = new Set(points.flatMap((index) => [index - 1, index, index + 1]).filter((i) => i >= 1 && i <= last));
+  for (const index of latest(COLUMNS_MAX)) if (index >= 1 && wanted.size < COLUMNS_MAX) wanted.add(index);
+  return [...wanted].sort((a, b) => a - b);
+}
+
+const COMMAND_MAX = 400;
+
+/** An entry in words. Commands of a cluster's store may hold Secrets. */
+export function entryText(entry: Entry, redact: RedactingReplacer): string {
+  if (entry.kind === "noop") return "no-op";
+  if (entry.kind === "command") return truncate(String(redact("command", entry.command)), COMMAND_MAX);
+  const { voters, votersOutgoing, learners } = entry.configuration;
+  const outgoing = votersOutgoing.length === 0 ? "" : `; outgoing voters ${joinNames(votersOutgoing, 9)}`;
+  return `voters ${joinNames(voters, 9)}${outgoing}${learners.length === 0 ? "" : `; learners ${joinNames(learners, 9)}`}`;
+}

@@ -1,0 +1,100 @@
+import { RAFT_NOTES } from "../../../../models/raft/index.ts";
+import type { RaftRequest } from "../../../../models/raft/types.ts";
+import { raftProperties } from "../../../../properties/raft/index.ts";
+import { abstractRaftState } from "../../etcd/abstract-state.ts";
+import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
+import { raftConfigError } from "../../etcd/raft-config.ts";
+import { quorumExemption, ROLE_NAMES } from "../../etcd/raft-members.ts";
+import { requestId } from "../../../engine/harness/run.ts";
+import type { SuiteOf } from "../../../engine/harness/suite.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import { standardProfiles } from "../../../engine/generators/profiles.ts";
+import { raftScenario } from "./arbitrary.ts";
+import { RaftNarrator } from "./narrator.ts";
+import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
+import { simplerSystems } from "./simplify.ts";
+import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
+
+/** How many polls apart a new proposal is made after the heal. */
+const PROBE_POLLS = 5;
+
+/** Raft alone, with every fault of the simulator. */
+export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
+  name: "raft",
+  basedOn: "raft",
+  summary: "Raft with pre-vote, joint consensus, learners, snapshots and linearizable reads",
+  schema: RaftScenarioSchema,
+  profiles: standardProfiles(
+    { start: 250, smoke: 2000, quick: 6000, ci: 10_000, long: 100_000 },
+    {
+      small: { chaosMsMax: 20_000, operationsMax: 20, faultsMax: 6, episodesMax: 4 },
+      ci: { chaosMsMax: 30_000, operationsMax: 40, faultsMax: 12, episodesMax: 6 },
+      long: { chaosMsMax: 120_000, operationsMax: 200, faultsMax: 40, episodesMax: 20 },
+    },
+  ),
+  properties: raftProperties,
+  rules: RAFT_NOTES,
+  arbitrary: raftScenario,
+  contradiction: findScenarioError,
+  system: raftSystem,
+  perform,
+  probe(world, poll) {
+    if (poll % PROBE_POLLS !== 0) return;
+    const leader = world.resolve("leader");
+    if (leader !== null) world.request(leader.id, `probe${poll}`, { kind: "propose", command: `probe${poll}` });
+  },
+  excuse(world) {
+    const quorum = quorumExemption(world.processes);
+    if (quorum !== null && !canElectLeader(world.processes)) return quorum;
+    const disruptive = disruptiveServer(world.processes);
+    return disruptive === null
+      ? null
+      : `a removed member deposes every leader: ${disruptive} does not know that it was removed`;
+  },
+  abstractState: (processes) =>
+    abstractRaftState(processes.map(({ status, state }) => (status === "up" ? state : null))),
+  narrator: () => new RaftNarrator(),
+  simplify: simplerSystems,
+};
+
+function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: number, self: string | null): void {
+  const to = operation.to === "self" ? self : world.resolve(operation.to)?.id;
+  if (to === undefined || to === null) {
+    world.tell(() => `operation ${index}: there is no ${operation.to}`);
+    return;
+  }
+  const send = (request: RaftRequest, number = 0) => world.request(to, requestId(index, number), request);
+  if (operation.kind === "propose")
+    for (let i = 0; i < operation.count; i++)
+      send({ kind: "propose", command: i === 0 ? operation.command : `${operation.command}.${i}` }, i);
+  else if (operation.kind === "changeMembership")
+    send({ kind: "changeMembership", changes: operation.changes, joint: operation.joint });
+  else if (operation.kind === "transferLeadership") send({ kind: "transferLeadership", to: operation.target });
+  else send({ kind: operation.kind });
+}
+
+/**
+ * Why a scenario that fits the schema is impossible: it names a missing member, or its timeouts contradict each other.
+ */
+function findScenarioError({ system, workload, faults, phases }: RaftScenario): ScenarioError | null {
+  const members = new NameValidator(memberIdsOf(system));
+  const names = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
+  const inConfig = raftConfigError(system.config);
+  if (inConfig !== null) return inConfig;
+  for (const [i, operation] of workload.entries()) {
+    const named: [string, string][] = [["to", operation.to]];
+    if (operation.kind === "transferLeadership") named.push(["target", operation.target]);
+    const found = names.unknownInOperation(operation, i, named);
+    if (found !== null) return found;
+    if (operation.kind !== "changeMembership") continue;
+    for (const [j, { member }] of operation.changes.entries()) {
+      const unknownMember = members.unknown(["workload", i, "changes", j, "member"], member);
+      if (unknownMember !== null) return unknownMember;
+    }
+  }
+  return (
+    names.unknownInFaults(faults) ??
+    members.unknownInList(["phases", "stayDown"], phases.stayDown) ??
+    members.unknownInList(["phases", "stayApart"], phases.stayApart)
+  );
+}

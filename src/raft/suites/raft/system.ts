@@ -1,0 +1,120 @@
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import {
+  type ChainState,
+  chain,
+  inForce,
+  lastIndex,
+  lastTerm,
+  logIsUpToDate,
+  mayCampaign,
+  memberIds,
+  raft,
+  voteResult,
+  voterIds,
+} from "../../../../models/raft/index.ts";
+import type { Configuration, RaftConfig, RaftTypes } from "../../../../models/raft/types.ts";
+import { raftConfigOf } from "../../etcd/raft-config.ts";
+import {
+  changedRaftFields,
+  digestRaftMessage,
+  digestRaftState,
+  quorumLost,
+  RAFT_FIELDS,
+  resolveRole,
+} from "../../etcd/raft-members.ts";
+import type { ProcessView, System } from "../../../engine/simulator/system.ts";
+import { memberIdsOf, type RaftScenario } from "./scenario.ts";
+
+/** A Raft member whose application is a chain of hashes over the applied commands. */
+export type RaftSuiteTypes = RaftTypes<ChainState>;
+
+const machine = raft(chain);
+
+/** The members of a scenario. Each has a host of its own. */
+export function raftSystem(scenario: RaftScenario): System<RaftSuiteTypes> {
+  const { voters, learners, spares } = scenario.system;
+  const ids = memberIdsOf(scenario.system);
+  const initial: Configuration = {
+    voters: ids.slice(0, voters),
+    votersOutgoing: [],
+    learners: ids.slice(voters, voters + learners),
+    learnersNext: [],
+  };
+  const none: Configuration = { voters: [], votersOutgoing: [], learners: [], learnersNext: [] };
+  return {
+    processes: ids.map((id, index) => ({
+      id,
+      host: `host-${id}`,
+      machine,
+      config: configOf(scenario, id, index < ids.length - spares ? initial : none),
+    })),
+    messageKind: (message) => message.kind,
+    digestMessage: (message) => digestRaftMessage(message, digestChain),
+    digestState: (state) => digestRaftState(state, digestChain),
+    fields: RAFT_FIELDS,
+    changed: changedRaftFields,
+    resolve: resolveRole,
+    survives: (lost, processes) => quorumLost(lost, processes) === null,
+  };
+}
+
+function configOf({ system }: RaftScenario, id: string, initialConfiguration: Configuration): RaftConfig {
+  return Object.assign(raftConfigOf(system.config, id, initialConfiguration), system.overrides[id]);
+}
+
+/** The hash stands for the whole state. */
+function digestChain({ hash }: ChainState): number {
+  return hash;
+}
+
+/**
+ * A member that was removed, is not certain of it, and deposes every leader; or null. Thesis 4.2.3: "servers not in
+ * C_new will not receive heartbeats, so they will time out and start new elections [...] and this will cause the
+ * current leader to revert to follower state". Only PreVote prevents that, or CheckQuorum on all members that it asks
+ * for a vote.
+ *
+ * The member may have the configuration without itself. While it does not know that this is committed, it is right to
+ * campaign (thesis 4.2.2).
+ *
+ * It can keep its removal from being committed only if a leader backs up by one entry at a time. Each new leader starts
+ * again at the end of its log, and may be deposed before it has found the last entry that a follower shares.
+ */
+export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>[]): ProcessId | null {
+  const up = processes.filter(({ status, apart }) => status === "up" && apart !== true);
+  const committed = up.map(({ state }) => committedConfiguration(state)).reduce((a, b) => (b.index > a.index ? b : a));
+  const newest = up.reduce((a, b) =>
+    logIsUpToDate(b.state.log, lastIndex(a.state.log), lastTerm(a.state.log)) ? a : b,
+  );
+  const lacksFastBackup = up.some(({ config }) => !config.fastBackup);
+  const remaining = memberIds(committed.configuration).filter(
+    (id) => !lacksFastBackup || memberIds(inForce(newest.state)).includes(id),
+  );
+  for (const { id, state, config } of up) {
+    if (remaining.includes(id) || !mayCampaign(state) || config.preVote) continue;
+    const asked = voterIds(inForce(state)).filter((voter) => remaining.includes(voter));
+    if (up.some((other) => asked.includes(other.id) && !other.config.checkQuorum)) return id;
+  }
+  return null;
+}
+
+/**
+ * Whether the members that are left can elect one of them. A configuration without a quorum stops no cluster if it is
+ * outdated, or if another member can win without it.
+ */
+export function canElectLeader(processes: readonly ProcessView<RaftSuiteTypes>[]): boolean {
+  const up = processes.filter(({ status, apart }) => status === "up" && apart !== true);
+  return up.some(({ state }) => {
+    const { log } = state;
+    const votes = up.map(({ id, state }) => ({
+      from: id,
+      granted: logIsUpToDate(state.log, lastIndex(log), lastTerm(log)),
+    }));
+    return mayCampaign(state) && voteResult(inForce(state), votes) === "won";
+  });
+}
+
+/** The newest configuration that a member knows to be committed. */
+function committedConfiguration({ configurations, commitIndex }: RaftSuiteTypes["state"]) {
+  // The first configuration is that of the snapshot or of the boot.
+  return configurations.findLast(({ index }) => index <= commitIndex) ?? configurations[0]!;
+}

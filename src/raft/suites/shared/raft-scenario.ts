@@ -1,0 +1,94 @@
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Operation } from "../../../engine/harness/scenario.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import { environmentProfiles, inTimeOrder, schedule, weighted } from "../../../engine/generators/arbitrary.ts";
+import type { Episode } from "../../../engine/generators/episode.ts";
+import { type FaultContext, faultListArbitrary } from "../../../engine/generators/fault-arbitrary.ts";
+
+/** The choices of one run that its operations, faults and episodes depend on. */
+export interface RaftSwarm<System> {
+  readonly faults: readonly Fault["kind"][];
+  readonly chaosMs: number;
+  readonly system: System;
+  readonly driftMax: number;
+}
+
+interface Generators<Op extends Operation> {
+  /** At most a minority of them is lost permanently. */
+  readonly voters: readonly string[];
+  readonly operation: Arbitrary<Op>;
+  readonly episode: Arbitrary<Episode<Op>>;
+  readonly faultContext: FaultContext;
+}
+
+/** The heartbeat interval at which the chaos lasts as long as it was drawn. */
+const HEARTBEAT_INTERVAL_MS = 100;
+
+/**
+ * Shortens the chaos of a cluster with fast heartbeats, down to `minMs`. A run costs as much as it has heartbeats, and
+ * its operations and faults are then equally dense at every pace.
+ */
+export function paced<Swarm extends RaftSwarm<{ readonly config: { readonly heartbeatIntervalMs: number } }>>(
+  swarm: Swarm,
+  minMs: number,
+): Swarm {
+  const scaledMs = (swarm.chaosMs * swarm.system.config.heartbeatIntervalMs) / HEARTBEAT_INTERVAL_MS;
+  return { ...swarm, chaosMs: Math.min(swarm.chaosMs, Math.max(minMs, Math.round(scaledMs / 100) * 100)) };
+}
+
+/** The time of an operation: mostly after the first election, and evenly spread. */
+export function operationTime(chaosMs: number, electionTimeoutMs: number): Arbitrary<number> {
+  const elected = fc.integer({ min: Math.min(electionTimeoutMs * 2, Math.floor(chaosMs / 2)), max: chaosMs });
+  return fc.noBias(fc.oneof({ weight: 9, arbitrary: elected }, { weight: 1, arbitrary: fc.nat(chaosMs) }));
+}
+
+/** One operation in five waits until a member makes one of these notes. If it names a member, it goes to that one. */
+export function sometimesAt<Op extends Operation>(notes: readonly string[], operation: Arbitrary<Op>): Arbitrary<Op> {
+  const note = fc.noBias(
+    fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: fc.constantFrom(...notes) }),
+  );
+  return fc.tuple(operation, note).map(([op, detail]) => {
+    if (detail === null) return op;
+    const on = { effect: "note", detail, nth: 1, edge: "after" } as const;
+    // It waits from half its time on, so that more such moments are still to come.
+    return { ...op, atMs: Math.floor(op.atMs / 2), on, ...("to" in op ? { to: "self" } : {}) };
+  });
+}
+
+/** Generates scenarios for a system that is built on Raft. Their workloads are not sorted yet. */
+export function scenarioOnRaft<const Suite extends string, System, Op extends Operation>(
+  suite: Suite,
+  { faults: kinds, chaosMs, system, driftMax }: RaftSwarm<System>,
+  { voters, operation, episode, faultContext }: Generators<Op>,
+  profile: Profile,
+) {
+  const minority = Math.ceil(voters.length / 2) - 1;
+  return fc
+    .record({
+      ...environmentProfiles,
+      workload: fc.array(operation, { maxLength: profile.operationsMax, size: "max" }),
+      faults: fc.noBias(faultListArbitrary(kinds, faultContext, profile.faultsMax)),
+      episodes: fc.array(episode, { maxLength: profile.episodesMax, size: "max" }),
+      stayDown: weighted([3, 0], [1, 1], [1, 2]),
+      stayApart: weighted([4, 0], [1, 1], [1, 2]),
+      schedule,
+    })
+    .map(({ network, disk, skewMaxUs, workload, faults, episodes, stayDown, stayApart, schedule }) => ({
+      suite,
+      seed: 0,
+      schedule,
+      system,
+      network,
+      disk,
+      clock: { driftMax, skewMaxUs },
+      workload: [...workload, ...episodes.flatMap((part) => part.workload)],
+      faults: inTimeOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs),
+      phases: {
+        chaosMs,
+        settleMs: 60_000,
+        stayDown: voters.slice(0, Math.min(stayDown, minority)),
+        stayApart: voters.slice(stayDown, Math.min(stayDown + stayApart, minority)),
+      },
+    }));
+}

@@ -1,0 +1,211 @@
+import { hashPair } from "../../etcd/raft-members.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import { FAULT_KINDS, type Fault } from "../../../engine/simulator/faults.ts";
+import {
+  chaosDuration,
+  clockDriftMax,
+  inTimeOrder,
+  merged,
+  mostly,
+  raftConfig,
+  weighted,
+} from "../../../engine/generators/arbitrary.ts";
+import { CLOCK_RATES_OF_LEASES, type EffectPoint, type FaultContext, RAFT_POINTS } from "../../../engine/generators/fault-arbitrary.ts";
+import { paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
+import { EPISODE_KINDS, type EpisodeKind, storeEpisodeArbitrary } from "./episodes.ts";
+import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation-arbitrary.ts";
+import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues } from "./operation-maker.ts";
+import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
+
+/** To a process that cannot handle SIGTERM, a deployment is the same as `kill`. */
+const KINDS = FAULT_KINDS.filter((kind) => kind !== "terminate" && kind !== "rollingRestart");
+
+/** The features that a run has (swarm testing). So runs differ in kind, not only in detail. */
+interface Swarm extends RaftSwarm<StoreSystemSpec> {
+  readonly operations: readonly OperationKind[];
+  readonly episodes: readonly EpisodeKind[];
+  readonly keys: number;
+}
+
+/** The time that leases and locks need to be granted, renewed and to expire. */
+const LEASES_MS = 6000;
+
+/** Moments at which a member is in the middle of something, so that a call meets it there. */
+const MOMENTS = [
+  "election/won",
+  "election/leader-stepped-down",
+  "transfer/started",
+  "store/state-installed",
+  "store/compaction/compacted",
+  "store/lease/expired",
+  "store/lease/checkpointed",
+  "store/watch/fell-behind",
+];
+
+/** Random scenarios for a store and its clients. */
+export function storeScenario(profile: Profile): Arbitrary<StoreScenario> {
+  return swarm(profile).chain((drawn) => scenarioIn(paced(drawn, LEASES_MS), profile));
+}
+
+function swarm(profile: Profile): Arbitrary<Swarm> {
+  return fc.noBias(
+    fc.record({
+      faults: fc.subarray(KINDS, { minLength: 0 }),
+      operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
+      episodes: fc.subarray([...EPISODE_KINDS], { minLength: 1 }),
+      chaosMs: chaosDuration(3000, profile),
+      system: systemSpec,
+      keys: fc.integer({ min: 2, max: 6 }),
+      driftMax: clockDriftMax,
+    }),
+  );
+}
+
+const memberConfig = fc.record({
+  forwardProposals: mostly(true),
+  requestTimeoutMs: fc.constantFrom(200, 700, 1500, 7000),
+  readRetryIntervalMs: fc.constantFrom(30, 100, 500),
+  backendBatchIntervalMs: fc.constantFrom(20, 100, 100, 1000),
+  backendBatchLimit: fc.constantFrom(1, 2, 5, 100, 100),
+  scrubDelayMs: fc.constantFrom(0, 50, 500),
+  leaseCheckIntervalMs: fc.constantFrom(100, 500),
+  leaseCheckpointIntervalMs: fc.constantFrom(0, 300, 2000),
+  leaseTtlMinMs: fc.constantFrom(500, 1500),
+  watchProgressIntervalMs: fc.constantFrom(300, 2000),
+  watchWindow: fc.constantFrom(1, 2, 8),
+  watchFragmentEvents: fc.constantFrom(1, 2, 3),
+  watchStreamTimeoutMs: fc.constantFrom(400, 1000, 5000),
+  txnOpsMax: fc.constantFrom(3, 4, 128, 128),
+});
+
+const clientConfig = fc.record({
+  sessions: fc.constantFrom(1, 3, 3, 5),
+  requestTimeoutMs: fc.constantFrom(500, 1500, 3000),
+  backoffMs: fc.constantFrom(10, 25),
+  backoffMaxMs: fc.constantFrom(100, 500),
+  attemptsMax: weighted([1, 2], [3, 4], [4, 12]),
+  watchSilenceMs: fc.constantFrom(500, 2000),
+});
+
+/** How fast a watcher that is behind catches up: the revisions of a batch, and the milliseconds between batches. */
+const watchSyncRate = fc.constantFrom<[number, number][]>([1, 10], [2, 20], [3, 50], [10, 20], [10, 100]);
+
+/** The most revisions that a run usually makes. */
+const REVISIONS = 400;
+
+/** etcd's members always check their quorum, and never read by lease. The raft suite covers the other settings. */
+const readMode = weighted<"readIndex" | "lease">([6, "readIndex"], [1, "lease"]);
+
+/**
+ * A client opens its stream again after it has heard nothing for twice `watchSilenceMs`. A watcher that is behind may
+ * have no events for the client meanwhile. It must have the time to catch up, or the client begins again without end.
+ */
+const configs = fc
+  .tuple(raftConfig, readMode, memberConfig, clientConfig, watchSyncRate)
+  .map(([raft, readMode, member, client, [max, ms]]) => ({
+    config: { ...raft, checkQuorum: true, readMode, ...member, watchBatchRevisionsMax: max, watchSyncIntervalMs: ms },
+    client: { ...client, watchSilenceMs: Math.max(client.watchSilenceMs, Math.ceil(((REVISIONS / max) * ms) / 2)) },
+  }));
+
+const systemSpec: Arbitrary<StoreSystemSpec> = merged(
+  fc.record({
+    members: weighted([1, 1], [1, 2], [8, 3], [1, 4], [4, 5]),
+    clients: weighted([1, 1], [3, 2], [5, 3], [2, 5], [1, 10]),
+  }),
+  configs,
+);
+
+function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
+  const { system, chaosMs } = drawn;
+  const scope: WorkloadScope = {
+    members: memberIdsOf(system),
+    clients: clientIdsOf(system),
+    sessions: system.client.sessions,
+    keys: Array.from({ length: drawn.keys }, (_, i) => `k${i + 1}`),
+  };
+  const { electionTimeoutMs } = system.config;
+  const doing = new OperationMaker(scope);
+  const generators = {
+    voters: scope.members,
+    operation: sometimesAt(MOMENTS, storeOperation(drawn.operations, scope, chaosMs, electionTimeoutMs)),
+    episode: storeEpisodeArbitrary(drawn.episodes, {
+      ...scope,
+      chaosMs,
+      electionTimeoutMs,
+      doing,
+      asking: doing.asking(true),
+    }),
+    faultContext: faultContext(drawn, scope),
+  };
+  return scenarioOnRaft("store", drawn, generators, profile).map((scenario) => ({
+    ...scenario,
+    workload: workloadOf(scenario.workload, drawn),
+    faults: scenario.faults.map((fault) => withClients(fault, scope.clients)),
+    phases: { ...scenario.phases, settleMs: settleMsFor(scenario.phases.settleMs, scenario.workload) },
+  }));
+}
+
+/**
+ * A session does one thing at a time, and contenders for a lock take turns. So after the heal, new calls may wait for all
+ * locks and leases to be held one after another. Half of the usual limit is left after that.
+ */
+function settleMsFor(usualMs: number, workload: readonly StoreOperation[]): number {
+  const holdingMs = workload.reduce(
+    (sum, one) => sum + ("holdMs" in one ? one.holdMs : "keepMs" in one ? one.keepMs : 0),
+    0,
+  );
+  return Math.max(usualMs, usualMs / 2 + holdingMs);
+}
+
+function workloadOf(drawn: readonly StoreOperation[], { system, chaosMs }: Swarm): StoreOperation[] {
+  // The first attempt may come before there is a leader. Later ones change nothing once the accounts are filled.
+  const fillings = [2, 5].flatMap((timeouts) =>
+    initialBalances(drawn, Math.min(system.config.electionTimeoutMs * timeouts, chaosMs)),
+  );
+  return withUniqueValues(inTimeOrder([...fillings, ...drawn], chaosMs));
+}
+
+/**
+ * Adds clients to the side of half of the partitions, because only they see what a stale leader says. The time of the
+ * partition decides which clients, as in {@link OperationMaker}.
+ */
+function withClients(fault: Fault, clients: readonly string[]): Fault {
+  if (fault.kind !== "partition" || hashPair(fault.atMs, 11) % 3 === 0) return fault;
+  if (fault.side.some((id) => clients.includes(id) || id === "self" || id === "holder")) return fault;
+  return { ...fault, side: [...fault.side, ...clients.filter((_, i) => hashPair(fault.atMs, 12 + i) % 2 === 0)] };
+}
+
+/** Points in the work of a member or a client at which a fault interrupts something. */
+export const STORE_POINTS: readonly EffectPoint[] = [
+  { effect: "persist", detail: "backend" },
+  { effect: "send", detail: "forward" },
+  { effect: "send", detail: "answer" },
+  { effect: "send", detail: "watchResponse" },
+  { effect: "send", detail: "call" },
+  { effect: "note", detail: "store/compaction/compacted" },
+  { effect: "note", detail: "store/compaction/history-removed" },
+  { effect: "note", detail: "store/lease/promoted" },
+  { effect: "note", detail: "store/lease/expired" },
+];
+
+function faultContext({ system, chaosMs }: Swarm, { members, clients }: WorkloadScope): FaultContext {
+  const leader = fc.constant("leader");
+  const member = fc.constantFrom(...members);
+  return {
+    chaosMs,
+    electionTimeoutMs: system.config.electionTimeoutMs,
+    processes: [...members, ...clients],
+    members,
+    connecting: fc.record({ from: fc.constantFrom(...clients), to: fc.oneof(leader, member) }),
+    target: fc.oneof(
+      { weight: 3, arbitrary: leader },
+      { weight: 5, arbitrary: member },
+      { weight: 2, arbitrary: fc.constantFrom(...clients, "holder") },
+    ),
+    diskTarget: fc.oneof({ weight: 1, arbitrary: leader }, { weight: 2, arbitrary: member }),
+    points: [...RAFT_POINTS, ...STORE_POINTS],
+    // Leases depend on clocks in every run.
+    clockRates: CLOCK_RATES_OF_LEASES,
+  };
+}

@@ -1,0 +1,54 @@
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { lateHeartbeatReplies, leadershipTransfer, raftEpisodes } from "../shared/episodes.ts";
+import { crashAtCommit, defragmentedAndCrashed } from "./episodes/backend.ts";
+import { contention, delayedReadIndex, lostClient, newLeaderReads, unnoticedElection } from "./episodes/clients.ts";
+import { compactedTransaction, compactionAndCrash } from "./episodes/compaction.ts";
+import type { StoreEpisode, StoreEpisodeContext } from "./episodes/context.ts";
+import { leaseLifecycle } from "./episodes/lease-calls.ts";
+import {
+  lateRenewal,
+  leaseFailover,
+  lockHandover,
+  renewedAtOldLeader,
+  renewedByDyingLeader,
+} from "./episodes/leases.ts";
+import { laggingWatch, slowWatcher } from "./episodes/watches.ts";
+
+/** The kinds of episode. `raft` stands for all those that the suites on Raft share. */
+const KINDS = {
+  raft: (context: StoreEpisodeContext) => fc.oneof(...raftEpisodes(context)),
+  transferAway: (context: StoreEpisodeContext) => leadershipTransfer(context, context.asking.transfer!),
+  lateAnswers: (context: StoreEpisodeContext) => lateHeartbeatReplies(context, context.asking.read!),
+  crashAtCommit,
+  defragmentedAndCrashed,
+  compactionAndCrash,
+  compactedTransaction,
+  slowWatcher,
+  laggingWatch,
+  leaseFailover,
+  renewedAtOldLeader,
+  renewedByDyingLeader,
+  locksChangeHands: lockHandover,
+  lateRenewal,
+  newLeaderReads,
+  usurper: unnoticedElection,
+  heldConfirmation: delayedReadIndex,
+  contention,
+  lostClient,
+  leaseLifecycle,
+} as const satisfies Record<string, (context: StoreEpisodeContext) => Arbitrary<StoreEpisode>>;
+
+export type EpisodeKind = keyof typeof KINDS;
+
+/** These stand for several kinds each. */
+const WEIGHTS: Partial<Record<EpisodeKind, number>> = { raft: 5, contention: 3 };
+
+export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
+
+/** An episode of one of these kinds, at a random time of the chaos. */
+export function storeEpisodeArbitrary(
+  kinds: readonly EpisodeKind[],
+  context: StoreEpisodeContext,
+): Arbitrary<StoreEpisode> {
+  return fc.oneof(...kinds.map((kind) => ({ weight: WEIGHTS[kind] ?? 1, arbitrary: KINDS[kind](context) })));
+}

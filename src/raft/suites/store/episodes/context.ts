@@ -1,0 +1,37 @@
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Episode } from "../../../../engine/generators/episode.ts";
+import { type EpisodeContext, episodeStartMs } from "../../shared/episodes.ts";
+import type { ClientSession, OperationMaker, WorkloadScope } from "../operation-maker.ts";
+import type { StoreOperation } from "../scenario.ts";
+
+export type StoreEpisode = Episode<StoreOperation>;
+
+/** The parameters of a store's episodes. */
+export interface StoreEpisodeContext extends EpisodeContext<StoreOperation>, WorkloadScope {
+  /** Makes the operations of the episode. */
+  readonly doing: OperationMaker;
+}
+
+/** The start of an episode: after the first election, and if possible `durationMs` before the chaos phase ends. */
+export function episodeStart(
+  { chaosMs, electionTimeoutMs }: StoreEpisodeContext,
+  durationMs = 1000,
+): Arbitrary<number> {
+  return episodeStartMs(Math.max(Math.ceil(chaosMs / 2), chaosMs - durationMs), electionTimeoutMs);
+}
+
+/** When an episode begins that is of no use unless it ends before the chaos does. */
+export function earlyEpisodeStart(
+  { chaosMs, electionTimeoutMs }: StoreEpisodeContext,
+  durationMs: number,
+): Arbitrary<number> {
+  return episodeStartMs(Math.max(electionTimeoutMs * 2 + 1, chaosMs - durationMs), electionTimeoutMs);
+}
+
+/** A random session of a random client. */
+export function anySession({ clients, sessions }: WorkloadScope): Arbitrary<ClientSession> {
+  return fc.record({ client: fc.constantFrom(...clients), session: fc.integer({ min: 0, max: sessions - 1 }) });
+}
+
+/** A number of writes. */
+export const writeCount = fc.integer({ min: 1, max: 6 });

@@ -1,0 +1,207 @@
+import * as Schema from "effect/Schema";
+import { numberedIds } from "../../../../models/kernel/index.ts";
+import { raftConfigFields } from "../../etcd/raft-config.ts";
+import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engine/harness/scenario.ts";
+import { integer, Milliseconds, numberIn, withDefault } from "../../../engine/harness/schema.ts";
+
+/** The members' configuration beside Raft's. The fields are those of MemberConfig, with durations in milliseconds. */
+const memberConfigFields = {
+  forwardProposals: withDefault(Schema.Boolean, true),
+  requestTimeoutMs: withDefault(numberIn(1, 600_000), 7000),
+  readRetryIntervalMs: withDefault(numberIn(1, 600_000), 500),
+  backendBatchIntervalMs: withDefault(numberIn(1, 600_000), 100),
+  backendBatchLimit: withDefault(integer(1, 1_000_000), 100),
+  scrubDelayMs: withDefault(numberIn(0, 600_000), 50),
+  leaseCheckIntervalMs: withDefault(numberIn(1, 600_000), 500),
+  leaseCheckpointIntervalMs: withDefault(numberIn(0, 600_000), 0),
+  leaseTtlMinMs: withDefault(numberIn(1, 600_000), 1500),
+  watchSyncIntervalMs: withDefault(numberIn(1, 600_000), 100),
+  watchProgressIntervalMs: withDefault(numberIn(1, 600_000), 2000),
+  watchWindow: withDefault(integer(1, 1_000_000), 128),
+  watchBatchRevisionsMax: withDefault(integer(1, 1_000_000), 10),
+  watchFragmentEvents: withDefault(integer(1, 1_000_000), 3),
+  watchStreamTimeoutMs: withDefault(numberIn(1, 600_000), 5000),
+  txnOpsMax: withDefault(integer(1, 1_000_000), 128),
+} as const;
+
+/** The clients' configuration. The fields are those of ClientConfig, with durations in milliseconds. */
+const clientConfigFields = {
+  sessions: withDefault(integer(1, 20), 3),
+  requestTimeoutMs: withDefault(numberIn(1, 600_000), 3000),
+  backoffMs: withDefault(numberIn(1, 600_000), 25),
+  backoffMaxMs: withDefault(numberIn(1, 600_000), 500),
+  attemptsMax: withDefault(integer(1, 1_000_000), 12),
+  watchSilenceMs: withDefault(numberIn(1, 600_000), 2000),
+} as const;
+
+/**
+ * A cluster and its clients: members m1, m2, …, all of them voters, and clients c1, c2, …. A client asks the members in
+ * turn: the first client begins at m1, the second at m2, and so on.
+ */
+export const SystemSchema = Schema.Struct({
+  members: integer(1, 9),
+  clients: withDefault(integer(1, 10), 3),
+  config: withDefault(Schema.Struct({ ...raftConfigFields, ...memberConfigFields }), {}),
+  client: withDefault(Schema.Struct(clientConfigFields), {}),
+});
+
+const trigger = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
+/** `client` is a client's id, or `self`: the client that reached the point in `on`. */
+const byClient = { ...trigger, client: withDefault(Schema.String, "c1"), session: withDefault(integer(0, 19), 0) };
+/** `to` is a member's id, a role such as `leader`, or `self`. Without it the client asks the next member. */
+const call = { ...byClient, to: Schema.optionalKey(Schema.String) };
+/** Operators put these requests to a member. */
+const byOperator = { ...trigger, to: withDefault(Schema.String, "leader") };
+/** `count` makes several operations of the same kind. They write `x`, `x.1`, `x.2` and so on. */
+const counted = { count: withDefault(integer(1, 1000), 1) };
+
+/**
+ * A revision: a number, or one relative to the latest that the client has seen by then (`seen`, `seen-3`, `seen+1`). 0
+ * is the current one.
+ */
+const RevisionSchema = Schema.Union([
+  integer(0, 1_000_000_000),
+  Schema.String.check(
+    Schema.isPattern(/^seen([+-]\d{1,6})?$/, { expected: 'an integer, or "seen", "seen-3", "seen+1"' }),
+  ),
+]);
+
+/**
+ * One key; all keys that begin with `key`, if `prefix` is set; or those from `key` up to but not including `rangeEnd`.
+ */
+const ranged = {
+  key: Schema.String,
+  prefix: withDefault(Schema.Boolean, false),
+  rangeEnd: withDefault(Schema.String, ""),
+};
+const lease = integer(1, 1_000_000);
+
+const put = {
+  kind: Schema.Literal("put"),
+  key: Schema.String,
+  value: Schema.String,
+  lease: withDefault(integer(0, 1_000_000), 0),
+  prevKv: withDefault(Schema.Boolean, false),
+};
+const get = {
+  kind: Schema.Literal("get"),
+  ...ranged,
+  revision: withDefault(RevisionSchema, 0),
+  limit: withDefault(integer(0, 1_000_000), 0),
+  /** The member answers from its own content, which may be old. */
+  serializable: withDefault(Schema.Boolean, false),
+  keysOnly: withDefault(Schema.Boolean, false),
+  countOnly: withDefault(Schema.Boolean, false),
+};
+const remove = { kind: Schema.Literal("delete"), ...ranged, prevKv: withDefault(Schema.Boolean, false) };
+
+export const TxnOpSchema = Schema.Union([Schema.Struct(put), Schema.Struct(get), Schema.Struct(remove)]);
+
+const CompareSchema = Schema.Struct({
+  key: Schema.String,
+  target: withDefault(Schema.Literals(["version", "create", "mod", "value", "lease"]), "value"),
+  result: withDefault(Schema.Literals(["equal", "notEqual", "greater", "less"]), "equal"),
+  /** A text if the target is the value, else a number. */
+  operand: Schema.Union([Schema.String, Schema.Int]),
+});
+
+const lock = { ttlMs: withDefault(Milliseconds, 2000), holdMs: withDefault(Milliseconds, 1000) };
+
+/** The operations of clients, and of the cluster's operators. */
+export const OperationSchema = Schema.Union([
+  Schema.Struct({ ...call, ...put, ...counted }),
+  Schema.Struct({ ...call, ...get }),
+  Schema.Struct({ ...call, ...remove }),
+  /** Carries out `success` if all compares hold, else `failure`. */
+  Schema.Struct({
+    kind: Schema.Literal("txn"),
+    ...call,
+    compare: withDefault(Schema.Array(CompareSchema), []),
+    success: withDefault(Schema.Array(TxnOpSchema), []),
+    failure: withDefault(Schema.Array(TxnOpSchema), []),
+  }),
+  Schema.Struct({ kind: Schema.Literal("increment"), ...byClient, key: Schema.String, ...counted }),
+  Schema.Struct({
+    kind: Schema.Literal("transfer"),
+    ...byClient,
+    fromKey: Schema.String,
+    toKey: Schema.String,
+    amount: integer(0, 1_000_000),
+  }),
+  Schema.Struct({
+    kind: Schema.Literal("setAdd"),
+    ...byClient,
+    set: Schema.String,
+    element: Schema.String,
+    ...counted,
+  }),
+  Schema.Struct({ kind: Schema.Literal("setRead"), ...byClient, set: Schema.String }),
+  Schema.Struct({
+    kind: Schema.Literal("enqueue"),
+    ...byClient,
+    queue: Schema.String,
+    value: Schema.String,
+    ...counted,
+  }),
+  Schema.Struct({ kind: Schema.Literal("dequeue"), ...byClient, queue: Schema.String, ...counted }),
+  /** Takes a lock, holds it for a while, and releases it. */
+  Schema.Struct({ kind: Schema.Literal("lock"), ...byClient, name: Schema.String, ...lock }),
+  /** Takes a lock, as a candidate for leadership does, and proclaims a value while it holds the lock. */
+  Schema.Struct({ kind: Schema.Literal("campaign"), ...byClient, name: Schema.String, value: Schema.String, ...lock }),
+  /** Asks for a lease, attaches keys to it, keeps it alive for a while, and leaves it to expire. */
+  Schema.Struct({
+    kind: Schema.Literal("leaseHold"),
+    ...byClient,
+    keys: Schema.Array(Schema.String),
+    ttlMs: withDefault(Milliseconds, 2000),
+    keepMs: withDefault(Milliseconds, 2000),
+  }),
+  Schema.Struct({ kind: Schema.Literal("grant"), ...call, lease, ttlMs: withDefault(Milliseconds, 2000) }),
+  Schema.Struct({ kind: Schema.Literal("revoke"), ...call, lease }),
+  Schema.Struct({ kind: Schema.Literal("keepAlive"), ...call, lease }),
+  Schema.Struct({ kind: Schema.Literal("timeToLive"), ...call, lease }),
+  Schema.Struct({
+    kind: Schema.Literal("watch"),
+    ...byClient,
+    ...ranged,
+    startRevision: withDefault(RevisionSchema, 0),
+    prevKv: withDefault(Schema.Boolean, false),
+    filters: withDefault(Schema.Array(Schema.Literals(["noPut", "noDelete"])), []),
+    progressNotify: withDefault(Schema.Boolean, false),
+    fragment: withDefault(Schema.Boolean, false),
+    /** 0: until the end of the run. */
+    forMs: withDefault(Milliseconds, 0),
+  }),
+  /** Compacts all revisions that the client has seen, except the latest `keep`. */
+  Schema.Struct({ kind: Schema.Literal("compactTo"), ...byClient, keep: withDefault(integer(0, 1_000_000), 0) }),
+  Schema.Struct({ kind: Schema.Literal("compact"), ...call, revision: RevisionSchema }),
+  Schema.Struct({ kind: Schema.Literal("defragment"), ...byOperator }),
+  /** Asks the leader to hand leadership over to a member, given by its id or a role. */
+  Schema.Struct({ kind: Schema.Literal("moveLeader"), ...byOperator, target: Schema.String }),
+]);
+
+export const StoreScenarioSchema = Schema.Struct({
+  ...scenarioFields,
+  suite: Schema.Literal("store"),
+  phases: phasesWithPartition(60_000),
+  system: SystemSchema,
+  workload: withDefault(Schema.Array(OperationSchema), []),
+});
+
+export type StoreSystemSpec = typeof SystemSchema.Type;
+export type StoreOperation = typeof OperationSchema.Type;
+export type StoreScenario = typeof StoreScenarioSchema.Type;
+export type TxnOpSpec = typeof TxnOpSchema.Type;
+export type RevisionSpec = typeof RevisionSchema.Type;
+
+export function memberIdsOf({ members }: Pick<StoreSystemSpec, "members">): string[] {
+  return numberedIds("m", members);
+}
+
+export function clientIdsOf({ clients }: Pick<StoreSystemSpec, "clients">): string[] {
+  return numberedIds("c", clients);
+}
+
+export function isClientId(id: string): boolean {
+  return /^c\d/.test(id);
+}

@@ -1,0 +1,122 @@
+import { decode } from "../../../engine/harness/schema.ts";
+import {
+  ELECTION_TIMINGS,
+  fewerVoters,
+  type Rename,
+  renameBy,
+  simplerConfigs,
+  withOneDefault,
+  withRenamed,
+} from "../../../engine/generators/simplify.ts";
+import {
+  clientIdsOf,
+  isClientId,
+  memberIdsOf,
+  OperationSchema,
+  type StoreOperation,
+  type StoreScenario,
+  type StoreSystemSpec,
+  SystemSchema,
+  TxnOpSchema,
+} from "./scenario.ts";
+
+/** Simpler scenarios, the greatest simplification first: smaller systems, then simpler workloads. */
+export function* simplerScenarios(scenario: StoreScenario): Iterable<StoreScenario> {
+  yield* simplerSystems(scenario);
+  yield* simplerWorkloads(scenario);
+}
+
+/** Fewer members, then fewer clients, then switches at their defaults. */
+export function* simplerSystems(scenario: StoreScenario): Iterable<StoreScenario> {
+  const { system } = scenario;
+  for (const members of fewerVoters(system.members))
+    yield withSystem(scenario, { ...system, members }, withoutAfter(memberIdsOf(system), members));
+  if (system.clients > 1) {
+    yield withSystem(scenario, { ...system, clients: 1 }, (name) => (isClientId(name) ? "c1" : name));
+    for (let left = system.clients; left >= 1; left--)
+      yield withSystem(scenario, { ...system, clients: system.clients - 1 }, without(clientIdsOf(system), left - 1));
+  }
+  const defaults = decode(SystemSchema, { members: 1 }, "the defaults of a store");
+  for (const config of simplerConfigs(system.config, defaults.config, ELECTION_TIMINGS))
+    yield { ...scenario, system: { ...system, config } };
+  for (const client of simplerConfigs(system.client, defaults.client))
+    yield { ...scenario, system: { ...system, client } };
+}
+
+/**
+ * Workloads in the order of their times; with equal operations merged into one that is made several times; and with all
+ * options at their defaults.
+ */
+export function* simplerWorkloads(scenario: StoreScenario): Iterable<StoreScenario> {
+  const { workload } = scenario;
+  const inOrder = workload.toSorted((a, b) => a.atMs - b.atMs);
+  if (inOrder.some((operation, i) => operation !== workload[i])) yield { ...scenario, workload: inOrder };
+  for (const gapMs of GAPS_MS) {
+    const merged = mergeRepeated(workload, gapMs);
+    if (merged.length < workload.length) yield { ...scenario, workload: merged };
+  }
+  const plain = workload.map((operation) => {
+    let simplest = operation;
+    for (let next = first(simplerOperations(simplest)); next !== null; next = first(simplerOperations(simplest)))
+      simplest = next;
+    return simplest;
+  });
+  if (plain.some((operation, i) => operation !== workload[i])) yield { ...scenario, workload: plain };
+}
+
+type Counted = Extract<StoreOperation, { readonly count: number }>;
+
+/** How far apart operations may be that are merged. The first choice is any distance. */
+const GAPS_MS = [Number.POSITIVE_INFINITY, 999];
+
+/**
+ * Merges operations of the same kind that follow each other in one session: the first one stays, with the number of
+ * them.
+ */
+function mergeRepeated(workload: readonly StoreOperation[], gapMs: number): readonly StoreOperation[] {
+  const merged: StoreOperation[] = [];
+  for (const operation of workload) {
+    const last = merged.at(-1);
+    if (last !== undefined && isCounted(last) && isCounted(operation) && isAlike(last, operation, gapMs))
+      merged[merged.length - 1] = { ...last, count: Math.min(1000, last.count + operation.count) };
+    else merged.push(operation);
+  }
+  return merged;
+}
+
+function isCounted(operation: StoreOperation): operation is Counted {
+  return "count" in operation;
+}
+
+function isAlike(a: Counted, b: Counted, gapMs: number): boolean {
+  if (b.atMs - a.atMs > gapMs) return false;
+  if (a.kind !== b.kind || a.client !== b.client || a.session !== b.session) return false;
+  return a.on === undefined && b.on === undefined;
+}
+
+/** An operation, or one in a transaction, with one option at its default. */
+export function* simplerOperations(operation: StoreOperation): Iterable<StoreOperation> {
+  yield* withOneDefault(OperationSchema, operation);
+  if (operation.kind !== "txn") return;
+  for (const branch of ["success", "failure"] as const)
+    for (const [i, op] of operation[branch].entries())
+      for (const simpler of withOneDefault(TxnOpSchema, op))
+        yield { ...operation, [branch]: operation[branch].with(i, simpler) };
+}
+
+function first<T>(values: Iterable<T>): T | null {
+  for (const value of values) return value;
+  return null;
+}
+
+function withSystem(scenario: StoreScenario, system: StoreSystemSpec, rename: Rename): StoreScenario {
+  return { ...withRenamed(scenario, rename), system };
+}
+
+function withoutAfter(ids: readonly string[], count: number): Rename {
+  return renameBy(new Map(ids.map((id, i) => [id, i < count ? id : null])));
+}
+
+function without(ids: readonly string[], removed: number): Rename {
+  return renameBy(new Map(ids.map((id, i) => [id, i < removed ? id : i === removed ? null : ids[i - 1]!])));
+}

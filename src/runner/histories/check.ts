@@ -1,0 +1,241 @@
+import { CollectionCalls } from "../../engine/checkers/formats/collections.ts";
+import type { ModelName } from "../../engine/checkers/formats/models.ts";
+import {
+  type ParsedHistory,
+  parseGivenValue,
+  type ReadOptions,
+  readHistory,
+  type SearchModelName,
+} from "../../engine/checkers/formats/read.ts";
+import { type InvalidHistory, readCalls } from "../../engine/checkers/formats/source.ts";
+import { TransactionCalls } from "../../engine/checkers/formats/transactions.ts";
+import type { Call, LinearizabilityEvidence, LinearizabilityVerdict, SearchBounds } from "../../engine/checkers/history.ts";
+import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
+import { nameOfKey } from "../../engine/checkers/models/multi-register.ts";
+import { type Anomaly, checkIsolation, type IsolationVerdict } from "../../engine/checkers/transactions/check.ts";
+import { explainAnomaly } from "../../engine/checkers/transactions/explain.ts";
+import { ANOMALIES, type IsolationLevel, isAsStrong } from "../../engine/checkers/transactions/levels.ts";
+import type { TransactionLog } from "../../engine/checkers/transactions/log.ts";
+import type { HistoryEvidence, HistoryResult } from "../../engine/harness/histories.ts";
+
+/** The verdict on a history, and what led to it. */
+export type HistoryVerdict = Omit<HistoryResult, "file" | "milliseconds" | "flaws" | "flawsFound">;
+
+const TIED = "the verdict depends on the order of events that have the same time";
+const NO_SUCCESS = "no call succeeded, so the history shows nothing";
+const HINT_BOUNDS: SearchBounds = { stepsMax: 1_000_000, memoryBytesMax: 64 * 2 ** 20 };
+/** How many of the ordered calls the result keeps: the last ones. */
+const LAST_KEPT = 100;
+
+/** Reads a history, and checks it against a model. */
+export function checkHistory(
+  bytes: Uint8Array,
+  model: ModelName,
+  options: ReadOptions,
+  bounds: SearchBounds,
+  isolation: IsolationLevel,
+): HistoryVerdict | InvalidHistory {
+  const result =
+    model === "txn"
+      ? checkTransactions(bytes, isolation, options, bounds)
+      : model === "set" || model === "queue"
+        ? checkCollection(bytes, model, options)
+        : checkOrder(bytes, model, options, bounds);
+  if ("kind" in result || result.verdict !== "linearizable") return result;
+  const succeeded = result.operations - result.failed - result.unanswered;
+  return succeeded > 0 ? result : { ...result, verdict: "unknown", reason: NO_SUCCESS, isolation: null };
+}
+
+/** Whether elements of a set or a queue are lost, come twice, or come from nowhere. */
+function checkCollection(
+  bytes: Uint8Array,
+  model: "set" | "queue",
+  options: ReadOptions,
+): HistoryVerdict | InvalidHistory {
+  const history = readCalls(bytes, options, (notation) => new CollectionCalls(model, notation));
+  if (history.kind === "flawed") return history;
+  const { visitor } = history;
+  const violation = visitor.fault();
+  const unread = model === "set" ? "nobody read the set" : "nobody drained the queue";
+  return {
+    ...factsOf(history),
+    claim: `a correct ${model}`,
+    verdict: violation === null ? "linearizable" : "notLinearizable",
+    explanation:
+      violation === null
+        ? []
+        : [`${violation.line === null ? "at the end" : `line ${violation.line}`}: ${violation.message}`],
+    hint: visitor.isComplete ? null : `${unread} at the end: lost elements cannot be seen`,
+  };
+}
+
+/** Whether transactions were isolated as a level demands. */
+function checkTransactions(
+  bytes: Uint8Array,
+  required: IsolationLevel,
+  options: ReadOptions,
+  bounds: SearchBounds,
+): HistoryVerdict | InvalidHistory {
+  const { initial, ties } = options;
+  const history = readCalls(
+    bytes,
+    options,
+    (notation) => new TransactionCalls(notation, initial === null ? null : parseGivenValue(initial, notation)),
+  );
+  if (history.kind === "flawed") return history;
+  const { log } = history.visitor;
+  const verdict = checkIsolation(log, required, bounds);
+  const { level, levelMax, reason, anomalies } = verdict;
+  const facts = {
+    ...factsOf(history),
+    hint: initialHint(log, anomalies),
+    claim: required,
+    isolation: level,
+    explanation: explainIsolation(log, history.lines, verdict),
+  };
+  if (levelMax === null || !isAsStrong(levelMax, required)) {
+    if (!history.tied || ties === "overlapping") return { ...facts, verdict: "notLinearizable" };
+    const looser = checkTransactions(bytes, required, { ...options, ties: "overlapping" }, bounds);
+    return "kind" in looser || looser.verdict === "notLinearizable"
+      ? { ...facts, verdict: "notLinearizable" }
+      : { ...facts, verdict: "unknown", reason: TIED };
+  }
+  if (level !== null && isAsStrong(level, required)) return { ...facts, verdict: "linearizable" };
+  if (!log.hasRepeatedWrites) return { ...facts, verdict: "unknown", reason };
+  // Reads do not tell whose write they found. Only the search for an order of all transactions can.
+  const searched = checkOrder(bytes, "txn", options, bounds);
+  if ("kind" in searched) return searched;
+  if (searched.verdict === "linearizable")
+    return { ...facts, verdict: "linearizable", isolation: "strict-serializable" };
+  if (searched.verdict === "notLinearizable" && required === "strict-serializable")
+    return { ...searched, claim: required, isolation: null };
+  return { ...facts, verdict: "unknown", isolation: null, reason };
+}
+
+/** The strongest level that holds, and an example of each anomaly that keeps it from being a stronger one. */
+function explainIsolation(log: TransactionLog, lines: readonly number[], verdict: IsolationVerdict): readonly string[] {
+  const { level, levelMax, anomalies } = verdict;
+  if (anomalies.length === 0 && (level === null || level === levelMax)) return [];
+  const examples = anomalies.flatMap((anomaly) => [
+    `${anomaly.kind}: ${ANOMALIES[anomaly.kind].name}`,
+    ...anomaly.transactions.map((number, i) => {
+      const { process, invokedAt, returnedAt } = log.transactions[number]!;
+      const end = lines[returnedAt];
+      const where = end === undefined ? `line ${lines[invokedAt]}, no answer` : `lines ${lines[invokedAt]} to ${end}`;
+      return `  T${i + 1}: ${where}, process ${process}`;
+    }),
+    ...explainAnomaly(log, anomaly)
+      .split("\n")
+      .map((line) => `  ${line}`),
+  ]);
+  return [describeLevels(verdict), ...examples];
+}
+
+function describeLevels({ level, levelMax }: IsolationVerdict): string {
+  if (levelMax === null) return "No level of isolation holds.";
+  if (level === levelMax) return `The strongest level that holds is ${level}.`;
+  if (level === null) return `No level above ${levelMax} holds. The others are undecided.`;
+  return `The level ${level} holds. Stronger ones, up to ${levelMax}, are undecided.`;
+}
+
+/** Whether some order of the calls explains all answers. */
+function checkOrder(
+  bytes: Uint8Array,
+  model: SearchModelName,
+  options: ReadOptions,
+  bounds: SearchBounds,
+): HistoryVerdict | InvalidHistory {
+  const history = readHistory(bytes, model, options);
+  if (history.kind === "flawed") return history;
+  const verdict = decide(bytes, history, model, options, bounds);
+  const facts = { ...factsOf(history), claim: "linearizable", verdict: verdict.kind };
+  if (verdict.kind === "linearizable") return { ...facts, hint: history.unchecked };
+  if (verdict.kind === "unknown") return { ...facts, reason: verdict.reason };
+  const hint = options.initial === null ? firstValueHint(verdict.evidence, history) : null;
+  return { ...facts, evidence: evidenceOf(verdict.evidence, history), hint };
+}
+
+function factsOf({
+  format,
+  operations,
+  failed,
+  unanswered,
+  warnings,
+}: Omit<ParsedHistory, "model" | "calls" | "unchecked">) {
+  return {
+    format,
+    operations,
+    failed,
+    unanswered,
+    warnings,
+    reason: null,
+    evidence: null,
+    explanation: [],
+    isolation: null,
+    hint: null,
+  } as const;
+}
+
+/** Checks a history. If some order of events with equal times explains it, and another does not, nothing is decided. */
+function decide(
+  bytes: Uint8Array,
+  history: ParsedHistory,
+  model: SearchModelName,
+  options: ReadOptions,
+  bounds: SearchBounds,
+): LinearizabilityVerdict<unknown> {
+  const verdict = checkLinearizability(history.model, history.calls, bounds);
+  if (verdict.kind !== "notLinearizable" || !history.tied) return verdict;
+  const looser = readHistory(bytes, model, { ...options, ties: "overlapping" });
+  if (looser.kind === "flawed" || checkLinearizability(looser.model, looser.calls, bounds).kind === "notLinearizable")
+    return verdict;
+  return { kind: "unknown", reason: TIED };
+}
+
+/** If a read found a value that nobody wrote, the register may have had it from the beginning. */
+function firstValueHint(
+  { partition, longest, stuck }: LinearizabilityEvidence<unknown>,
+  { model, calls }: ParsedHistory,
+): string | null {
+  const about = calls.filter(({ op }) => model.partition?.(op) === partition);
+  for (const { call } of stuck) {
+    const value = model.effect?.(call.op) === "reads" ? model.needs?.(call.op) : undefined;
+    if (typeof value !== "string" || about.some(({ op }) => model.mayMake!(op, value))) continue;
+    const other = checkLinearizability({ ...model, initial: value }, about, HINT_BOUNDS);
+    if (other.kind === "notLinearizable" && other.evidence.longest.length <= longest.length) continue;
+    return `nobody wrote ${value}: if it was there from the beginning, say so with --initial ${shellArgument(value)}`;
+  }
+  return null;
+}
+
+/** If a register was read before anybody wrote to it, it may have had a value from the beginning. */
+function initialHint({ versions, hasLists }: TransactionLog, anomalies: readonly Anomaly[]): string | null {
+  const garbage = anomalies.find(({ kind }) => kind === "garbage-read");
+  if (hasLists || garbage === undefined) return null;
+  const value = String(versions[garbage.version!]!.value);
+  return `if ${value} was there from the beginning, say so with --initial ${shellArgument(value)}`;
+}
+
+/** A value as an argument of a shell. */
+function shellArgument(value: string): string {
+  return /^[\w.:-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
+}
+
+function evidenceOf(
+  { partition, longest, stuck }: LinearizabilityEvidence<unknown>,
+  { lines, calls, model }: ParsedHistory,
+): HistoryEvidence {
+  const row = ({ process, op, invokedAt, returnedAt }: Call<unknown>) => ({
+    process,
+    operation: model.describe(op),
+    line: lines[invokedAt]!,
+    answeredLine: lines[returnedAt] ?? null,
+  });
+  return {
+    partition: partition === null ? null : nameOfKey(partition),
+    calls: partition === null ? calls.length : calls.filter(({ op }) => model.partition?.(op) === partition).length,
+    ordered: longest.length,
+    last: longest.slice(-LAST_KEPT).map(({ call, state }) => ({ ...row(call), state })),
+    stuck: stuck.map(({ call, reason }) => ({ ...row(call), reason })),
+  };
+}

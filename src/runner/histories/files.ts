@@ -1,0 +1,126 @@
+/** Checks the history in a file, within limits of time and memory. */
+import { readFileSync, statSync } from "node:fs";
+import { performance } from "node:perf_hooks";
+import type { HistoryError } from "../../engine/checkers/formats/events.ts";
+import { type ModelName, modelsSupporting } from "../../engine/checkers/formats/models.ts";
+import { operationNames } from "../../engine/checkers/formats/source.ts";
+import type { IsolationLevel } from "../../engine/checkers/transactions/levels.ts";
+import { describeFsError } from "../../kubernetes/cluster/manifests/files.ts";
+import type { HistoryResult } from "../../engine/harness/histories.ts";
+import { printable } from "../../engine/narration/text.ts";
+import { checkHistory } from "./check.ts";
+import { HeapMonitor } from "./heap.ts";
+
+export interface HistoryOptions {
+  /** The first value, in the notation of the file. */
+  readonly initial?: string;
+  readonly strictCas?: boolean;
+  readonly isolation: IsolationLevel;
+  /** In seconds, for each file. */
+  readonly timeLimit: number;
+  /** In bytes. */
+  readonly memoryLimit: number;
+}
+
+/** The most errors or operations that a message lists. */
+const SHOWN_MAX = 10;
+/** The longest text that Node.js can keep has a little more. */
+const FILE_MIB_MAX = 500;
+
+/** A limit was reached while a file was read. */
+class LimitError extends Error {}
+
+export function checkHistoryFile(file: string, model: ModelName, options: HistoryOptions): HistoryResult {
+  const { timeLimit, memoryLimit, initial = null, strictCas = false, isolation } = options;
+  const started = performance.now();
+  const milliseconds = () => Math.round((performance.now() - started) * 1000) / 1000;
+  const heap = new HeapMonitor(memoryLimit);
+  const expired = () => performance.now() - started > timeLimit * 1000;
+  const onProgress = () => {
+    if (expired()) throw new LimitError("not read within the time");
+    if (heap.isFull()) throw new LimitError(tooLarge(heap));
+  };
+  const bounds = {
+    stepsMax: Number.MAX_SAFE_INTEGER,
+    get memoryBytesMax() {
+      return Math.max(0, memoryLimit - heap.taken());
+    },
+    expired,
+  };
+  const invalid = (errors: readonly HistoryError[]): HistoryResult => ({
+    ...UNREAD,
+    file,
+    milliseconds: milliseconds(),
+    hint: errors.some(({ field }) => field === "f") ? suggestModel([file], model) : null,
+    flaws: errors.slice(0, SHOWN_MAX),
+    flawsFound: errors.length,
+  });
+  try {
+    const bytes = contentOf(file);
+    if ("message" in bytes) return invalid([bytes]);
+    if (bytes.length > heap.bytesMax) throw new LimitError(tooLarge(heap));
+    const checked = checkHistory(
+      bytes,
+      model,
+      { initial, strictCas, ties: "sequential", onProgress },
+      bounds,
+      isolation,
+    );
+    if ("kind" in checked) return invalid(checked.flaws);
+    return { file, ...checked, milliseconds: milliseconds(), flaws: [], flawsFound: 0 };
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+    return { ...invalid([]), verdict: "unknown", reason: error.message };
+  }
+}
+
+function tooLarge({ bytesMax }: HeapMonitor): string {
+  const size = Math.floor(bytesMax / 2 ** 20);
+  return `reading it takes more than ${size} MiB of memory: allow more with --memory-limit, and with NODE_OPTIONS=--max-old-space-size=4096`;
+}
+
+/** The result of a file that was not read to its end. */
+const UNREAD = {
+  verdict: null,
+  claim: null,
+  format: null,
+  operations: 0,
+  failed: 0,
+  unanswered: 0,
+  reason: null,
+  evidence: null,
+  explanation: [],
+  isolation: null,
+  hint: null,
+  warnings: [],
+} as const;
+
+/** The bytes of a file, or why there are none. */
+function contentOf(file: string): Uint8Array | HistoryError {
+  const invalid = (message: string): HistoryError => ({ line: null, field: null, message });
+  try {
+    const { size } = statSync(file);
+    if (size > FILE_MIB_MAX * 2 ** 20)
+      return invalid(`expected at most ${FILE_MIB_MAX} MiB, not ${Math.ceil(size / 2 ** 20)}`);
+    return readFileSync(file);
+  } catch (error) {
+    return invalid(`cannot be read: ${describeFsError(error)}`);
+  }
+}
+
+/** The models that have the operations found in the files; null: nothing was found, or the given model has them. */
+export function suggestModel(files: readonly string[], given?: ModelName): string | null {
+  const operations = new Set(
+    files.flatMap((file) => {
+      const bytes = contentOf(file);
+      return "message" in bytes ? [] : operationNames(bytes);
+    }),
+  );
+  if (operations.size === 0) return null;
+  const fitting = modelsSupporting(operations);
+  if (given !== undefined && fitting.includes(given)) return null;
+  const found = [...operations].sort().slice(0, SHOWN_MAX).map(printable).join(", ");
+  return fitting.length === 0
+    ? `the files have operations that no single model has: ${found}`
+    : `the files have the operations ${found}: use --model ${fitting.join(" or ")}`;
+}

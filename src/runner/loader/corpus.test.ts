@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { runScenario } from "../../engine/harness/run.ts";
+import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { mismatchOf } from "./corpus.ts";
+import { validateScenario } from "./scenarios.ts";
+
+test.each([
+  [true, "a reason", undefined],
+  [true, null, "expected its faults to keep the system from recovering; it recovers"],
+  [false, "a reason", "expected the system to recover; its faults prevent that: a reason"],
+  [false, null, undefined],
+  [undefined, "a reason", undefined],
+])("compares `expect: {excused: %s}` with the excuse %s", (excused, excuse, explanation) => {
+  const expected = excused === undefined ? {} : { excused };
+  const checked = validateScenario(raftSuite, {
+    suite: "raft",
+    system: { voters: 1 },
+    phases: { chaosMs: 0 },
+    expect: expected,
+  });
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  const entry = { kind: "scenario", file: "rest.yaml", suite: raftSuite, scenario: checked.value } as const;
+  const result = { ...runScenario(raftSuite, checked.value), excuse };
+  expect(mismatchOf(entry, result)?.explanation).toBe(explanation);
+});

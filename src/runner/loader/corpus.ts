@@ -1,0 +1,168 @@
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
+import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { readDocument } from "./document.ts";
+import { libraryRoots } from "./project.ts";
+import {
+  type LoadedFailure,
+  type LoadedScenario,
+  loadFailure,
+  loadScenario,
+  loadScenarioOrFailure,
+} from "./scenarios.ts";
+import { UsageError } from "./usage-error.ts";
+import { warn } from "./writing.ts";
+
+/** A file that is run before the generated scenarios. */
+export type CorpusEntry = LoadedScenario | LoadedFailure;
+
+/** The named scenarios of a suite, in the order of their names. Throws UsageError when one is invalid. */
+export function namedScenarios(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  regressionsOnly = false,
+): readonly LoadedScenario[] {
+  const name = regressionsOnly ? /^regression-.*\.(ya?ml|json)$/ : /\.(ya?ml|json)$/;
+  const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), name));
+  return files.map((file) => loadScenario(suites, displayPath(file))).filter((entry) => entry.suite === suite);
+}
+
+/** Whether a file is one of the named scenarios of a suite, which every checkout of the project has. */
+export function isNamedScenario({ file, suite, kind }: CorpusEntry): boolean {
+  return (
+    kind === "scenario" && libraryRoots().some((root) => join(root, "scenarios", suite.name) === dirname(resolve(file)))
+  );
+}
+
+/**
+ * The failures that earlier runs of a suite have saved, in the order of their names, and a sentence for each file that
+ * cannot be used. Failures of seeded bugs and of suites that are not loaded are left out.
+ */
+export function savedFailures(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  reports: string,
+): { readonly entries: readonly LoadedFailure[]; readonly unreadable: readonly string[] } {
+  const entries: LoadedFailure[] = [];
+  const unreadable: string[] = [];
+  for (const file of filesIn(join(reports, "failures"), /\.json$/)) {
+    try {
+      const entry = loadFailure(suites, displayPath(file));
+      if (entry.suite === suite && entry.failure.bug === null) entries.push(entry);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      if (isOfOtherSuite(suites, file)) continue;
+      warn(`${error.message}\nseatrial: this earlier failure is skipped: ${displayPath(file)}`);
+      const [cause = ""] = error.message.split("\n");
+      const advice = "If the simulation has changed since, delete the file, or restore the simulation";
+      unreadable.push(
+        `${cause.includes(displayPath(file)) ? "" : `${displayPath(file)}: `}${cause.replace(/\.$/, "")}. ${advice}`,
+      );
+    }
+  }
+  return { entries, unreadable };
+}
+
+/** Whether a failure file names a suite that is not loaded. */
+function isOfOtherSuite(suites: readonly AnySuite[], file: string): boolean {
+  try {
+    const { suite } = (readDocument(file).value ?? {}) as { readonly suite?: unknown };
+    return typeof suite === "string" && suites.every(({ name }) => name !== suite);
+  } catch {
+    return false;
+  }
+}
+
+/** The scenario and failure files at paths that the user names: files, or directories of files. */
+export function corpusAtPaths(suites: readonly AnySuite[], paths: readonly string[]): readonly CorpusEntry[] {
+  return filesAt(paths).map((file) => loadScenarioOrFailure(suites, file, warn));
+}
+
+/** The files at paths that the user names: files, or directories of YAML and JSON files. */
+export function filesAt(paths: readonly string[]): readonly string[] {
+  return paths.flatMap((path) => {
+    if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
+    if (!statSync(path).isDirectory()) return [path];
+    const files = filesIn(path, /\.(ya?ml|json)$/);
+    if (files.length > 0) return files;
+    const below = readdirSync(path, { withFileTypes: true }).find((entry) => entry.isDirectory());
+    const hint =
+      below === undefined ? "" : `; subdirectories are not searched, so name one, such as ${join(path, below.name)}`;
+    throw new UsageError(`${path}: expected a directory with .yaml or .json files in it${hint}`);
+  });
+}
+
+/** The files of a directory whose names match, sorted by name. */
+export function filesIn(directory: string, name: RegExp): readonly string[] {
+  if (!existsSync(directory) || !statSync(directory).isDirectory()) return [];
+  return readdirSync(directory)
+    .filter((file) => name.test(file))
+    .sort()
+    .map((file) => join(directory, file));
+}
+
+export function scenarioOfEntry(entry: CorpusEntry): Scenario {
+  return entry.kind === "failure" ? entry.failure.scenario : entry.scenario;
+}
+
+/** The name of an entry: its file name without the extension. */
+export function entryName({ file }: CorpusEntry): string {
+  return basename(file).replace(/\.(ya?ml|json)$/, "");
+}
+
+/** A way in which the run of a corpus file differs from what the file expects. */
+export interface Mismatch {
+  readonly property: string;
+  readonly explanation: string;
+}
+
+/** The violation of a corpus file that known findings may explain. One that the file expects needs no explanation. */
+export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): Violation | null {
+  const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
+  const isExpected = expect?.verdict === "violated" && expect.finding === undefined;
+  return verdict.kind === "violated" && !isExpected ? verdict.violation : null;
+}
+
+/**
+ * How the run of a corpus file differs from what the file expects, or null if it does not.
+ *
+ * @param findings the known findings that explain its violation; null if none does, undefined if nobody has checked
+ */
+export function mismatchOf(
+  entry: CorpusEntry,
+  result: RunResult,
+  findings?: readonly string[] | null,
+): Mismatch | null {
+  const { verdict, reached } = result;
+  const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
+  const wanted = expect?.verdict ?? "holds";
+  const name = entryName(entry);
+  const mismatch = (explanation: string) => ({ property: `scenario/${name}`, explanation });
+  if (verdict.kind === "unknown") return null;
+  const guarded = expect?.regressionOf;
+  if (guarded !== undefined && !entry.suite.properties.some(({ id }) => id === guarded))
+    return mismatch(`it is a regression test of ${guarded}, and the suite no longer has that property`);
+  if (verdict.kind === "violated") {
+    const { property, explanation } = verdict.violation;
+    if (wanted === "holds") return findings ? null : { property, explanation: `${name}: ${explanation}` };
+    if (expect?.property !== undefined && expect.property !== property)
+      return mismatch(`expected it to violate ${expect.property}; it violates ${property}: ${explanation}`);
+    const instead = findings?.join(" and ") ?? "no known finding";
+    if (expect?.finding !== undefined && findings !== undefined && !findings?.includes(expect.finding))
+      return mismatch(`expected the known finding ${expect.finding} to explain its violation; ${instead} does`);
+  } else if (wanted === "violated")
+    return mismatch(`expected it to violate ${expect?.property ?? "a property"}; it holds`);
+  const missing = expect?.reached.filter((id) => !reached.includes(id)) ?? [];
+  if (missing.length > 0) return mismatch(`expected it to reach ${missing.join(", ")}; it does not`);
+  const unwanted = expect?.notReached.filter((id) => reached.includes(id)) ?? [];
+  if (unwanted.length > 0) return mismatch(`expected it not to reach ${unwanted.join(", ")}; it does`);
+  const exemption = obstacleOf(result);
+  if (expect?.excused === true && exemption === null && result.exemptObjects === undefined)
+    return mismatch("expected its faults to keep the system from recovering; it recovers");
+  if (expect?.excused === false && exemption !== null)
+    return mismatch(`expected the system to recover; its faults prevent that: ${exemption}`);
+  return null;
+}

@@ -1,0 +1,120 @@
+import { readFileSync } from "node:fs";
+import type * as Schema from "effect/Schema";
+import { type Document, LineCounter, parseDocument } from "yaml";
+import { readOctalsInObjects } from "../../kubernetes/cluster/manifests/embedded.ts";
+import { decodeFileText, describeFsError } from "../../kubernetes/cluster/manifests/files.ts";
+import { renderPath, type ValidationError, validate } from "../../engine/harness/schema.ts";
+import { positionOfPath, type SourcePosition } from "../../engine/harness/source-positions.ts";
+import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
+import { rewordSchemaError } from "./schema-errors.ts";
+import { UsageError } from "./usage-error.ts";
+
+/** A YAML or JSON file: its value, and the line and column of each part of the value. */
+export class SourceDocument {
+  readonly file: string;
+  readonly value: unknown;
+  readonly #text: string;
+  #parsed: { readonly document: Document.Parsed; readonly lines: LineCounter } | null = null;
+
+  /**
+   * @param file the path that messages show
+   * @throws UsageError when the text is neither YAML nor JSON
+   */
+  constructor(file: string, text: string) {
+    this.file = file;
+    const json = file.toLowerCase().endsWith(".json") ? jsonIn(text) : undefined;
+    this.#text = json === undefined ? withoutPasteMarks(text) : text;
+    this.value = json ?? this.#yaml();
+  }
+
+  /** `file:line:column: field: what was expected`, for each error, in the order of the lines. */
+  describe(errors: readonly ValidationError[], under: readonly (string | number)[] = []): readonly string[] {
+    return errors
+      .map((error) => rewordSchemaError(error, valueAt(this.value, [...under, ...error.path])))
+      .map(({ path, message }) => ({ path: [...under, ...path], message, at: this.#placeOf([...under, ...path]) }))
+      .sort((a, b) => a.at.line - b.at.line || a.at.col - b.at.col)
+      .map(({ path, message, at }) => {
+        const field = path.length === 0 ? "" : `${renderPath(path)}: `;
+        return `${this.file}:${at.line}:${at.col}: ${field}${message}`;
+      });
+  }
+
+  /** The line of a part of the value; lines count from 1. */
+  lineOf(path: readonly (string | number)[]): number {
+    return this.#placeOf(path).line;
+  }
+
+  /** The value at a path, with the defaults of its schema. Throws UsageError that describes all validation errors. */
+  decode<S extends Schema.ConstraintDecoder<unknown>>(schema: S, under: readonly (string | number)[] = []): S["Type"] {
+    const checked = validate(schema, valueAt(this.value, under));
+    return checked.kind === "flawed" ? this.reject(checked.flaws, under) : checked.value;
+  }
+
+  /** @throws UsageError that describes the errors */
+  reject(errors: readonly ValidationError[], under: readonly (string | number)[] = []): never {
+    throw new UsageError(...this.describe(errors, under));
+  }
+
+  #yaml(): unknown {
+    const { document } = this.#parse();
+    readOctalsInObjects(document);
+    try {
+      return document.toJS({ maxAliasCount: 100 });
+    } catch (error) {
+      // An alias without an anchor, or too many aliases.
+      throw new UsageError(`${this.file}: not well-formed: ${describeFsError(error)}`);
+    }
+  }
+
+  #placeOf(path: readonly (string | number)[]): SourcePosition {
+    const { document, lines } = this.#parse();
+    return positionOfPath(document, lines, path);
+  }
+
+  #parse(): { readonly document: Document.Parsed; readonly lines: LineCounter } {
+    if (this.#parsed !== null) return this.#parsed;
+    const lines = new LineCounter();
+    const document = parseDocument(this.#text, { lineCounter: lines, prettyErrors: false });
+    const foreign = document.errors.length > 0 ? foreignLineIn(this.#text) : null;
+    if (foreign !== null) throw new UsageError(`${this.file}:${foreign.line}:1: not well-formed: ${foreign.message}`);
+    if (document.errors.length > 0)
+      throw new UsageError(
+        ...document.errors.slice(0, 10).map(({ pos, code, message }) => {
+          const { line, col } = lines.linePos(pos[0]);
+          const cause = code === "MULTIPLE_DOCS" ? "a second document begins here: expected only one" : message;
+          return `${this.file}:${line}:${col}: not well-formed: ${cause}`;
+        }),
+      );
+    this.#parsed = { document, lines };
+    return this.#parsed;
+  }
+}
+
+/** Reads a YAML or JSON file. Throws UsageError when it cannot be read or parsed. */
+export function readDocument(file: string): SourceDocument {
+  let text: string;
+  try {
+    text = decodeFileText(readFileSync(file));
+  } catch (error) {
+    throw new UsageError(`${file}: cannot be read: ${describeFsError(error)}`);
+  }
+  return new SourceDocument(file, text);
+}
+
+/** The YAML parser is slow, and failure files are large. Undefined: the text is no JSON. */
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function valueAt(value: unknown, path: readonly (string | number)[]): unknown {
+  let at = value;
+  for (const key of path) {
+    if (typeof at !== "object" || at === null) return undefined;
+    at = (at as Record<string | number, unknown>)[key];
+  }
+  return at;
+}

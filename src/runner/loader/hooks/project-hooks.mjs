@@ -1,0 +1,34 @@
+// Hooks for the modules of a user's project.
+import { existsSync, readFileSync } from "node:fs";
+import { isOwnImporter, withReleasedNames } from "./compat.mjs";
+
+const TOP = new URL("../../../../", import.meta.url);
+const isCheckout = existsSync(new URL("tsconfig.json", TOP));
+const exported = isCheckout ? JSON.parse(readFileSync(new URL("package.json", TOP), "utf8")).exports : {};
+
+/** @type {import("node:module").ResolveHook} */
+export async function resolve(specifier, context, nextResolve) {
+  const resolved = await nextResolve(isCheckout ? inCheckout(specifier, context.parentURL) : specifier, context);
+  // `npm init` writes `"type": "commonjs"` into package.json, which few people mean for TypeScript. As an ES module, it
+  // can import seatrial, and edits of models reach it.
+  const isTypeScript = /^file:[^?#]*\.tsx?(?:[?#]|$)/.test(resolved.url) && !resolved.url.includes("/node_modules/");
+  return isTypeScript ? { ...resolved, format: "module" } : resolved;
+}
+
+/**
+ * A checkout runs its sources. The project gets the same ones, and neither an old `dist` nor another installation.
+ *
+ * @type {(specifier: string, importer?: string) => string}
+ */
+function inCheckout(specifier, importer = "") {
+  if (/^seatrial(?:\/|$)/.test(specifier)) {
+    const path = `.${specifier.slice("seatrial".length)}`;
+    const entry = exported[path]?.default?.replace("./dist/", "./").replace(/\.js$/, ".ts");
+    return entry === undefined ? withReleasedNames(new URL(path, TOP).href) : new URL(entry, TOP).href;
+  }
+  // The suites of the first release import seatrial by relative paths.
+  if (!/^(?:\.|\/|file:)/.test(specifier) || !importer.startsWith("file:") || isOwnImporter(importer)) return specifier;
+  const url = new URL(specifier, importer).href;
+  const released = withReleasedNames(url);
+  return released === url ? specifier : released;
+}

@@ -1,0 +1,65 @@
+// Module hooks that compile the sources of a checkout. They run in a thread of their own.
+//
+// tsx compiles the TypeScript of users, but not ours: it defines the name of every closure each time that one is made,
+// which takes about 5 % of the time of a run.
+import { createHash, randomUUID } from "node:crypto";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+
+const TOP = new URL("../../../../", import.meta.url).href;
+const CACHE = fileURLToPath(new URL("node_modules/.cache/seatrial/", TOP));
+const require = createRequire(import.meta.url);
+const COMPILER = require("esbuild/package.json").version;
+
+/** @type {(file: string, source: string) => string} */
+let transform = (_file, source) => source;
+
+/** @param {typeof transform} change From now on, each source without edits passes through it before it is compiled. */
+export function transformOwnSources(change) {
+  transform = change;
+}
+
+/** @type {import("node:module").LoadHook} */
+export async function load(url, context, nextLoad) {
+  if (!isOwnSource(url)) return nextLoad(url, context);
+  const file = fileURLToPath(url);
+  // With a query, it belongs to an edition, and other hooks may have an edited source.
+  const source = url.includes("?")
+    ? String((await nextLoad(url, { ...context, format: "module" })).source)
+    : transform(file, readFileSync(file, "utf8"));
+  return { format: "module", source: await compiled(source, file), shortCircuit: true };
+}
+
+/** @param {string} url */
+export function isOwnSource(url) {
+  // The benchmarks find their data as the tests do, and start a real API server as the comparisons do.
+  const own = /^(?:(?:bench|models|properties|src)\/[^?#]*|test\/data-folder|upstream\/control-plane)\.ts(?:[?#]|$)/;
+  return url.startsWith(TOP) && own.test(url.slice(TOP.length));
+}
+
+/** @type {(source: string, file: string) => Promise<string>} */
+async function compiled(source, file) {
+  const options = { loader: "ts", format: "esm", sourcefile: file, sourcemap: "inline", sourcesContent: false };
+  const key = createHash("sha256").update(COMPILER).update(JSON.stringify(options)).update(source).digest("hex");
+  try {
+    return readFileSync(CACHE + key, "utf8");
+  } catch {
+    const { code } = await require("esbuild").transform(source, options);
+    keep(key, code);
+    return code;
+  }
+}
+
+/** @type {(key: string, code: string) => void} */
+function keep(key, code) {
+  try {
+    mkdirSync(CACHE, { recursive: true });
+    // Other threads must never read half a file.
+    const draft = CACHE + randomUUID();
+    writeFileSync(draft, code);
+    renameSync(draft, CACHE + key);
+  } catch {
+    // A checkout that cannot be written to is compiled at each start.
+  }
+}

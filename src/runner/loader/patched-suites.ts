@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import { applyEdits, type Patch } from "../../engine/harness/bugs.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { compileForPackage } from "./compile.ts";
+import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
+import { moduleOf } from "./project.ts";
+import { loadSuites, suiteNamed } from "./suites.ts";
+
+/** The suites of a worker, with and without patches in their models. Each is loaded when it is first needed. */
+export class PatchedSuites {
+  readonly #modules: readonly string[];
+  readonly #suites = new Map<string, Promise<AnySuite>>();
+  #last = 0;
+
+  /** @param modules the user's own modules of suites */
+  constructor(modules: readonly string[]) {
+    this.#modules = modules;
+  }
+
+  /**
+   * The suite of that name, with patches in its models.
+   *
+   * @throws EditError when an edit no longer applies after the edits before it
+   * @throws Error when the suite does not use an edited file
+   */
+  suite(name: string, patches: readonly Patch[] = []): Promise<AnySuite> {
+    const key = JSON.stringify([name, ...patches.map((patch) => patch.name)]);
+    if (!this.#suites.has(key)) this.#suites.set(key, this.#load(name, patches));
+    return this.#suites.get(key)!;
+  }
+
+  async #load(name: string, patches: readonly Patch[]): Promise<AnySuite> {
+    if (patches.length === 0) return suiteNamed(await loadSuites(this.#modules, [name]), name);
+    // The edited suite shares modules with the original, which has to be loaded first.
+    await this.suite(name);
+    const version = String(++this.#last);
+    await prepareEdition(version, Object.fromEntries(await modulesWith(patches)));
+    const suite = suiteNamed(await loadSuites(this.#modules, [name], `?edits=${version}`), name);
+    const unused = await unusedEdits(version);
+    if (unused.length === 0) return suite;
+    throw new Error(
+      `${patches.map((patch) => patch.name).join(", ")}: edits files that suite ${name} does not use: ${unused.join(", ")}`,
+    );
+  }
+}
+
+/** The code of the modules that patches edit, by the URL that they are loaded from. In a checkout, it is TypeScript. */
+async function modulesWith(patches: readonly Patch[]): Promise<ReadonlyMap<string, string>> {
+  const modules = new Map<string, string>();
+  for (const [file, source] of patchedSources(patches)) {
+    const url = moduleOf(file);
+    modules.set(url, url === file ? source : await compileForPackage(source));
+  }
+  return modules;
+}
+
+/**
+ * The edited source of each file that the patches change, by the URL of the file.
+ *
+ * @throws EditError when an edit does not apply
+ */
+export function patchedSources(patches: readonly Patch[]): ReadonlyMap<string, string> {
+  const files = new Set(patches.flatMap(({ edits }) => edits.map(({ file }) => file)));
+  return new Map(
+    [...files].map((file) => {
+      const source = readFileSync(new URL(file), "utf8");
+      return [file, patches.reduce((text, patch) => applyEdits(patch, file, text), source)];
+    }),
+  );
+}

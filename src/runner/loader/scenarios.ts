@@ -1,0 +1,156 @@
+import { statSync } from "node:fs";
+import { isAbsolute, normalize } from "node:path";
+import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/failure.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import { type Validated, type ValidationError, validate } from "../../engine/harness/schema.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
+import { readDocument, type SourceDocument } from "./document.ts";
+import { withManifests } from "./manifests.ts";
+import { unknownSuite } from "./suites.ts";
+
+export interface LoadedScenario {
+  readonly kind: "scenario";
+  readonly file: string;
+  readonly suite: AnySuite;
+  readonly scenario: Scenario;
+}
+
+export interface LoadedFailure {
+  readonly kind: "failure";
+  readonly file: string;
+  readonly suite: AnySuite;
+  readonly failure: Failure;
+}
+
+/** Gets warnings about the manifests that a scenario names, such as parts that are not simulated. */
+type Warn = (line: string) => void;
+
+const silent: Warn = () => {};
+
+/** Reads a scenario file. Throws UsageError that names file, line and field of each error. */
+export function loadScenario(suites: readonly AnySuite[], file: string): LoadedScenario {
+  return scenarioIn(suites, readDocument(file), silent);
+}
+
+/** Reads a failure file. Throws UsageError that names file, line and field of each error. */
+export function loadFailure(suites: readonly AnySuite[], file: string): LoadedFailure {
+  return failureIn(suites, readDocument(file));
+}
+
+/** Reads a scenario or failure file. Only failure files have the field `format`. */
+export function loadScenarioOrFailure(
+  suites: readonly AnySuite[],
+  file: string,
+  warn: Warn = silent,
+  document: SourceDocument = readDocument(file),
+): LoadedScenario | LoadedFailure {
+  return "format" in asObject(document.value) ? failureIn(suites, document) : scenarioIn(suites, document, warn);
+}
+
+/**
+ * The modules of suites that a failure or scenario file names. People pass such files around, so they can only name
+ * files below the current directory; any other module needs `--suites`.
+ */
+export function modulesNamedIn(file: string): readonly string[] {
+  const { module, modules } = asObject(readDocument(file).value);
+  return [module, modules].flat().filter(isProjectFile);
+}
+
+function isProjectFile(path: unknown): path is string {
+  if (typeof path !== "string" || path.includes("\0") || isAbsolute(path) || normalize(path).startsWith(".."))
+    return false;
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+}
+
+function scenarioIn(suites: readonly AnySuite[], document: SourceDocument, warn: Warn): LoadedScenario {
+  const suite = suiteOf(suites, document);
+  return { kind: "scenario", file: document.file, suite, scenario: checkScenario(suite, document, [], warn) };
+}
+
+function failureIn(suites: readonly AnySuite[], document: SourceDocument): LoadedFailure {
+  const { format } = asObject(document.value);
+  const message = `expected ${FAILURE_FORMAT}, the format of this seatrial's failure files, not ${JSON.stringify(format)}`;
+  if (format !== FAILURE_FORMAT) document.reject([{ path: ["format"], message }]);
+  const content = document.decode(FailureSchema) as Failure;
+  const suite = suiteOf(suites, document);
+  const scenario = checkScenario(suite, document, ["scenario"], silent);
+  return { kind: "failure", file: document.file, suite, failure: { ...content, scenario } };
+}
+
+/** The suite that a file names. */
+function suiteOf(suites: readonly AnySuite[], document: SourceDocument): AnySuite {
+  const { value } = document;
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    document.reject([{ path: [], message: "expected an object with the fields of a scenario or a failure" }]);
+  const { suite: name } = asObject(value);
+  const message =
+    typeof name === "string"
+      ? `${unknownSuite(suites, name)}; if it is a simulation of your own, add --suites FILE`
+      : `the name of the suite is missing: expected one of ${suites.map((suite) => suite.name).join(", ")}`;
+  return suites.find((suite) => suite.name === name) ?? document.reject([{ path: ["suite"], message }]);
+}
+
+function checkScenario(suite: AnySuite, document: SourceDocument, under: readonly string[], warn: Warn): Scenario {
+  const value = under.reduce((at, key) => asObject(at)[key], document.value);
+  const checked = validateScenario(suite, withManifests(suite, document.file, value, warn));
+  return checked.kind === "flawed" ? document.reject(checked.flaws, under) : checked.value;
+}
+
+/** Checks a scenario against the schema of its suite, and for contradictions between its fields. */
+export function validateScenario(suite: AnySuite, value: unknown): Validated<Scenario> {
+  const checked = validate(suite.schema, value);
+  if (checked.kind === "flawed") return checked;
+  const scenario = checked.value as Scenario;
+  const contradiction =
+    suite.contradiction(scenario) ??
+    tooLate(scenario) ??
+    unknownExpectation(suite, scenario) ??
+    contradictoryExpectation(scenario);
+  return contradiction === null ? { kind: "fits", value: scenario } : { kind: "flawed", flaws: [contradiction] };
+}
+
+/** An operation or fault after the end of the chaos, which would never happen. */
+function tooLate({ workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
+  for (const [list, actions] of Object.entries({ workload, faults }))
+    for (const [i, { atMs }] of actions.entries())
+      if (atMs > chaosMs)
+        return {
+          path: [list, i, "atMs"],
+          message: `expected at most ${chaosMs} (phases.chaosMs): operations and faults must begin before the chaos ends`,
+        };
+  return null;
+}
+
+/** An expectation that contradicts another one. */
+function contradictoryExpectation({ expect }: Scenario): ValidationError | null {
+  for (const field of ["property", "finding"] as const)
+    if (expect?.[field] !== undefined && expect.verdict === "holds")
+      return { path: ["expect", field], message: "only valid with `verdict: violated`" };
+  const both = expect?.notReached.findIndex((id) => expect.reached.includes(id)) ?? -1;
+  if (both < 0) return null;
+  return { path: ["expect", "notReached", both], message: "expected an id that is not in `reached`, too" };
+}
+
+/** An expectation about a property that the suite does not have. */
+function unknownExpectation(suite: AnySuite, { expect }: Scenario): ValidationError | null {
+  if (expect === undefined) return null;
+  const ids = suite.properties.map(({ id }) => id);
+  const sometimes = suite.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id);
+  const wrong = (path: ValidationError["path"], id: string, known: readonly string[]): ValidationError | null => {
+    if (known.includes(id)) return null;
+    const hint = didYouMean(id, known);
+    // A suite has dozens of properties. The full list would bury the hint.
+    const which =
+      hint === "" ? `: ${known.join(", ")}; not ${id}` : `, not ${id}${hint}; seatrial list ${suite.name} shows all`;
+    return { path: ["expect", ...path], message: `expected the id of a property of ${suite.name}${which}` };
+  };
+  let error = expect.property === undefined ? null : wrong(["property"], expect.property, ids);
+  for (const list of ["reached", "notReached"] as const)
+    for (const [i, id] of expect[list].entries()) error ??= wrong([list, i], id, sometimes);
+  return error;
+}
+
+function asObject(value: unknown): Record<string, unknown> {
+  return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
+}

@@ -1,0 +1,139 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import { redactingReplacer } from "../../kubernetes/cluster/scenario/secrets.ts";
+import { requestId } from "../../engine/harness/run.ts";
+import { FAULT_LABEL, narrateWorldEvent } from "../../engine/narration/faults.ts";
+import { truncate } from "../../engine/narration/text.ts";
+import { FAULT_KINDS, type Fault } from "../../engine/simulator/faults.ts";
+import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import type { DisplayedRun, Row } from "./recording.ts";
+import { manifestLabel } from "./scenario-parts.ts";
+
+const LENGTH_MAX = 140;
+
+/** A fault or an operation in words. */
+export function actionText(action: { readonly kind: string }): string {
+  if ((FAULT_KINDS as readonly string[]).includes(action.kind)) return faultText(action as Fault);
+  const request = (action as { readonly body?: { readonly request?: Partial<ApiRequest> } }).body?.request;
+  if (request?.verb !== undefined) return requestText(request as ApiRequest);
+  const redacted = JSON.parse(JSON.stringify(action, redactingReplacer)) as Readonly<Record<string, unknown>>;
+  const { kind, atMs: _, on: _on, ...fields } = redacted;
+  const words = Object.entries(fields)
+    .filter(([, value]) => !isEmpty(value))
+    .map(([key, value]) => `${key} ${valueText(value)}`);
+  return truncate([kind, words.join(", ")].join(" "), LENGTH_MAX);
+}
+
+/** A request of a client of a served cluster: `patch secrets default/s` */
+function requestText(request: ApiRequest): string {
+  const name = ("name" in request && request.name) || ("object" in request && request.object.metadata?.name) || "";
+  return `${request.verb} ${request.resource} ${[request.namespace, name].filter(Boolean).join("/")}`.trimEnd();
+}
+
+/** A fault or an operation, as the trace describes it. */
+export interface DescribedAction {
+  /** With the names of processes instead of roles such as `leader`, if it took place. */
+  readonly text: string;
+  /** Its first line in the run; null: it has none. */
+  readonly row: Row | null;
+  /** The effect that it waits for after its time; empty if there is none. */
+  readonly trigger: string;
+}
+
+/** The faults of a scenario, in the words of its run. */
+export function describeFaults({ scenario, recording }: DisplayedRun): readonly DescribedAction[] {
+  return scenario.faults.map((fault, i) => {
+    const rows = recording.faults.flatMap(({ index, place = -1 }) =>
+      index === i ? (recording.rows[place] ?? []) : [],
+    );
+    const texts = new Set(rows.map(({ what }) => what.replace(`${FAULT_LABEL} `, "")));
+    const text = texts.size === 0 ? `${actionText(fault)} (did not take place)` : [...texts].join("; ");
+    return { text, row: rows[0] ?? null, trigger: triggerText(fault.on) };
+  });
+}
+
+/** The operations of a scenario in the words of its run, where a person or a client outside gives a command. */
+export function describeOperations({ scenario, recording }: DisplayedRun): readonly DescribedAction[] {
+  const inside = new Set<string>(["", ...recording.processes]);
+  const commands = recording.rows.filter(({ who }) => !inside.has(who));
+  const used = new Set<Row>();
+  return scenario.workload.map((operation, i) => {
+    const atUs = Math.round(operation.atMs * 1000);
+    const isAnonymous = ({ about }: Row) => !about.some((name) => /^op\d/.test(name));
+    const row =
+      commands.find(({ about }) => about.includes(requestId(i, 0))) ??
+      commands.find((one) => operation.on === undefined && one.atUs === atUs && isAnonymous(one) && !used.has(one));
+    const trigger = triggerText(operation.on);
+    if (row === undefined) return { text: actionText(operation), row: null, trigger };
+    used.add(row);
+    return { text: row.whom === undefined ? row.what : `${row.who} → ${row.whom} ${row.what}`, row, trigger };
+  });
+}
+
+/** The texts of {@link describeOperations}. */
+export function operationTexts(run: DisplayedRun): readonly string[] {
+  return describeOperations(run).map(({ text }) => text);
+}
+
+/** `just after the leader sends appendEntries` */
+function triggerText(on: Fault["on"]): string {
+  if (on === undefined) return "";
+  const { process, except, effect, detail, nth, edge } = on;
+  const [verb, any] = EFFECT_TEXTS[effect];
+  const anybody = except === undefined ? "a process" : `a process other than ${roleText(except)}`;
+  const who = process === undefined ? anybody : roleText(process);
+  return `just ${edge} ${who} ${detail === undefined ? any : verb.replace("%", detail)}${nth > 1 ? ` for the ${ordinal(nth)} time` : ""}`;
+}
+
+function ordinal(number: number): string {
+  const rule = new Intl.PluralRules("en", { type: "ordinal" }).select(number);
+  return `${number}${rule === "one" ? "st" : rule === "two" ? "nd" : rule === "few" ? "rd" : "th"}`;
+}
+
+/** The text of each effect: with a detail in place of `%`, and without one. */
+const EFFECT_TEXTS = {
+  send: ["sends %", "sends a message"],
+  persist: ["writes % to its disk", "writes to its disk"],
+  reply: ['answers a client with "%"', "answers a client"],
+  note: ["takes the rule %", "takes a rule"],
+  setTimer: ["sets its timer %", "sets a timer"],
+  cancelTimer: ["cancels its timer %", "cancels a timer"],
+} as const;
+
+const ROLES: Readonly<Record<string, string>> = {
+  ...{ self: "that process", leader: "the leader", staleLeader: "a stale leader" },
+  ...{ follower: "a follower", candidate: "a candidate" },
+};
+
+function roleText(name: string): string {
+  return Object.hasOwn(ROLES, name) ? ROLES[name]! : name;
+}
+
+/** In the words of the trace. Roles such as `leader` are not resolved yet. */
+function faultText(fault: Fault): string {
+  const { targets, others } = namedBy(fault);
+  const what = { kind: "fault", fault, targets: targets.map(roleText), others: others.map(roleText) } as const;
+  return narrateWorldEvent({ what } as unknown as TraceEntry)!.what.replace(`${FAULT_LABEL} `, "");
+}
+
+function namedBy(fault: Fault): { readonly targets: readonly string[]; readonly others: readonly string[] } {
+  if ("target" in fault) return { targets: [fault.target], others: [] };
+  if ("from" in fault) return { targets: [fault.from], others: [fault.to] };
+  if ("order" in fault) return { targets: fault.order, others: [] };
+  if ("side" in fault) return { targets: fault.side, others: ["all others"] };
+  return { targets: [], others: [] };
+}
+
+function valueText(value: unknown): string {
+  if (typeof value === "string") return roleText(value);
+  if (Array.isArray(value)) return value.map(valueText).join(", ");
+  if (typeof value !== "object" || value === null) return String(value);
+  const fields = Object.entries(value)
+    .filter(([, inner]) => !isEmpty(inner))
+    .map(([key, inner]) => (key === "kind" ? valueText(inner) : `${key} ${valueText(inner)}`));
+  return manifestLabel(value) ?? `(${fields.join(", ")})`;
+}
+
+/** Fields with these values say nothing. */
+function isEmpty(value: unknown): boolean {
+  return value === 0 || value === "" || value === false || (Array.isArray(value) && value.length === 0);
+}

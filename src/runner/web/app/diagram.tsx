@@ -1,0 +1,183 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import type { Recording, Row } from "../recording.ts";
+import { actorsText, countRowsUntil, secondsText, type View } from "./view.ts";
+
+const ROW = 24;
+/** A story has few lines, and room for long ones. Many lanes leave less width, so that a line needs more height. */
+const HIGH_ROW = 36;
+const LANES_FEW = 12;
+/** The width of a lane, and of all lanes together if there are many. */
+const LANE = 28;
+const LANE_MIN = 14;
+const LANES = 260;
+/** Rows that are rendered above and below the visible ones. */
+const OVERSCAN = 8;
+
+interface Properties {
+  readonly view: View;
+  readonly recording: Recording;
+  readonly at: number;
+  readonly isStory: boolean;
+  /** The search terms, in lower case. */
+  readonly terms: readonly string[];
+  readonly onSelect: (index: number) => void;
+}
+
+/** A lane for each process. Messages are lines between lanes, and faults are shaded. Only visible rows are drawn. */
+export function Diagram({ view, recording, at, isStory, terms, onSelect }: Properties) {
+  const box = useRef<HTMLDivElement>(null);
+  const [scroll, setScroll] = useState({ top: 0, height: 600 });
+  const { rows, lanes } = view;
+  const isHigh = isStory || lanes.length > LANES_FEW;
+  const rowHeight = isHigh ? HIGH_ROW : ROW;
+  const measure = () => {
+    const { scrollTop: top, clientHeight: height } = box.current!;
+    setScroll({ top, height });
+  };
+  useEffect(() => {
+    measure();
+    addEventListener("resize", measure);
+    return () => removeEventListener("resize", measure);
+  }, []);
+  useEffect(() => {
+    const { scrollTop, clientHeight } = box.current!;
+    const top = at * rowHeight;
+    if (top < scrollTop || top + 2 * rowHeight > scrollTop + clientHeight)
+      box.current!.scrollTop = top - clientHeight / 2;
+  }, [at, view, rowHeight]);
+
+  // After a search, the list may be shorter than the last scroll position.
+  const top = Math.min(scroll.top, Math.max(0, rows.length * rowHeight - scroll.height));
+  const first = Math.max(0, Math.floor(top / rowHeight) - OVERSCAN);
+  const last = Math.min(rows.length, Math.ceil((top + scroll.height) / rowHeight) + OVERSCAN);
+  const visible = rows.slice(first, last);
+  const lane = Math.max(LANE_MIN, Math.min(LANE, LANES / lanes.length));
+  const isViolating = (index: number) => recording.violating?.includes(view.places[index]!) === true;
+  const head = headOf(lanes, lane);
+  const width = lanes.length * lane + 12;
+  return (
+    <section
+      class={isHigh ? "diagram high" : "diagram"}
+      aria-label="Events"
+      style={{ "--lanes": `${width}px` } as Record<string, string>}
+    >
+      <div class="lanes" style={{ paddingLeft: "88px", height: `${head.height}px` }}>
+        {lanes.map((id) => (
+          <span key={id} style={{ width: `${lane}px` }}>
+            <b
+              title={id}
+              style={{
+                fontSize: `${NAME_FONT_SIZE}px`,
+                transform: head.degrees === 0 ? "translate(-50%, -4px)" : `rotate(${-head.degrees}deg)`,
+              }}
+            >
+              {id}
+            </b>
+          </span>
+        ))}
+      </div>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it can be scrolled with the keyboard */}
+      <div class="rows" ref={box} onScroll={measure} tabIndex={0}>
+        {rows.length === 0 && <p class="facts">No event matches.</p>}
+        <div style={{ height: `${rows.length * rowHeight}px` }}>
+          <Lines {...{ view, recording, first, last, width, lane, rowHeight }} />
+          {visible.map((row, i) => (
+            <button
+              type="button"
+              key={first + i}
+              class={`row weight${row.weight}${row.who === "" ? " world" : ""}${isViolating(first + i) ? " violating" : ""}`}
+              aria-current={first + i === at}
+              style={{ top: `${(first + i) * rowHeight}px`, height: `${rowHeight}px` }}
+              onClick={() => onSelect(first + i)}
+            >
+              <time>{secondsText(row.atUs)}</time>
+              <span class="text" title={row.what}>
+                <b>{marked(actorsText(row), terms)}</b> {marked(row.what, terms)}
+                {isStory && row.note !== undefined && <i> ({row.note})</i>}
+              </span>
+            </button>
+          ))}
+        </div>
+      </div>
+    </section>
+  );
+}
+
+const NAME_FONT_SIZE = 11;
+/** The distance between two slanted names. */
+const NAME_SPACING = 13;
+
+/** Names are slanted as far as the width of their lanes allows, so that long ones fit. Short ones stand upright. */
+function headOf(lanes: readonly ProcessId[], lane: number): { readonly degrees: number; readonly height: number } {
+  const length = Math.max(0, ...lanes.map((id) => id.length)) * NAME_FONT_SIZE * 0.6;
+  const sine = length <= lane ? 0 : NAME_SPACING / lane;
+  return { degrees: (Math.asin(sine) * 180) / Math.PI, height: Math.round(18 + length * sine) };
+}
+
+/** A text with the terms of a search marked. */
+function marked(text: string, terms: readonly string[]) {
+  if (terms.length === 0) return text;
+  const pattern = terms.map((term) => term.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|");
+  return text
+    .split(new RegExp(`(${pattern})`, "i"))
+    .map((part, i) => (i % 2 === 0 ? part : <mark key={i}>{part}</mark>));
+}
+
+interface LinesProperties extends Pick<Properties, "view" | "recording"> {
+  readonly first: number;
+  readonly last: number;
+  readonly width: number;
+  readonly lane: number;
+  readonly rowHeight: number;
+}
+
+function Lines({ view: { rows, lanes, places }, recording, first, last, width, lane, rowHeight }: LinesProperties) {
+  const top = first * rowHeight;
+  const place = new Map(lanes.map((id, i) => [id, i * lane + lane / 2]));
+  const x = (id: ProcessId) => place.get(id) ?? -99;
+  const y = (index: number) => index * rowHeight + rowHeight / 2 - top;
+  const height = Math.max(0, (last - first) * rowHeight);
+  const [fromUs, toUs] = [rows[first]?.atUs ?? 0, rows[last - 1]?.atUs ?? 0];
+  const isMessage = ({ sentUs, who, whom }: Row) => sentUs !== null && place.has(who) && place.has(whom!);
+  return (
+    <svg class="lines" style={{ top: `${top}px` }} width={width} height={height} aria-hidden="true">
+      {recording.faults
+        .filter((fault) => fault.fromUs <= toUs && fault.toUs >= fromUs)
+        .flatMap((fault) =>
+          fault.targets.map((id) => {
+            const start = Math.max(0, y(countRowsUntil(rows, fault.fromUs) - 1));
+            const end = Math.min(height, y(countRowsUntil(rows, fault.toUs)) - rowHeight / 2);
+            if (end <= start) return null;
+            return (
+              <rect class="fault" key={id} x={x(id) - lane / 2 + 2} y={start} width={lane - 4} height={end - start} />
+            );
+          }),
+        )}
+      {lanes.map((id) => (
+        <line class="lane" key={id} x1={x(id)} x2={x(id)} y1={0} y2={height} />
+      ))}
+      {rows.slice(first, last).map((row, i) => {
+        const at = y(first + i);
+        const end = row.whom ?? row.who;
+        return (
+          <g
+            key={first + i}
+            class={recording.violating?.includes(places[first + i]!) ? "violating" : `weight${row.weight}`}
+          >
+            {isMessage(row) && (
+              <line
+                class="message"
+                x1={x(row.who)}
+                y1={Math.min(y(countRowsUntil(rows, row.sentUs!) - 1), at - rowHeight / 3)}
+                x2={x(row.whom!)}
+                y2={at}
+              />
+            )}
+            {place.has(end) && <circle cx={x(end)} cy={at} r={row.weight > 1 ? 4 : 2.5} />}
+          </g>
+        );
+      })}
+    </svg>
+  );
+}

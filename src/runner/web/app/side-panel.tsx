@@ -1,0 +1,223 @@
+import { useMemo, useState } from "preact/hooks";
+import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
+import type { Scenario } from "../../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { formatCount } from "../../../engine/narration/numbers.ts";
+import { clusterAt, statusHistoryOf } from "../../../kubernetes/page/cluster.ts";
+import type { Site } from "../code/calls.ts";
+import type { CodeFinder } from "../code/rules.ts";
+import type { Location } from "../code/sources.ts";
+import type { PageData } from "../data.ts";
+import { objectsNamedIn } from "../../../kubernetes/page/objects.ts";
+import { membersAt } from "../../../raft/page/members.ts";
+import { type DisplayedRun, isViolationRow, type Recording, type Row } from "../recording.ts";
+import { ClusterView } from "../../../kubernetes/page/cluster-view.tsx";
+import { locationOf, locationText, PropertyPanel, StepPanel } from "./code.tsx";
+import { ObjectsView } from "../../../kubernetes/page/objects-view.tsx";
+import { RaftPanel } from "../../../raft/page/panel.tsx";
+import { StatePanel } from "./state.tsx";
+import { StatusHistoryView } from "../../../kubernetes/page/status-history-view.tsx";
+import { actorsText } from "./view.ts";
+import { WhatIf } from "./what-if.tsx";
+
+interface Properties {
+  readonly suite: AnySuite | null;
+  readonly data: PageData;
+  readonly original: DisplayedRun;
+  readonly changed: DisplayedRun | null;
+  /** The run that is shown. */
+  readonly recording: Recording;
+  /** The place of the chosen line. */
+  readonly place: number;
+  /** Null: the page has no sources, or is still unpacking them. */
+  readonly finder: CodeFinder | null;
+  /** The tab that the reader has chosen; any other text stands for the first. */
+  readonly tab: string;
+  /** The address of what is shown; null: it has none. */
+  readonly link: string | null;
+  readonly onTab: (tab: string) => void;
+  readonly onGoTo: (row: Row) => void;
+  readonly onMove: (us: Micros) => void;
+  readonly onRun: (scenario: Scenario) => string | null;
+}
+
+const TABS = { cluster: "Cluster", raft: "Raft", state: "Processes", code: "Code", whatIf: "What if …" } as const;
+type Tab = keyof typeof TABS;
+
+/** Everything about the chosen event: the cluster, the processes, the code, and what would happen otherwise. */
+export function SidePanel(properties: Properties) {
+  const { suite, data, original, changed, recording, place, finder, link, onTab, onGoTo, onMove, onRun } = properties;
+  const row = recording.rows[place] ?? null;
+  const event = row?.event ?? 0;
+  const { verdict } = recording.result;
+  const violation = verdict.kind === "violated" ? verdict.violation : null;
+  const cluster = useMemo(() => clusterAt(recording, event), [recording, event]);
+  const members = useMemo(() => membersAt(recording, event), [recording, event]);
+  const [process, setProcess] = useState<ProcessId | null>(null);
+  const redact = useMemo(
+    () => suite?.system(original.scenario).concealed ?? ((_key: string, value: unknown) => value),
+    [suite, original],
+  );
+  const topic = useMemo(() => topicOf(data, recording), [data, recording]);
+  const has = { cluster: cluster !== null, raft: members.length > 0, code: data.sources !== undefined };
+  const tabs = (Object.keys(TABS) as Tab[]).filter((tab) => tab === "state" || tab === "whatIf" || has[tab]);
+  const tab = tabs.find((one) => one === properties.tab) ?? tabs[0]!;
+  const isCluster = tab === "cluster";
+  const history = useMemo(() => (isCluster ? statusHistoryOf(recording) : null), [recording, isCluster]);
+  const objects = useMemo(
+    () => (isCluster ? objectsNamedIn(`${violation?.explanation ?? ""} ${row?.what ?? ""}`, recording, event) : []),
+    [isCluster, violation, row, recording, event],
+  );
+
+  const isViolation = row !== null && isViolationRow(row);
+  // The rule behind a violation is that of the step at which it showed.
+  const stepPlace = isViolation ? (recording.violating?.at(-1) ?? -1) : place;
+  const origin = recording.origins?.[stepPlace] ?? null;
+  const stepRow = recording.rows[stepPlace];
+  const code = useMemo(
+    () => (origin === null ? null : (finder?.codeOf(origin, stepRow) ?? null)),
+    [finder, origin, stepRow],
+  );
+  const definition = data.rules[violation?.property ?? ""]?.location;
+  const failed = useMemo(
+    () => finder?.siteOfViolation(recording.violationProbes ?? null, definition) ?? null,
+    [finder, recording, definition],
+  );
+  const property = failed === null ? definition : locationOf(failed);
+  const showRule = () => {
+    if (isViolation) onGoTo(stepRow!);
+    onTab("code");
+  };
+  return (
+    <aside>
+      {row !== null && (
+        <>
+          <p class="event" aria-live="polite">
+            <time>{(row.atUs / 1e6).toFixed(6)} s</time> <b>{actorsText(row)}</b>{" "}
+            {isViolation ? <b class="violated">The property is violated here.</b> : row.what}
+          </p>
+          <dl class="where">
+            {code?.site && <Where title="Rule" site={code.site} location={locationOf(code.site)} onClick={showRule} />}
+            {isViolation && property !== undefined && (
+              <Where title="Property" site={null} location={property} onClick={() => onTab("code")} />
+            )}
+            {link !== null && <EventLink key={link} {...{ link, event }} />}
+          </dl>
+        </>
+      )}
+      <div role="tablist" class="tabs">
+        {tabs.map((one) => (
+          <button type="button" role="tab" key={one} aria-selected={tab === one} onClick={() => onTab(one)}>
+            {TABS[one]}
+          </button>
+        ))}
+      </div>
+      {isCluster && cluster !== null && (
+        <section role="tabpanel" aria-label="Cluster">
+          {objects.length > 0 && <ObjectsView lines={objects} />}
+          <ClusterView cluster={cluster} />
+          {history !== null && (
+            <>
+              <h2>Status history</h2>
+              <StatusHistoryView
+                history={history}
+                atSeconds={(row?.atUs ?? 0) / 1e6}
+                onMove={(seconds) => onMove(seconds * 1e6)}
+              />
+            </>
+          )}
+        </section>
+      )}
+      {tab === "raft" && row !== null && (
+        <RaftPanel
+          {...{ members, redact }}
+          text={row.what}
+          actors={isViolation ? row.what.split(/[^\w-]+/) : [row.who, row.whom ?? ""]}
+        />
+      )}
+      {tab === "state" && row !== null && (
+        <StatePanel {...{ recording, row, onGoTo, topic, redact }} chosen={process} onChoose={setProcess} />
+      )}
+      {tab === "code" && finder !== null && (
+        <section role="tabpanel" aria-label="Code" key={`${recording.result.hash} ${place}`}>
+          {isViolation ? (
+            <PropertyPanel {...{ finder, definition }} first={failed} />
+          ) : code !== null ? (
+            <StepPanel finder={finder} first={code} />
+          ) : (
+            <p class="facts">
+              {suite === null
+                ? "A recorded run only has the code of the violated property. Choose the line of the violation."
+                : "This line comes from the scenario or the simulator, not from a rule."}
+            </p>
+          )}
+        </section>
+      )}
+      {/* It keeps what was typed into it. */}
+      <div hidden={tab !== "whatIf"}>
+        {suite === null ? (
+          <p class="facts">
+            This run was recorded, because it needs Node or its source may hold a Secret. To change it, write its
+            scenario to a file with <code>npx seatrial replay --save</code>, edit the file, and replay it.
+          </p>
+        ) : (
+          <WhatIf {...{ suite, data, original, changed, onGoTo, onRun }} event={event} />
+        )}
+      </div>
+    </aside>
+  );
+}
+
+interface WhereProperties {
+  readonly title: string;
+  readonly site: Site | null;
+  readonly location: Location;
+  readonly onClick: () => void;
+}
+
+function Where({ title, site, location, onClick }: WhereProperties) {
+  return (
+    <>
+      <dt>{title}</dt>
+      <dd>
+        <button type="button" class="link" onClick={onClick}>
+          <code>
+            {site !== null && <b>{site.call.function.name} </b>}
+            {locationText(location)}
+          </code>
+        </button>
+      </dd>
+    </>
+  );
+}
+
+function EventLink({ link, event }: { readonly link: string; readonly event: number }) {
+  const [said, setSaid] = useState("");
+  const copy = async () => {
+    try {
+      await navigator.clipboard.writeText(new URL(link, location.href).href);
+      setSaid("copied");
+    } catch {
+      setSaid("it is in the address bar");
+    }
+  };
+  return (
+    <>
+      <dt>Event</dt>
+      <dd>
+        {formatCount(event)} ·{" "}
+        <a href={link} onClick={copy}>
+          copy a link to it
+        </a>{" "}
+        <small>{said}</small>
+      </dd>
+    </>
+  );
+}
+
+/** The words of a violation and of its rule. */
+function topicOf({ rules }: PageData, { result: { verdict } }: Recording): string {
+  if (verdict.kind !== "violated") return "";
+  const { property, explanation, evidence } = verdict.violation;
+  return [explanation, ...Object.keys(evidence), rules[property]?.summary].join(" ");
+}

@@ -1,0 +1,98 @@
+import type { Micros } from "../../../../models/kernel/index.ts";
+import type { Scenario } from "../../../engine/harness/scenario.ts";
+import { formatCount } from "../../../engine/narration/numbers.ts";
+import { truncate } from "../../../engine/narration/text.ts";
+import type { PageData } from "../data.ts";
+import type { Recording } from "../recording.ts";
+import { actorsText, secondsText } from "./view.ts";
+
+interface Properties {
+  readonly data: PageData;
+  readonly scenario: Scenario;
+  /** Null while the simulation runs. */
+  readonly recording: Recording | null;
+  /** How far it is. */
+  readonly doneUs: Micros;
+}
+
+/** The verdict, and why. */
+export function Summary({ data, scenario, recording, doneUs }: Properties) {
+  const verdict = recording?.result.verdict ?? null;
+  const violation = verdict === null ? data.violation : verdict.kind === "violated" ? verdict.violation : undefined;
+  const title = violation?.explanation ?? (verdict === null ? "…" : verdict.kind === "holds" ? "Holds" : "Undecided");
+  return (
+    <header>
+      <p class="title">
+        {data.title} <small>{data.summary}</small>
+      </p>
+      <h1 class={violation === undefined ? (verdict?.kind ?? "") : "violated"}>{title}</h1>
+      {verdict?.kind === "unknown" && <p>{verdict.reason}</p>}
+      {violation !== undefined && (
+        <p>
+          The violated property: <b>{data.rules[violation.property]?.summary || violation.property}</b>
+        </p>
+      )}
+      {recording === null ? (
+        <p class="facts">
+          Replaying the run … {doneUs > 0 && `${(doneUs / 1e6).toFixed(1)} s of simulated time so far`}
+        </p>
+      ) : (
+        <Facts {...{ data, scenario, recording }} />
+      )}
+    </header>
+  );
+}
+
+/** The events that led to the violation, until the run itself can be shown. */
+export function EarlyStory({ data: { story = [] } }: Pick<Properties, "data">) {
+  if (story.length === 0) return null;
+  return (
+    <section aria-label="What led to it">
+      <h2>What led to it</h2>
+      <ol class="log">
+        {story.map((line) => (
+          <li key={line.number} class={line.who === "" ? "violated" : ""}>
+            <time>{secondsText(line.atUs)}</time> <b>{actorsText(line)}</b> {line.what}
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+interface FactsProperties extends Pick<Properties, "data" | "scenario"> {
+  readonly recording: Recording;
+}
+
+function Facts({ data, scenario: { network }, recording: { result } }: FactsProperties) {
+  const { events, virtualUs, struck, hash, verdict } = result;
+  const faults = Object.entries(struck).map(([kind, count]) => `${count} × ${kind}`);
+  const violation = verdict.kind === "violated" ? verdict.violation : null;
+  return (
+    <details class="facts">
+      <summary>
+        {formatCount(events)} events in {(virtualUs / 1e6).toFixed(1)} s of simulated time; faults:{" "}
+        {faults.length === 0 ? "none" : faults.join(", ")}
+        {network.loss > 0 &&
+          `; the network loses ${Number((network.loss * 100).toFixed(1))} % of all messages by itself`}
+      </summary>
+      {violation !== null && (
+        <>
+          <p>
+            {violation.property}: {data.rules[violation.property]?.source}
+          </p>
+          <p>Evidence: {evidenceText(violation.evidence)}</p>
+        </>
+      )}
+      <p>Trace hash: {hash}</p>
+    </details>
+  );
+}
+
+/** The figures behind a violation. */
+function evidenceText(evidence: Readonly<Record<string, unknown>>): string {
+  const words = Object.entries(evidence).map(
+    ([name, value]) => `${name} ${typeof value === "string" ? value : JSON.stringify(value)}`,
+  );
+  return truncate(words.join("; ") || "none", 600);
+}

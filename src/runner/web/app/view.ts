@@ -1,0 +1,58 @@
+import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
+import { WEIGHT } from "../../../engine/narration/narrator.ts";
+import { countUpTo, type Recording, type Row } from "../recording.ts";
+
+/** How much of a run is shown. */
+export type Detail = "story" | "changes" | "all";
+
+/** From the fewest lines to the most. */
+export const DETAIL_LEVELS = { story: "What led to it", changes: "All changes", all: "Everything" } as const;
+
+export const DETAILS = Object.keys(DETAIL_LEVELS) as readonly Detail[];
+
+/** The rows that are shown, and a lane for each process in them. */
+export interface View {
+  readonly rows: readonly Row[];
+  readonly lanes: readonly ProcessId[];
+  /** The place of each row among all rows of the run. */
+  readonly places: readonly number[];
+  /** The row that has a place in the run, or else the last one before it. */
+  indexOf(place: number): number;
+}
+
+/** @param among the places of the rows that pass a filter */
+export function visibleRowsOf(
+  recording: Recording,
+  detail: Detail,
+  among: readonly number[] = [...recording.rows.keys()],
+): View {
+  const isChange = (place: number) =>
+    recording.rows[place]!.weight >= WEIGHT.change || recording.violating?.includes(place);
+  const places = among.filter(
+    (place) => detail === "all" || (detail === "story" ? recording.story.has(place) : isChange(place)),
+  );
+  const rows = places.map((place) => recording.rows[place]!);
+  const named = new Set(rows.flatMap(({ who, whom }) => (whom === undefined ? [who] : [who, whom])));
+  if (detail === "story") for (const { targets } of recording.faults) for (const one of targets) named.add(one);
+  return {
+    rows,
+    lanes: recording.processes.filter((id) => named.has(id)),
+    places,
+    indexOf: (place) => Math.max(0, countUpTo(places, place, (one) => one) - 1),
+  };
+}
+
+/** How many rows are at or before a time. */
+export function countRowsUntil(rows: readonly Row[], us: Micros): number {
+  return countUpTo(rows, us, ({ atUs }) => atUs);
+}
+
+/** A time as the lines of a run have it: `2.474` */
+export function secondsText(us: Micros): string {
+  return (us / 1e6).toFixed(3);
+}
+
+/** The sender and receiver of a line, or its only process. */
+export function actorsText({ who, whom }: Pick<Row, "who" | "whom">): string {
+  return whom === undefined ? who : `${who} → ${whom}`;
+}

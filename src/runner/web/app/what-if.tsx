@@ -1,0 +1,164 @@
+import { useMemo, useState } from "preact/hooks";
+import type { Scenario } from "../../../engine/harness/scenario.ts";
+import { renderPath } from "../../../engine/harness/schema.ts";
+import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { type DescribedAction, describeFaults, describeOperations } from "../actions.ts";
+import type { PageData } from "../data.ts";
+import type { DisplayedRun, Row } from "../recording.ts";
+import { type Path, withPart } from "../scenario-parts.ts";
+import { WhatIfOutcome } from "./outcome.tsx";
+import { Settings } from "./settings.tsx";
+import { secondsText } from "./view.ts";
+import { ViolationOdds } from "./violation-rate.tsx";
+
+interface Properties {
+  readonly suite: AnySuite;
+  readonly data: PageData;
+  readonly original: DisplayedRun;
+  /** The last changed run; null: there is none yet. */
+  readonly changed: DisplayedRun | null;
+  /** The chosen event. */
+  readonly event: number;
+  readonly onGoTo: (row: Row) => void;
+  /** Runs a scenario. Returns what is wrong with it, or null. */
+  readonly onRun: (scenario: Scenario) => string | null;
+}
+
+type Part = "faults" | "workload";
+
+/** A value that replaces a part of the scenario. */
+interface Edit {
+  readonly path: Path;
+  readonly value: unknown;
+}
+
+/** Faults and operations can be left out and moved in time, settings and manifests edited. The page then runs again. */
+export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }: Properties) {
+  const [omitted, setOmitted] = useState<ReadonlySet<string>>(new Set());
+  const [times, setTimes] = useState<Readonly<Record<string, number>>>({});
+  const [edits, setEdits] = useState<Readonly<Record<string, Edit>>>({});
+  const [seed, setSeed] = useState(data.scenario.seed);
+  const [isDraft, setIsDraft] = useState(false);
+  const [error, setError] = useState<string | null>(null);
+  const edited = Object.values(edits).reduce((all, { path, value }) => withPart(all, path, value), data.scenario);
+
+  const described = useMemo(
+    () => ({ faults: describeFaults(original), workload: describeOperations(original) }),
+    [original],
+  );
+
+  const draft = (): Scenario => {
+    const kept = <A extends { readonly atMs: number }>(part: Part, actions: readonly A[]) =>
+      actions
+        .flatMap((action, i) => {
+          const key = `${part}${i}`;
+          return omitted.has(key) ? [] : [{ ...action, atMs: times[key] ?? action.atMs }];
+        })
+        .sort((a, b) => a.atMs - b.atMs);
+    const { faults, workload } = edited;
+    return { ...edited, seed, faults: kept("faults", faults), workload: kept("workload", workload) };
+  };
+  const run = (): boolean => {
+    const found = onRun(draft());
+    setError(found);
+    setIsDraft(false);
+    return found === null;
+  };
+  const change = <T,>(set: (value: T) => void, value: T) => {
+    set(value);
+    setIsDraft(true);
+  };
+  const toggle = (key: string) => {
+    const next = new Set(omitted);
+    if (!next.delete(key)) next.add(key);
+    change(setOmitted, next);
+  };
+  const list = (part: Part, title: string) =>
+    edited[part].length > 0 && (
+      <fieldset>
+        <legend>{title}</legend>
+        {inOrderOfRun<{ readonly kind: string; readonly atMs: number }>(edited[part], described[part]).map(
+          ({ action, i, text, row, trigger }) => {
+            const key = `${part}${i}`;
+            const time = (
+              <input
+                type="number"
+                aria-label={trigger === "" ? "at, in seconds" : "from, in seconds"}
+                min={0}
+                step="any"
+                defaultValue={Number((action.atMs / 1000).toFixed(6))}
+                onInput={({ currentTarget }) =>
+                  change(setTimes, { ...times, [key]: Math.round(Number(currentTarget.value) * 1e6) / 1000 })
+                }
+              />
+            );
+            return (
+              <div key={key} class={omitted.has(key) ? "action left" : "action"}>
+                <input
+                  type="checkbox"
+                  aria-label={`${action.kind} takes place`}
+                  checked={!omitted.has(key)}
+                  onChange={() => toggle(key)}
+                />
+                <span>
+                  {row !== null && (
+                    <button type="button" class="link" title="Show it in the run" onClick={() => onGoTo(row)}>
+                      {secondsText(row.atUs)}
+                    </button>
+                  )}{" "}
+                  {text}
+                </span>
+                <small>
+                  {trigger === "" ? "at" : `${trigger}, not before`} {time}&nbsp;s
+                </small>
+              </div>
+            );
+          },
+        )}
+      </fieldset>
+    );
+  const shown = changed ?? original;
+  return (
+    <section role="tabpanel" aria-label="What if">
+      <p>
+        {data.isShrunk === true
+          ? "This run was shrunk: it needs every fault and operation that is left. "
+          : "Leave something out, or move it in time. "}
+        The page runs the simulation again.
+      </p>
+      {list("faults", "Faults")}
+      {list("workload", "Operations")}
+      <Settings
+        scenario={data.scenario}
+        onEdit={(path, value) => change(setEdits, { ...edits, [renderPath(path)]: { path, value } })}
+      />
+      <p>
+        <label>
+          Seed{" "}
+          <input
+            class="seed"
+            type="number"
+            value={seed}
+            onInput={({ currentTarget }) => change(setSeed, Number(currentTarget.value))}
+          />
+        </label>{" "}
+        <button type="button" class="run" onClick={run}>
+          Run again
+        </button>
+      </p>
+      {error !== null && <pre class="violated">{error}</pre>}
+      {changed !== null && error === null && <WhatIfOutcome {...{ original, changed, onGoTo }} />}
+      <ViolationOdds {...{ suite, shown, event, onGoTo }} onStart={() => isDraft && run()} />
+    </section>
+  );
+}
+
+/** Actions in the order in which they took place. `i` is the position in the scenario. */
+function inOrderOfRun<A extends { readonly atMs: number }>(
+  actions: readonly A[],
+  described: readonly DescribedAction[],
+) {
+  const all = actions.map((action, i) => ({ action, i, ...described[i]! }));
+  const timeOf = ({ action, row }: (typeof all)[number]) => row?.atUs ?? action.atMs * 1000;
+  return all.sort((a, b) => timeOf(a) - timeOf(b));
+}

@@ -1,0 +1,108 @@
+import type { FileCoverage } from "../../../engine/harness/code-coverage.ts";
+import { keyOfFile } from "../../../engine/harness/code-coverage.ts";
+import { isSurvivor, type TestedMutant } from "../../../engine/harness/mutation.ts";
+import type { CampaignResult } from "../../../engine/harness/result.ts";
+import { pluralize } from "../../../engine/narration/numbers.ts";
+import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
+import { codeShares, fraction, missedOf, percent, shareOf } from "../../../engine/reporters/coverage/share.ts";
+import { allFiles, compareGaps, filesByComponent, type Totals } from "../../../engine/reporters/coverage/totals.ts";
+import { describeChange } from "../../../engine/reporters/mutation/text.ts";
+import { type Content, html, type Markup } from "./html.ts";
+import { renderBadge, renderChange, renderShare, type Section } from "./widgets.ts";
+
+interface CodeContext {
+  readonly sourceOf: (file: FileCoverage) => string | null;
+  readonly unused: ReadonlySet<string>;
+  readonly survivorsOf: (file: FileCoverage) => readonly TestedMutant[];
+  /** The baseline's files; undefined if it has none. */
+  readonly before: ReadonlyMap<string, FileCoverage> | undefined;
+}
+
+export function codeSection(
+  result: CampaignResult,
+  baseline: CampaignResult | undefined,
+  sourceOf: CodeContext["sourceOf"],
+  mutants: readonly TestedMutant[] = [],
+): Section {
+  const section = { id: "code", label: "Code", title: "Lines and branches" };
+  const files = allFiles(result);
+  if (files.length === 0) {
+    const isMeasured = result.suites.some(({ code }) => code !== undefined);
+    const note = isMeasured ? "No file was measured." : html`Not measured: add <code>--coverage</code> to the command.`;
+    return { ...section, note, body: null };
+  }
+  const earlier = baseline === undefined ? [] : allFiles(baseline);
+  const survivors = mutants.filter(isSurvivor);
+  const context: CodeContext = {
+    sourceOf,
+    survivorsOf: ({ origin, path }) => survivors.filter(({ file }) => file.origin === origin && file.path === path),
+    unused: new Set(result.unusedCode?.map(keyOfFile)),
+    before: earlier.length === 0 ? undefined : new Map(earlier.map((file) => [keyOfFile(file), file])),
+  };
+  const components = [...filesByComponent(files)]
+    .map(([name, group]) => ({ ...totalsOf(name, group), group, isUnused: areUnused(group, context) }))
+    .sort((a, b) => Number(a.isUnused) - Number(b.isUnused) || compareGaps(a, b))
+    .map(({ name, group }) => renderComponent(name, group, context));
+  const { lines, branches, functions } = codeShares(files);
+  return {
+    ...section,
+    note: `${percent(lines)} of lines (${fraction(lines)}), ${percent(branches)} of branches and ${percent(functions)} of functions ran. Largest gaps first; unused code counts as 0 %.`,
+    body: html`<div class="card"><div class="files head"><span>Component</span><span>Lines</span><span>Branches</span><span class="wide">Functions</span></div>${components}</div>`,
+  };
+}
+
+function totalsOf(name: string, files: readonly FileCoverage[]): Totals {
+  return { name, situations: shareOf([]), rules: shareOf([]), ...codeShares(files) };
+}
+
+function areUnused(files: readonly FileCoverage[], { unused }: CodeContext): boolean {
+  return files.every((file) => unused.has(keyOfFile(file)));
+}
+
+/** Whether some files have more uncovered lines and branches than in the baseline, still some, or no longer any. */
+function changeOfFiles(files: readonly FileCoverage[], { before }: CodeContext): BaselineChange | null {
+  if (before === undefined) return null;
+  const missed = (some: readonly FileCoverage[]): number => {
+    const { lines, branches } = codeShares(some);
+    return missedOf(lines) + missedOf(branches);
+  };
+  const [now, earlier] = [missed(files), missed(files.flatMap((file) => before.get(keyOfFile(file)) ?? []))];
+  return now > earlier ? "new" : changeOf(now === 0, earlier === 0);
+}
+
+function renderSummary(name: string, files: readonly FileCoverage[], context: CodeContext): Markup {
+  const { lines, branches, functions } = codeShares(files);
+  const unused = areUnused(files, context) && html` ${renderBadge("unused", "faint")}`;
+  const survivors = files.flatMap(context.survivorsOf).length;
+  const survived = survivors > 0 && html` ${renderBadge(pluralize(survivors, "survivor"), "bad")}`;
+  return html`<summary class="files"><span class="name">${name}${unused}${survived}${renderChange(changeOfFiles(files, context))}</span>${renderShare(lines)}${renderShare(branches)}<span class="wide">${renderShare(functions)}</span></summary>`;
+}
+
+function renderComponent(name: string, files: readonly FileCoverage[], context: CodeContext): Content {
+  const rendered = files
+    .map((file) => ({ ...totalsOf(file.path, [file]), file }))
+    .sort(compareGaps)
+    .map(
+      ({ file }) =>
+        html`<details class="file">${renderSummary(file.path, [file], context)}${renderSource(file, context)}</details>\n`,
+    );
+  if (files.length === 1 && files[0]!.path === name) return rendered;
+  return html`<details class="folder">${renderSummary(name, files, context)}${rendered}</details>`;
+}
+
+/** The plain source with its counters. The page's script makes a table of it when the file is opened. */
+function renderSource(file: FileCoverage, { sourceOf, survivorsOf }: CodeContext): Markup {
+  const source = sourceOf(file);
+  if (source === null) {
+    const missed = file.lines.filter(([, hits]) => hits === 0).map(([line]) => line);
+    return html`<p class="note item">The source is missing, or has changed since the campaign.${missed.length > 0 && ` Lines that never ran: ${missed.join(", ")}.`}</p>`;
+  }
+  const text = source.replace(/^\ufeff/, "").replace(/\r\n?/g, "\n");
+  const survivors = survivorsOf(file).map((mutant) => [
+    mutant.from.line,
+    `${mutant.id} survived: ${describeChange(mutant)}`,
+  ]);
+  const marks = survivors.length > 0 && html` data-survivors="${JSON.stringify(survivors)}"`;
+  // A browser drops the first line break of a `pre`, which must not be the source's own.
+  return html`<pre data-lines="${JSON.stringify(file.lines)}" data-branches="${JSON.stringify(file.branches)}"${marks}>\n${text}</pre>`;
+}

@@ -1,0 +1,132 @@
+import { causeKeyOf } from "../../../engine/harness/cause.ts";
+import type { CampaignResult } from "../../../engine/harness/result.ts";
+import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
+import { findSuite } from "../../../engine/reporters/coverage/gaps.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import { type Content, html, type Markup } from "./html.ts";
+import { renderBadge, renderChange, renderCommand, renderFolded, type Section } from "./widgets.ts";
+
+type Failure = CampaignResult["violations"][number];
+
+/** How many internal errors, and how many kinds of undecided run, the page shows. */
+const ITEMS_MAX = 50;
+
+function keyOf(failure: Failure): string {
+  return `${failure.suite} ${causeKeyOf(failure)}`;
+}
+
+export function failuresSection(
+  result: CampaignResult,
+  baseline: CampaignResult | undefined,
+  linkTo: (path: string) => string,
+): Section | null {
+  const earlier = new Set(baseline?.violations.map(keyOf));
+  const current = new Set(result.violations.map(keyOf));
+  const gone = (baseline?.violations ?? []).filter((failure) => !current.has(keyOf(failure)));
+  if (result.violations.length + gone.length === 0) return null;
+  const cards = result.violations
+    .map((failure) => ({ failure, isOngoing: earlier.has(keyOf(failure)) }))
+    .sort((a, b) => Number(a.isOngoing) - Number(b.isOngoing))
+    .map(({ failure, isOngoing }, i) => {
+      const change = baseline !== undefined && renderChange(isOngoing ? "ongoing" : "new");
+      return html`<article class="card failure"><h3>${failure.property}${change}</h3>
+${renderExplanation(failure, result)}${renderStory(failure, i < 3)}${renderCommand(failure.replay)}${renderLinks(failure, linkTo)}</article>`;
+    });
+  return {
+    id: "failures",
+    label: "Failures",
+    title: "Failures",
+    body: [cards, gone.map((failure) => renderEarlierFailure(failure, result))],
+  };
+}
+
+function describeOccurrence({ run, occurrences }: Failure): string {
+  return run === null ? "by a corpus file" : `in ${pluralize(occurrences, "run")}, first in run ${run}`;
+}
+
+function renderExplanation(failure: Failure, result: CampaignResult): Markup {
+  const { suite, property, explanation, shrinkExecutions, actionsBefore, actionsAfter } = failure;
+  const source = findSuite(result, suite)?.properties.find(({ id }) => id === property)?.source;
+  const shrunk =
+    shrinkExecutions > 0 &&
+    ` Shrunk from ${formatCount(actionsBefore)} to ${formatCount(actionsAfter)} faults and operations.`;
+  return html`<p class="explanation">${explanation}</p>
+<p class="note">Suite ${suite}, violated ${describeOccurrence(failure)}.${shrunk}${source ? html`<br>Source: ${source}` : null}</p>`;
+}
+
+function renderStory({ story = [] }: Failure, isOpen: boolean): Content {
+  if (story.length === 0) return null;
+  const lines = story.map((line) => (/\bFAULT\b/.test(line) ? html`<span class="bad">${line}</span>\n` : `${line}\n`));
+  return html`<details${isOpen && html` open`}><summary>What led to it</summary><pre class="story">${lines}</pre></details>`;
+}
+
+function renderLinks({ page, scenarioFile }: Failure, linkTo: (path: string) => string): Content {
+  const link = (path: string, text: string): Markup => {
+    const href = linkTo(path);
+    // A path such as `javascript:…` in a result file must stay a path.
+    const isPlain = /^(?:(?:https?|file):|[^:]*$|\.*\/)/.test(href);
+    return html`<a href="${isPlain ? href : `./${href}`}">${text}</a>`;
+  };
+  const links = [
+    ...(page === undefined ? [] : [link(page, "Open the failure's page")]),
+    ...(scenarioFile === null ? [] : [link(scenarioFile, "Failure file")]),
+  ];
+  return links.length > 0 && html`<p class="links">${links}</p>`;
+}
+
+/** A failure that only the baseline has. It is resolved only if this campaign could have shown it. */
+function renderEarlierFailure(failure: Failure, result: CampaignResult): Markup {
+  const reason = whyUnchecked(failure, result);
+  const suite = findSuite(result, failure.suite);
+  const now = reason ?? `Not seen in ${pluralize((suite?.runs ?? 0) + (suite?.corpus ?? 0), "run")} of this campaign.`;
+  return html`<article class="card earlier"><h3>${failure.property}${reason === null ? renderChange("resolved") : html` ${renderBadge("not checked", "part")}`}</h3>
+<p>${failure.explanation}</p><p class="note">Violated in the baseline ${describeOccurrence(failure)}. ${now}</p>${renderCommand(failure.replay)}</article>`;
+}
+
+function whyUnchecked({ suite: name, property, run }: Failure, result: CampaignResult): string | null {
+  const suite = findSuite(result, name);
+  if (suite === undefined || suite.runs + suite.corpus === 0) return `The suite ${name} did not run.`;
+  if (suite.interrupted === true) return `The suite ${name} did not finish.`;
+  if (run === null) return suite.corpus === 0 ? "This campaign tried no corpus file." : null;
+  if (!suite.properties.some(({ id }) => id === property)) return "The suite no longer has this property.";
+  return suite.runs <= suite.unknown.length ? "This campaign decided no generated run." : null;
+}
+
+export function undecidedSection({ suites }: CampaignResult): Section | null {
+  const items = suites.flatMap(({ suite, unknown }) =>
+    [...groupBy(unknown, ({ reason }) => reason)].map(([reason, runs]) => {
+      const first = runs[0]!.run === null ? "a corpus file" : `run ${runs[0]!.run}`;
+      const where = runs.length === 1 ? first : `${first} and ${formatCount(runs.length - 1)} more`;
+      return html`<div class="item"><b>${suite}</b>, ${where}: ${reason}${renderCommand(runs[0]!.replay ?? null)}</div>`;
+    }),
+  );
+  if (items.length === 0) return null;
+  return {
+    id: "undecided",
+    title: "Undecided runs",
+    note: ["They do not count as passed.", describeLimit(items.length)],
+    body: html`<div class="card">${renderFolded(items.slice(0, ITEMS_MAX), 5)}</div>`,
+  };
+}
+
+export function errorsSection({ faults }: CampaignResult): Section | null {
+  if (faults.length === 0) return null;
+  const cards = faults.slice(0, ITEMS_MAX).map(
+    ({ suite, run, seed, message, replay }) =>
+      html`<article class="card error"><h3>${suite}, ${run === null ? "a corpus file" : `run ${run}, scenario seed ${seed}`}</h3>
+<pre class="story">${message}</pre>${renderCommand(replay)}</article>`,
+  );
+  return {
+    id: "errors",
+    title: "Internal errors",
+    note: [
+      "Bugs in a model, a property or seatrial, not failures of the simulated system.",
+      describeLimit(faults.length),
+    ],
+    body: renderFolded(cards, 3),
+  };
+}
+
+function describeLimit(items: number): Content {
+  return items > ITEMS_MAX && ` These are the first ${ITEMS_MAX} of ${formatCount(items)}; the JSON result has all.`;
+}

@@ -1,0 +1,157 @@
+import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
+import { formatCount } from "../../../engine/narration/numbers.ts";
+import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
+import {
+  isRuleHit,
+  MESSAGES_COMPONENT,
+  mergeRuleRows,
+  type RuleRow,
+  ruleRowsOf,
+  usedColumns,
+} from "../../../engine/reporters/coverage/rules.ts";
+import { fraction, missedOf } from "../../../engine/reporters/coverage/share.ts";
+import { ruleShare } from "../../../engine/reporters/coverage/totals.ts";
+import { compareText, groupBy } from "../../../engine/simulator/collections.ts";
+import { describeFault } from "./faults.ts";
+import { type Content, html, Markup } from "./html.ts";
+import { renderBadge, renderBar, renderChange, type Section, toneOf } from "./widgets.ts";
+
+/** The table of one suite, or of all together. */
+interface HeatMap {
+  readonly name: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly RuleRow[];
+  /** The same rows in the baseline; undefined without one. */
+  readonly before: readonly RuleRow[] | undefined;
+}
+
+/** The most rows of a component, because a user's messages may have names without limit. */
+const ROWS_MAX = 400;
+/** With at most this many components, they begin unfolded. */
+const UNFOLDED_COMPONENTS_MAX = 2;
+const LEVELS = 5;
+
+export function rulesSection({ suites }: CampaignResult, baseline: CampaignResult | undefined): Section | null {
+  const earlier = (some: readonly SuiteResult[]): readonly SuiteResult[] | undefined =>
+    baseline?.suites.filter((before) => some.some(({ suite }) => suite === before.suite));
+  const maps: HeatMap[] = suites.map((suite) => ({
+    name: suite.suite,
+    columns: suite.coverage.columns,
+    rows: ruleRowsOf(suite),
+    before: earlier([suite])?.flatMap(ruleRowsOf),
+  }));
+  if (suites.length > 1) {
+    const before = earlier(suites);
+    maps.unshift({ name: "All suites", ...mergeRuleRows(suites), before: before && mergeRuleRows(before).rows });
+  }
+  const shown = maps.filter(({ rows }) => rows.length > 0);
+  if (shown.length === 0) return null;
+  const tabs = shown.map(
+    ({ name }, i) => html`<button type="button" data-tab="${i}" aria-pressed="${String(i === 0)}">${name}</button>`,
+  );
+  return {
+    id: "rules",
+    label: "Rules",
+    title: "Rules by fault",
+    note: "How many rules of a component ran during each kind of fault. Open it for the hits of each rule.",
+    body: html`<div class="card"><div class="tools"><div class="tabs">${tabs}</div>
+<input type="search" placeholder="Search rules" aria-label="Search rules"></div>
+${shown.map(renderHeatMap)}<p class="note item nothing" hidden>No rule matches.</p></div>`,
+  };
+}
+
+function renderHeatMap({ name, columns, rows, before }: HeatMap, index: number): Markup {
+  const used = usedColumns(columns, rows);
+  const wasTaken = new Map(before?.map((row) => [`${row.component} ${row.name}`, isRuleHit(row)]));
+  const changeOfRow = (row: RuleRow): BaselineChange | null =>
+    before === undefined || row.kind !== "rule"
+      ? null
+      : changeOf(isRuleHit(row), wasTaken.get(`${row.component} ${row.name}`));
+  const groups = [...groupBy(rows, ({ component }) => component)]
+    .map(([component, group]) => ({ component, group, share: ruleShare(group) }))
+    .sort(
+      (a, b) =>
+        Number(a.component === MESSAGES_COMPONENT) - Number(b.component === MESSAGES_COMPONENT) ||
+        Number(a.share.total === 0) - Number(b.share.total === 0) ||
+        missedOf(b.share) - missedOf(a.share) ||
+        compareText(a.component, b.component),
+    );
+  const isOpen = groups.length <= UNFOLDED_COMPONENTS_MAX;
+  const heads = used.map(
+    (column) => html`<th title="${describeFault(columns[column]!)}"><span>${columns[column]}</span></th>`,
+  );
+  return html`<div class="scroll${index === 0 ? "" : " inactive"}" data-panel="${index}"><table class="heat" aria-label="${name}">
+<thead><tr><th>Component</th><th>Rules taken</th>${heads}</tr></thead>
+${groups.map(
+  ({ component, group }) =>
+    html`<tbody${isOpen && html` class="open"`}>${renderComponent(component, group, used, group.map(changeOfRow), isOpen)}${renderRules(group, used, changeOfRow)}</tbody>\n`,
+)}</table></div>`;
+}
+
+function renderComponent(
+  component: string,
+  rows: readonly RuleRow[],
+  columns: readonly number[],
+  changes: readonly (BaselineChange | null)[],
+  isOpen: boolean,
+): Markup {
+  const share = ruleShare(rows);
+  const counted = share.total === 0 ? rows : rows.filter(({ kind }) => kind === "rule");
+  const cells = columns.map((column) => {
+    const taken = counted.filter(({ counts }) => (counts[column] ?? 0) > 0).length;
+    return renderCell(taken, Math.ceil((taken / counted.length) * LEVELS));
+  });
+  const badges = (["new", "resolved"] as const).map((change) => {
+    const number = changes.filter((each) => each === change).length;
+    return number > 0 && html` ${renderBadge(`${number} ${change}`, change === "new" ? "bad" : "good")}`;
+  });
+  const taken =
+    share.total === 0
+      ? html`<small title="The suite does not list these as its rules">not counted</small>`
+      : html`<span class="share">${renderBar(share.covered / share.total, toneOf(share))}<small>${fraction(share)}</small></span>`;
+  const [, folder, name] = /^(controllers\/)?(.*)$/s.exec(component)!;
+  return html`<tr class="component"><th><button type="button" title="${component}" aria-expanded="${String(isOpen)}">${folder !== undefined && html`<small>${folder}</small>`}${name}</button>${badges}</th><td>${taken}</td>${new Markup(cells.join(""))}</tr>`;
+}
+
+/** Rules that were never taken come first. End tags are left out, because these rows are most of the page. */
+function renderRules(
+  rows: readonly RuleRow[],
+  columns: readonly number[],
+  changeOfRow: (row: RuleRow) => BaselineChange | null,
+): Content {
+  const sorted = [...rows.filter((row) => !isRuleHit(row)), ...rows.filter(isRuleHit)];
+  const rendered = sorted.slice(0, ROWS_MAX).map((row) => {
+    const { name, component, counts } = row;
+    const label = name.startsWith(`${component}/`) ? name.slice(component.length + 1) : name;
+    const cells = isRuleHit(row)
+      ? renderHits(counts, columns)
+      : html`<td class="never" colspan="${Math.max(columns.length, 1)}">never taken`;
+    return html`<tr data-name="${name}"><th colspan="2">${label}${renderChange(changeOfRow(row))}${cells}`;
+  });
+  const rest = sorted.length - ROWS_MAX;
+  return [
+    rendered,
+    rest > 0 && html`<tr data-name=""><th colspan="2">${formatCount(rest)} more are in the JSON result`,
+  ];
+}
+
+/** The colour of a cell is the number of digits of its count. */
+function renderHits(counts: readonly number[], columns: readonly number[]): Markup {
+  let cells = "";
+  for (const column of columns) {
+    const hits = counts[column] ?? 0;
+    cells += hits === 0 ? "<td>" : renderCell(hits, Math.min(String(hits).length, LEVELS));
+  }
+  return new Markup(cells);
+}
+
+function renderCell(value: number, level: number): string {
+  return value === 0 ? "<td>" : `<td class=h${level}>${abbreviate(value)}`;
+}
+
+/** At most four characters: `950`, `12k`, `4M`. */
+function abbreviate(value: number): string {
+  if (value < 1000) return String(value);
+  const power = Math.min(Math.floor((String(value).length - 1) / 3), 4);
+  return `${Math.floor(value / 1000 ** power)}${["", "k", "M", "G", "T"][power]}`;
+}

@@ -1,0 +1,103 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { CHROMIUM, QUIET } from "../../../../test/browser.ts";
+import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../../test/sample-coverage.ts";
+import { SAMPLE, SAMPLE_SUITE } from "../../../engine/reporters/sample.ts";
+import { renderCampaignPage } from "./index.ts";
+
+const COMMAND = `npx seatrial replay --suites 'a  "b" <c>&amp;.js' ${"x".repeat(6000)}`;
+const SOURCE = '\r\nif (a) b("</pre><script>");\r\n// comment\r\nnever();\r\n';
+const manyRules = Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`kubelet/rule-${i}`, [i + 1, 0, 1]]));
+const RESULT = sampleCampaign(
+  [
+    {
+      ...SAMPLE_SUITE,
+      violations: [{ ...SAMPLE_SUITE.violations[0]!, replay: COMMAND, story: ["y".repeat(500)] }],
+      code: [
+        sampleFile("a.js", [], {
+          lines: [
+            [2, 1200],
+            [4, 0],
+          ],
+          branches: [[2, [1200, 0]]],
+        }),
+      ],
+    },
+    sampleSuite({ suite: "nodes", coverage: sampleTable({ ...manyRules, [`runtime/${"z".repeat(500)}`]: [] }) }),
+  ],
+  { verdict: "violated", faults: SAMPLE.faults },
+);
+
+describe.skipIf(CHROMIUM === "")("the campaign page in a browser", () => {
+  const problems: string[] = [];
+  let directory: string;
+  let browser: Browser;
+  let page: Page;
+  const visibleRules = (): Promise<string[]> => page.locator("#rules [data-name]:visible th").allTextContents();
+
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), "seatrial-campaign-"));
+    const file = join(directory, "campaign.html");
+    writeFileSync(file, renderCampaignPage(RESULT, { sourceOf: () => SOURCE, linkTo: (path) => path }));
+    browser = await chromium.launch({ executablePath: CHROMIUM, args: QUIET });
+    page = await browser.newPage({ permissions: ["clipboard-read", "clipboard-write"] });
+    page.on("pageerror", (error) => problems.push(error.message));
+    page.on("console", (message) => problems.push(message.text()));
+    await page.goto(pathToFileURL(file).href);
+  });
+
+  afterAll(async () => {
+    await browser?.close();
+    rmSync(directory, { recursive: true, force: true });
+    expect(problems).toEqual([]);
+  });
+
+  test("copies a long command exactly", async () => {
+    await page.locator("#failures [data-copy]").click();
+    await page.getByText("Copied").waitFor();
+    expect(await page.evaluate("navigator.clipboard.readText()")).toBe(COMMAND);
+  });
+
+  test("unfolds a component", async () => {
+    expect(await visibleRules()).toEqual([]);
+    await page.getByRole("button", { name: /kubelet/ }).click();
+    expect(await visibleRules()).toHaveLength(40);
+    await page.getByRole("button", { name: /kubelet/ }).click();
+    expect(await visibleRules()).toEqual([]);
+  });
+
+  test("searches the rules of the chosen suite", async () => {
+    const search = page.getByRole("searchbox");
+    await search.fill("Kubelet 39");
+    expect(await visibleRules()).toEqual(["rule-39"]);
+    await page.getByRole("button", { name: "raft", exact: true }).click();
+    expect(await visibleRules()).toEqual([]);
+    expect(await page.getByText("No rule matches.").isVisible()).toBe(true);
+    await search.fill("never");
+    expect(await visibleRules()).toEqual(["snapshot/installed"]);
+    await search.fill("");
+  });
+
+  test("lists a source with hits and branches", async () => {
+    await page.getByText("a.js", { exact: true }).click();
+    await page.locator(".listing").waitFor();
+    expect(await page.locator(".listing tr").count()).toBe(4);
+    expect(await page.locator(".partial td").allTextContents()).toEqual([
+      "2",
+      "1,200×",
+      "1/2",
+      'if (a) b("</pre><script>");',
+    ]);
+    expect(await page.locator(".missed td").allTextContents()).toEqual(["4", "0×", "", "never();"]);
+  });
+
+  test.each([390, 900, 1280])("is no wider than a window of %i px, with everything unfolded", async (width) => {
+    await page.setViewportSize({ width, height: 800 });
+    await page.evaluate('for (const each of document.querySelectorAll("details")) each.open = true');
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
+  });
+});

@@ -1,0 +1,70 @@
+import type { FileCoverage } from "../../../engine/harness/code-coverage.ts";
+import type { MutationResult } from "../../../engine/harness/mutation.ts";
+import type { CampaignResult } from "../../../engine/harness/result.ts";
+import { pluralize } from "../../../engine/narration/numbers.ts";
+import { coverageGrowthOf } from "../../../engine/reporters/coverage/growth.ts";
+import { allFiles, campaignTotals } from "../../../engine/reporters/coverage/totals.ts";
+import { formatSeconds } from "../../../engine/reporters/format.ts";
+import { codeSection } from "./code.ts";
+import { growthSection } from "./curves.ts";
+import { errorsSection, failuresSection, undecidedSection } from "./failures.ts";
+import { answersSection, exemptionsSection, faultsSection } from "./faults.ts";
+import { rulesSection } from "./heat-map.ts";
+import { html, Markup } from "./html.ts";
+import { mutantsSection } from "./mutants.ts";
+import { describeSettings, renderHeader, suitesSection } from "./overview.ts";
+import { findingsSection, propertiesSection } from "./properties.ts";
+import { SCRIPT } from "./script.ts";
+import { situationsSection } from "./situations.ts";
+import { STYLE } from "./style.ts";
+import { renderSection, VERDICTS } from "./widgets.ts";
+
+export interface CampaignPageOptions {
+  readonly baseline?: CampaignResult | undefined;
+  /** The mutants that were tried against the runs of this campaign. */
+  readonly mutation?: MutationResult | undefined;
+  /** The source that was measured; null if it is missing or has another `sourceHash` now. */
+  readonly sourceOf: (file: FileCoverage) => string | null;
+  /** Turns the `page` or `scenarioFile` of a violation into an href. */
+  readonly linkTo: (path: string) => string;
+}
+
+/** A whole campaign as one HTML page that needs no network and no other file. */
+export function renderCampaignPage(
+  result: CampaignResult,
+  { baseline, mutation, sourceOf, linkTo }: CampaignPageOptions,
+): string {
+  const totals = campaignTotals("total", result, allFiles(result));
+  const growths = result.suites.map((suite) => coverageGrowthOf(suite, result.shard));
+  const first = [
+    failuresSection(result, baseline, linkTo),
+    errorsSection(result),
+    undecidedSection(result),
+    suitesSection(result, totals, growths),
+    mutation === undefined ? null : mutantsSection(mutation),
+  ];
+  const sideBySide = [rulesSection(result, baseline), situationsSection(result, baseline)];
+  const last = [
+    growthSection(result, growths),
+    codeSection(result, baseline, sourceOf, mutation?.mutants),
+    propertiesSection(result),
+    answersSection(result),
+    faultsSection(result),
+    findingsSection(result),
+    exemptionsSection(result),
+  ];
+  const links = [...first, ...sideBySide, ...last].map(
+    (section) => section?.label !== undefined && html`<a href="#${section.id}">${section.label}</a>`,
+  );
+  return html`<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
+<title>${VERDICTS[result.verdict].word}: ${result.suites.map(({ suite }) => suite).join(", ")} · seatrial</title>
+<style>${new Markup(STYLE)}</style><script>${new Markup(SCRIPT)}</script></head>
+<body><div class="top"><div><b>seatrial</b><span class="note">${describeSettings(result)}</span><nav>${links}</nav></div></div>
+<main>${renderHeader(result, totals, baseline)}
+${first.map(renderSection)}<div class="columns">${sideBySide.map(renderSection)}</div>${last.map(renderSection)}</main>
+<footer class="note">Took ${formatSeconds(result.wallSeconds)} with ${pluralize(result.workers, "worker")} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && ` · hash of all runs ${result.hash}`}</footer>
+</body></html>
+`.text;
+}

@@ -1,0 +1,102 @@
+import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
+import { caveatsOf } from "../../../engine/harness/verdict.ts";
+import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
+import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps.ts";
+import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.ts";
+import { percent, type Share } from "../../../engine/reporters/coverage/share.ts";
+import { suiteTotals, type Totals } from "../../../engine/reporters/coverage/totals.ts";
+import { formatSeconds, shortNumber } from "../../../engine/reporters/format.ts";
+import { renderSparkline } from "./curves.ts";
+import { type Content, html, type Markup } from "./html.ts";
+import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "./widgets.ts";
+
+/** The verdict with its reasons, and the main figures. */
+export function renderHeader(result: CampaignResult, totals: Totals, baseline: CampaignResult | undefined): Markup {
+  const { word, mark, tone } = VERDICTS[result.verdict];
+  const reasons = (result.reasons ?? []).map((reason) => html`<p>${reason}</p>`);
+  return html`<header>
+<div class="verdict"><span class="mark ${tone}" aria-hidden="true">${mark}</span><div>
+<h1 class="${tone}">${word}</h1><p>${describeOutcome(result)}</p></div></div>
+${renderFigures(result, totals)}
+</header>
+${reasons.length > 0 && html`<div class="reasons">${renderFolded(reasons, 6)}</div>`}
+${caveatsOf(result).map((caveat) => html`<p class="part">${caveat}</p>`)}
+${baseline !== undefined && html`<p class="note">Baseline: profile ${baseline.profile}, seed ${baseline.seed}, ${pluralize(baseline.runs, "run")}. ${describeChanges(gapsOf(result, baseline))}</p>`}`;
+}
+
+function describeOutcome({ suites, violations, knownFindings, faults }: CampaignResult): Content {
+  const checked = suites.filter(({ runs, corpus }) => runs + corpus > 0).flatMap(({ properties }) => properties);
+  const properties = new Set(checked.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id));
+  const undecided = suites.reduce((sum, { unknown }) => sum + unknown.length, 0);
+  const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
+  const exempt = suites.flatMap(({ exemptObjects }) => Object.values(exemptObjects)).reduce((sum, n) => sum + n, 0);
+  const findings = new Set(knownFindings.map(({ id }) => id)).size;
+  const link = (number: number, noun: string, id: string): Content =>
+    number > 0 && html`, <a href="#${id}">${pluralize(number, noun)}</a>`;
+  return [
+    `${pluralize(properties.size, "property", "properties")} checked`,
+    link(violations.length, "failure", "failures"),
+    link(undecided, "undecided run", "undecided"),
+    link(faults.length, "internal error", "errors"),
+    link(findings, "known finding", "findings"),
+    link(excused, "liveness exemption", "exemptions"),
+    link(exempt, "exempt object", "exemptions"),
+  ];
+}
+
+function renderFigures({ runs, virtualSeconds, suites }: CampaignResult, totals: Totals): Markup {
+  const faults = suites.flatMap((suite) => Object.values(suite.faults)).reduce((sum, each) => sum + each, 0);
+  const figure = (value: string, label: string): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
+  const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
+  return html`<dl class="figures">${[
+    figure(formatCount(runs), runs === 1 ? "run" : "runs"),
+    figure(formatSeconds(virtualSeconds), "simulated"),
+    figure(formatCount(faults), "faults injected"),
+    share(totals.situations, "of situations"),
+    share(totals.rules, "of rules"),
+    share(totals.lines, "of lines"),
+  ]}</dl>`;
+}
+
+/** The settings that identify the campaign. */
+export function describeSettings({ profile, seed, schedule, manifests, shard }: CampaignResult): string {
+  return [
+    `profile ${profile}`,
+    `seed ${seed}`,
+    ...(schedule === undefined ? [] : [`schedule ${schedule}`]),
+    ...(manifests === undefined ? [] : [`manifests ${manifests}`]),
+    ...(shard.of > 1 ? [`part ${shard.index + 1} of ${shard.of}`] : []),
+  ].join(" · ");
+}
+
+export function suitesSection(
+  { suites }: CampaignResult,
+  totals: Totals,
+  growths: readonly (CoverageGrowth | null)[],
+): Section {
+  const measures = (["situations", "rules", "lines"] as const).filter((measure) => totals[measure].total > 0);
+  const hasCurves = growths.some((growth) => growth !== null);
+  const row = (suite: SuiteResult, i: number): Markup => {
+    const { word, tone } = VERDICTS[suite.verdict];
+    const shares = suiteTotals(suite);
+    const growth = growths[i] ?? null;
+    const curve =
+      growth !== null &&
+      html`<a class="trend" href="#growth">${renderSparkline(growth)}<small>${describeLastNew(growth.runsSinceNew)}</small></a>`;
+    return html`<tr><th scope="row">${suite.suite}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
+<td class="number">${formatCount(suite.runs)}</td><td class="number wide">${formatCount(suite.corpus)}</td><td class="number wide">${shortNumber(suite.events)}</td>
+${measures.map((measure) => html`<td>${renderShare(shares[measure])}</td>`)}${hasCurves && html`<td class="wide">${curve}</td>`}</tr>`;
+  };
+  const head = html`<tr><th>Suite</th><th>Verdict</th><th class="number">Runs</th>
+<th class="number wide" title="Named scenarios and earlier failures, tried before the generated runs">Corpus</th><th class="number wide">Events</th>
+${measures.map((measure) => html`<th class="capital">${measure}</th>`)}${hasCurves && html`<th class="wide">Last new behaviour</th>`}</tr>`;
+  return {
+    id: "suites",
+    title: "Suites",
+    body: html`<div class="card scroll"><table class="list"><thead>${head}</thead><tbody>${suites.map(row)}</tbody></table></div>`,
+  };
+}
+
+function describeLastNew(runsSinceNew: number): string {
+  return runsSinceNew === 0 ? "in the last run" : `${pluralize(runsSinceNew, "run")} ago`;
+}

@@ -1,0 +1,71 @@
+import { describeAffected } from "../../../engine/harness/known-findings.ts";
+import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
+import { isLivenessUnchecked } from "../../../engine/harness/verdict.ts";
+import { describeOccurrences, nameOfFinding } from "../../../engine/reporters/known-findings.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import { html, type Markup } from "./html.ts";
+import { renderBadge, renderCommand, type Section, type Tone } from "./widgets.ts";
+
+/** The statuses of a property, the most urgent first. */
+const TONES = {
+  violated: "bad",
+  "not checked": "part",
+  undecided: "part",
+  "known finding": "faint",
+  holds: "good",
+} as const satisfies Record<string, Tone>;
+
+type Status = keyof typeof TONES;
+
+function statusOf({ id, kind }: SuiteResult["properties"][number], suite: SuiteResult): Status {
+  if (suite.violations.some(({ property }) => property === id)) return "violated";
+  if (suite.runs + suite.corpus === 0 || (kind === "eventually" && isLivenessUnchecked(suite))) return "not checked";
+  if (suite.knownFindings.some(({ properties }) => properties.includes(id))) return "known finding";
+  return suite.verdict === "unknown" || suite.unknown.length > 0 ? "undecided" : "holds";
+}
+
+function renderSuiteProperties(suite: SuiteResult, isOpen: boolean): Markup {
+  const order = Object.keys(TONES);
+  const properties = suite.properties
+    .filter(({ kind }) => kind !== "sometimes")
+    .map((property) => ({ ...property, status: statusOf(property, suite) }))
+    .sort((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
+  const counts = [...groupBy(properties, ({ status }) => status)].map(
+    ([status, { length }]) => html` ${renderBadge(`${status}: ${length}`, TONES[status as Status])}`,
+  );
+  const rows = properties.map(
+    ({ id, kind, source, status }) =>
+      html`<div class="property"><span>${renderBadge(status, TONES[status])}</span><span>${id} <small>${kind}</small></span><span class="faint">${source}</span></div>`,
+  );
+  return html`<details class="item"${isOpen && html` open`}><summary><b>${suite.suite}</b>${counts}</summary>${rows}</details>`;
+}
+
+export function propertiesSection({ suites }: CampaignResult): Section {
+  return {
+    id: "properties",
+    label: "Properties",
+    title: "Properties",
+    note: html`Invariants (<code>always</code>) are checked at every step, and liveness (<code>eventually</code>) after the faults have stopped.`,
+    body: html`<div class="card">${suites.map((suite) => renderSuiteProperties(suite, suites.length === 1))}</div>`,
+  };
+}
+
+export function findingsSection({ knownFindings }: CampaignResult): Section | null {
+  if (knownFindings.length === 0) return null;
+  const items = [...groupBy(knownFindings, ({ id }) => id).values()].map((bySuite) => {
+    const finding = bySuite[0]!;
+    const seen = bySuite.map(
+      (each) =>
+        html`<p class="note">Seen in ${describeOccurrences(each)} of ${each.suite}. Violates ${each.properties.join(", ")}.</p>${renderCommand(each.replay)}`,
+    );
+    return html`<details class="item"><summary>${finding.title} <small>${nameOfFinding(finding)}</small></summary>
+<p>Affects ${describeAffected(finding)}. Reference: ${finding.reference}</p>${seen}</details>`;
+  });
+  return {
+    id: "findings",
+    label: "Known findings",
+    title: "Known findings",
+    note: "Bugs of the real software that the models reproduce. They do not count as failures.",
+    body: html`<div class="card">${items}</div>`,
+  };
+}

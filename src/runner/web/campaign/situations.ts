@@ -1,0 +1,40 @@
+import type { CampaignResult } from "../../../engine/harness/result.ts";
+import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
+import { changeOf, findSuite, isRequired } from "../../../engine/reporters/coverage/gaps.ts";
+import { html } from "./html.ts";
+import { renderBadge, renderBar, renderChange, renderFolded, type Section } from "./widgets.ts";
+
+const SHOWN = 24;
+
+/** All `sometimes` properties, the rarest first. Changes against the baseline come before all others. */
+export function situationsSection(result: CampaignResult, baseline: CampaignResult | undefined): Section | null {
+  const situations = result.suites.flatMap((suite) =>
+    Object.entries(suite.reached).map(([id, runs]) => {
+      const runsBefore = findSuite(baseline, suite.suite)?.reached[id];
+      const before = runsBefore === undefined ? undefined : runsBefore > 0;
+      const change = baseline === undefined ? null : changeOf(runs > 0, before);
+      const rank = change === "new" ? 0 : runs === 0 ? 1 : change === "resolved" ? 2 : 3;
+      return { suite, id, runs, change, rank, rate: runs / Math.max(suite.runs + suite.corpus, 1) };
+    }),
+  );
+  if (situations.length === 0) return null;
+  const items = situations
+    .sort((a, b) => a.rank - b.rank || a.runs - b.runs || a.rate - b.rate)
+    .map(({ suite, id, runs, change, rate }) => {
+      const [, area, name = id] = /^(.*?)\/sometimes\/(.+)$/.exec(id) ?? [];
+      const required = runs === 0 && isRequired(suite, id) && html` ${renderBadge("required", "bad")}`;
+      const first = suite.firstReached?.[id];
+      const total = suite.runs + suite.corpus;
+      return html`<details class="situation"><summary><span>${area !== undefined && html`<small>${area}/</small>`}${name}${required}${renderChange(change)}</span>
+${runs === 0 ? renderBadge("never", "part") : html`<span class="rate">${formatCount(runs)}<small>/${formatCount(total)}</small></span>`}</summary>
+<p><code>${id}</code></p>${renderBar(rate)}<p class="note">Reached in ${formatCount(runs)} of ${pluralize(total, "run")} of ${suite.suite}${first !== undefined && first >= 0 && `, first in run ${first}`}.
+${suite.properties.find((property) => property.id === id)?.source}</p></details>`;
+    });
+  return {
+    id: "situations",
+    label: "Situations",
+    title: "Situations",
+    note: "Runs that reached each one, rarest first.",
+    body: html`<div class="card">${renderFolded(items, SHOWN)}</div>`,
+  };
+}

@@ -1,0 +1,52 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { Recording, Row } from "./recording.ts";
+
+/** Which lines of a run somebody looks for. An empty field lets all lines pass. */
+export interface Filter {
+  /** Words that a line must all have, in any case; a phrase in double quotes counts as one. */
+  readonly query: string;
+  readonly process: ProcessId;
+  /** A name such as `default/web`, `op6` or `term 4`. */
+  readonly object: string;
+}
+
+export const NO_FILTER: Filter = { query: "", process: "", object: "" };
+
+export function isFiltering({ query, process, object }: Filter): boolean {
+  return searchTermsOf(query).length > 0 || process !== "" || object !== "";
+}
+
+/** The words and phrases of a query, in lower case. */
+export function searchTermsOf(query: string): readonly string[] {
+  return [...query.toLowerCase().matchAll(/"([^"]+)"|[^\s"]+/g)].map(([word, phrase]) => phrase ?? word);
+}
+
+/** The places of the lines that pass. A query also finds the names of the rules that the step of a line took. */
+export function matchingRowIndexes(
+  { rows, origins }: Recording,
+  { query, process, object }: Filter,
+): readonly number[] {
+  const terms = searchTermsOf(query);
+  const places: number[] = [];
+  for (const [place, { who, whom = "", what, about }] of rows.entries()) {
+    // A fault has no actor, but is about its targets.
+    if (process !== "" && who !== process && whom !== process && !(who === "" && about.includes(process))) continue;
+    if (object !== "" && !about.includes(object)) continue;
+    if (terms.length > 0) {
+      const text = `${who} → ${whom} ${what} ${origins?.[place]?.step.notes.join(" ") ?? ""}`.toLowerCase();
+      if (!terms.every((term) => text.includes(term))) continue;
+    }
+    places.push(place);
+  }
+  return places;
+}
+
+/** The objects that lines are about, apart from processes. Names that no line shows, such as UIDs, are left out. */
+export function objectNamesIn(rows: readonly Row[], processes: readonly ProcessId[]): readonly string[] {
+  const names = new Set<string>();
+  for (const { what, about } of rows) for (const name of about) if (what.includes(name)) names.add(name);
+  const unqualified = new Set([...names].map((name) => /^[^/]+\/(.+)$/.exec(name)?.[1]));
+  return [...names]
+    .filter((name) => name !== "" && !unqualified.has(name) && !processes.includes(name))
+    .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+}

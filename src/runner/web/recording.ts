@@ -1,0 +1,271 @@
+import type { Draft, MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
+import { type RunResult, runInSlices, runScenario } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { type NarratedLine, WEIGHT } from "../../engine/narration/narrator.ts";
+import { Story } from "../../engine/narration/story.ts";
+import { narrationOf } from "../../engine/narration/trace-lines.ts";
+import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import type { Probes } from "./code/calls.ts";
+import { type LineOrigin, StepLog } from "./code/steps.ts";
+
+/** A line of a run, as the page shows it. */
+export interface Row extends NarratedLine {
+  readonly event: number;
+  readonly atUs: Micros;
+  /** When the message that arrives here was sent; null: the line is about no message. */
+  readonly sentUs: Micros | null;
+  /** The event in which `who` sent it; null: the line is about something else than the arrival of a message. */
+  readonly sentEvent: number | null;
+  /** The story's note: how often the line is repeated, or why the violation cites it. */
+  readonly note?: string;
+}
+
+/** The time in which a fault was active. */
+export interface FaultInterval {
+  readonly kind: string;
+  /** The processes that it affected. */
+  readonly targets: readonly ProcessId[];
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+  /** Its position among the faults of the scenario; -1: the suite made it. */
+  readonly index?: number;
+  /** The index of its row. */
+  readonly place?: number;
+}
+
+/** The state of a process from some event on; null while it is down. */
+export interface ProcessSnapshot {
+  readonly event: number;
+  readonly state: unknown;
+}
+
+/** Everything that the page shows of a run. */
+export interface Recording {
+  readonly processes: readonly ProcessId[];
+  readonly rows: readonly Row[];
+  /** The rows that led to the violation, by their numbers. */
+  readonly story: ReadonlySet<number>;
+  readonly faults: readonly FaultInterval[];
+  /** The states of each process, in order. They are immutable, and share what did not change. */
+  readonly states: ReadonlyMap<ProcessId, readonly ProcessSnapshot[]>;
+  /** The rolling hash after each event: where it differs, two runs went apart. */
+  readonly hashes: readonly number[];
+  /** The time of each event. */
+  readonly times: readonly Micros[];
+  readonly result: RunResult;
+  /** The places of the rows about the step or the effect at which the property failed. */
+  readonly violating?: readonly number[];
+  /** The step behind each row. Only a script with probes records that. */
+  readonly origins?: readonly (LineOrigin | null)[];
+  /** The probes that led to the violation. */
+  readonly violationProbes?: Int32Array | null;
+}
+
+/** A scenario with its run. */
+export interface DisplayedRun {
+  readonly scenario: Scenario;
+  readonly recording: Recording;
+}
+
+/** Runs a scenario and keeps all of it. */
+export function recordRun(suite: AnySuite, scenario: Scenario, probes: Probes | null = null): Recording {
+  const recorder = new Recorder(suite, scenario, probes);
+  const result = runScenario(suite, scenario, { trace: recorder });
+  return recorder.end(result);
+}
+
+/** Enough for a twentieth of a second or so. */
+const SLICE_EVENTS = 1000;
+
+/** The same in slices, so that the page stays alive. Yields the virtual time. */
+export function* recordInSlices(
+  suite: AnySuite,
+  scenario: Scenario,
+  probes: Probes | null = null,
+): Generator<Micros, Recording> {
+  const recorder = new Recorder(suite, scenario, probes);
+  return recorder.end(yield* runInSlices(suite, scenario, { trace: recorder }, SLICE_EVENTS));
+}
+
+class Recorder {
+  readonly #narrate: (entry: TraceEntry) => readonly NarratedLine[];
+  readonly #story: Story;
+  readonly #rows: Row[] = [];
+  readonly #faults: Draft<FaultInterval>[] = [];
+  readonly #active = new Map<unknown, number>();
+  readonly #states = new Map<ProcessId, ProcessSnapshot[]>();
+  readonly #sent = new WeakMap<object, Pick<TraceEntry, "event" | "atUs">>();
+  readonly #hashes: number[] = [];
+  readonly #times: Micros[] = [];
+  readonly #suite: AnySuite;
+  readonly #scenario: Scenario;
+  readonly #steps: StepLog | null;
+  readonly #origins: (LineOrigin | null)[] = [];
+  /** The places of the latest rows about a step or an effect of the current event. */
+  #observed: readonly number[] = [];
+  #violating: readonly number[] = [];
+  #violationProbes: Int32Array | null = null;
+
+  constructor(suite: AnySuite, scenario: Scenario, probes: Probes | null) {
+    this.#story = new Story(scenario.faults);
+    this.#suite = suite;
+    this.#scenario = scenario;
+    this.#steps = probes === null ? null : new StepLog(probes);
+    this.#narrate = narrationOf(suite.narrator?.());
+  }
+
+  tell(entry: TraceEntry): void {
+    const { event, atUs, hash } = entry;
+    this.#hashes[event] = hash;
+    this.#times[event] = atUs;
+    this.#follow(entry);
+    const lines = this.#narrate(entry);
+    this.#story.take(entry, lines);
+    this.#watchForViolation(entry, lines);
+    if (this.#steps !== null) this.#origins.push(...this.#steps.take(entry, lines));
+    const sent = this.#sentBefore(entry);
+    for (const one of lines) {
+      const isMessage = sent !== null && one.whom !== undefined;
+      const isArrival = isMessage && one.whom === entry.process?.id && one.who === sent.from;
+      const [sentUs, sentEvent] = [isMessage ? sent.atUs : null, isArrival ? sent.event : null];
+      this.#rows.push({ ...one, event, atUs, sentUs, sentEvent });
+    }
+  }
+
+  end(result: RunResult): Recording {
+    const { verdict, virtualUs } = result;
+    for (const at of this.#active.values()) this.#faults[at]!.toUs = virtualUs;
+    const storyLines = verdict.kind === "violated" ? this.#story.of(verdict.violation) : [];
+    const notes = new Map(storyLines.map((line) => [keyOf(line), line.note]));
+    const failed = this.#suite.properties.find(
+      ({ id }) => verdict.kind === "violated" && id === verdict.violation.property,
+    );
+    // A time limit that passes is not the fault of the step before it.
+    const violating = failed?.kind === "always" ? this.#violating : [];
+    const story = this.#rows.flatMap((row, i) =>
+      notes.has(keyOf(row)) || isViolationRow(row) || violating.includes(i) ? [i] : [],
+    );
+    for (const place of story) {
+      const note = notes.get(keyOf(this.#rows[place]!));
+      if (note !== undefined) this.#rows[place] = { ...this.#rows[place]!, note };
+    }
+    return {
+      processes: [...this.#states.keys()],
+      rows: this.#rows,
+      story: new Set(story),
+      faults: this.#faults,
+      states: this.#states,
+      hashes: this.#hashes,
+      times: this.#times,
+      result,
+      violating,
+      ...(this.#steps === null ? {} : { origins: this.#origins, violationProbes: this.#violationProbes }),
+    };
+  }
+
+  /** Properties see a step or an effect right after the trace does, and a message that is sent right before it does. */
+  #watchForViolation({ event, atUs, process, what }: TraceEntry, lines: readonly NarratedLine[]): void {
+    const last = this.#rows[this.#observed[0] ?? -1];
+    if (last?.event !== event || last.atUs !== atUs) this.#observed = [];
+    if (lines.some(isViolationRow)) {
+      this.#violating = this.#observed;
+      this.#violationProbes = this.#steps?.probes() ?? null;
+    } else if (process !== null && lines.length > 0) {
+      const limit = Math.min(WEIGHT.change, Math.max(...lines.map(({ weight }) => weight)));
+      this.#observed = lines.flatMap(({ weight }, i) => (weight >= limit ? [this.#rows.length + i] : []));
+      const previous = this.#rows.at(-1);
+      if (
+        this.#violating.length === 0 &&
+        what.kind === "effect" &&
+        previous?.event === event &&
+        isViolationRow(previous)
+      )
+        this.#violating = this.#observed;
+    }
+  }
+
+  #follow({ event, atUs, process, what, text }: TraceEntry): void {
+    if (what.kind === "effect" && what.effect.kind === "send")
+      this.#sent.set(what.effect.message as object, { event, atUs });
+    else if (what.kind === "fault") {
+      this.#active.set(what.fault, this.#faults.length);
+      const [index, place] = [this.#scenario.faults.indexOf(what.fault), this.#rows.length];
+      this.#faults.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs, index, place });
+    } else if (what.kind === "faultEnds") {
+      const at = this.#active.get(what.fault);
+      if (at !== undefined) this.#faults[at]!.toUs = atUs;
+      this.#active.delete(what.fault);
+    }
+    if (process === null) return;
+    if (what.kind === "step" || (what.kind === "words" && text().trim() === "boot"))
+      this.#remember(process.id, event, process.state);
+    else if (what.kind === "words" && process.status !== "up") this.#remember(process.id, event, null);
+  }
+
+  #remember(id: ProcessId, event: number, state: MachineTypes["state"] | null): void {
+    const known = this.#states.get(id) ?? [];
+    this.#states.set(id, known);
+    if (known.at(-1)?.state !== state || known.length === 0) known.push({ event, state });
+  }
+
+  #sentBefore({ what }: TraceEntry): (Pick<TraceEntry, "event" | "atUs"> & { readonly from: ProcessId }) | null {
+    if (what.kind !== "step" || what.input.kind !== "receive") return null;
+    const sent = this.#sent.get(what.input.message as object);
+    return sent === undefined ? null : { ...sent, from: what.input.from };
+  }
+}
+
+function keyOf({ event, who, whom, what }: Pick<Row, "event" | "who" | "whom" | "what">): string {
+  return `${event} ${who} ${whom ?? ""} ${what}`;
+}
+
+/** Whether a row is the violation itself. */
+export function isViolationRow({ who, what }: Pick<Row, "who" | "what">): boolean {
+  return who === "" && what.startsWith("VIOLATED");
+}
+
+/**
+ * The state of a process after an event, and before its last step until then; null if it was not running. After a
+ * restart, `before` is its state when it ended.
+ */
+export function stateAfter(
+  recording: Recording,
+  id: ProcessId,
+  event: number,
+): { readonly now: unknown; readonly before: unknown; readonly isRestarted: boolean } {
+  const snapshots = recording.states.get(id) ?? [];
+  const count = countUpTo(snapshots, event, (snapshot) => snapshot.event);
+  const isRestarted = count > 2 && snapshots[count - 2]!.state === null;
+  const before = snapshots[count - (isRestarted ? 3 : 2)]?.state ?? null;
+  return { now: snapshots[count - 1]?.state ?? null, before, isRestarted };
+}
+
+/** How many items of a sorted list have at most this number. */
+export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (item: T) => number): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (numberOf(sorted[middle]!) <= limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** A recording as plain data, for pages that cannot run it again. */
+export interface PackedRecording extends Omit<Recording, "story" | "states" | "origins" | "violationProbes"> {
+  readonly story: readonly number[];
+  readonly states: readonly (readonly [ProcessId, readonly ProcessSnapshot[]])[];
+}
+
+/** @param hasStates the processes whose states are kept. Here, they no longer share anything. */
+export function packRecording(recording: Recording, hasStates: (id: ProcessId) => boolean): PackedRecording {
+  const states = [...recording.states].filter(([id]) => hasStates(id));
+  const { origins: _origins, violationProbes: _probes, ...plain } = recording;
+  return { ...plain, story: [...recording.story], states };
+}
+
+export function unpackRecording(data: PackedRecording): Recording {
+  return { ...data, story: new Set(data.story), states: new Map(data.states) };
+}
