@@ -1,6 +1,6 @@
 // Compiles the sources into `dist`, for packages: a checkout runs its sources as they are.
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, posix, relative } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
@@ -30,6 +30,12 @@ const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}ts
 process.exitCode = status ?? 1;
 
 if (status === 0) await (await import("./build-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
+
+// The condition of this import chooses whether programs and operators are loaded on demand.
+for (const name of status === 0 ? readdirSync(`${top}dist/src/entries`) : []) {
+  const file = `${top}dist/src/entries/${name}`;
+  if (name.endsWith(".js")) writeFileSync(file, readFileSync(file, "utf8").replace('"./products.js"', '"#products"'));
+}
 
 // Go sources lie beside the modules that read them.
 for (const file of readdirSync(`${top}src/programs/sandbox/go`, { recursive: true, encoding: "utf8" }))

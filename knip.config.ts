@@ -15,7 +15,7 @@ function compileCompatMap(_text: string, file: string): string {
 export default {
   entry: [
     "compat.json",
-    "src/{index,cluster/index,runner/vitest,entries/*}.ts",
+    "src/{index,vitest,kubernetes/cluster/index,entries/*}.ts",
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
     "src/**/*.mjs",
     "src/runner/coverage/hooks.ts",
@@ -23,7 +23,10 @@ export default {
     "src/programs/sandbox/postgres/native/thread.ts",
     "test/fixtures/postgres/server.mjs",
     "src/programs/sandbox/node/{addon-thread.ts,realm/*}",
-    "src/runner/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
+    "src/runner/web/app/{main,history}.tsx",
+    "src/{raft,kubernetes}/page/tab.tsx",
+    "src/kubernetes/{check/page/check.tsx,play/app/{main.tsx,remote.ts}}",
+    "src/{raft,kubernetes}/suites/*/suite.ts",
     "bench/{bench.mjs,main.ts,throughput-worker.mjs}",
     "test/fixtures/{*,mutation/simulation}.ts",
     "upstream/**/record.ts",

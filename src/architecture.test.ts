@@ -5,50 +5,66 @@ import { describe, expect, test } from "vitest";
 
 const top = fileURLToPath(new URL("..", import.meta.url));
 
-/** The layers, lowest first. A file belongs to the first that contains it. */
-const LAYERS = [
-  "models/kernel/",
-  "models/machinery/",
-  "models/",
-  "src/engine/simulator/",
-  "src/engine/narration/",
-  "src/engine/checkers/",
-  "properties/",
-  "src/engine/harness/",
-  "src/engine/reporters/",
-  "src/programs/sandbox/",
-  "src/kubernetes/cluster/",
-  "src/suites/",
-  "src/api/",
-  "src/index.ts",
-  "src/entries/",
-  "src/runner/loader/",
-  "src/tools/",
-  "src/runner/web/",
-  "src/runner/",
-  "src/cli/",
-  "src/compat/",
-];
+/**
+ * The parts of seatrial: the paths of each, and the parts that it may import. It may also import all that those may
+ * import. A file belongs to the part with the longest matching path.
+ */
+const PARTS: Record<string, { paths: string[]; imports: string[] }> = {
+  kernel: { paths: ["models/kernel/"], imports: [] },
+  os: { paths: ["src/os/"], imports: [] },
+  engine: { paths: ["src/engine/"], imports: ["kernel"] },
+  instrumentation: { paths: ["src/instrumentation/"], imports: [] },
+  runner: { paths: ["src/runner/"], imports: ["engine", "instrumentation", "os"] },
+  raft: {
+    paths: ["src/raft/", "models/raft/", "models/store/", "models/client/", "properties/raft/", "properties/store/"],
+    imports: ["engine"],
+  },
+  raftPage: { paths: ["src/raft/page/"], imports: ["raft", "runner"] },
+  api: { paths: ["src/api/"], imports: ["raft"] },
+  programs: { paths: ["src/programs/"], imports: ["api", "instrumentation", "os"] },
+  kubernetes: {
+    paths: ["src/kubernetes/cluster/", "src/kubernetes/suites/", "models/", "properties/"],
+    imports: ["raft", "os"],
+  },
+  kubernetesShared: { paths: ["src/kubernetes/input/", "src/kubernetes/page/"], imports: ["kubernetes", "runner"] },
+  check: { paths: ["src/kubernetes/check/"], imports: ["kubernetesShared"] },
+  serve: { paths: ["src/kubernetes/serve/"], imports: ["kubernetesShared"] },
+  schedule: { paths: ["src/kubernetes/schedule/"], imports: ["kubernetesShared"] },
+  play: { paths: ["src/kubernetes/play/"], imports: ["check", "serve"] },
+  operators: { paths: ["src/kubernetes/operators/"], imports: ["kubernetes", "programs"] },
+  init: { paths: ["src/init/"], imports: ["kubernetes", "programs", "runner"] },
+  entries: { paths: ["src/entries/", "src/index.ts", "src/vitest.ts"], imports: ["operators", "runner"] },
+  cli: { paths: ["src/cli/"], imports: ["entries", "init", "play", "schedule"] },
+  compat: { paths: ["src/compat/"], imports: ["cli"] },
+};
+
+/** The engine checks histories of an etcd-like store, and so it may import the types of its requests. */
+const STORE_TYPES = "models/store/types.ts";
 
 /** Any model may use the code of these. */
 const LIBRARIES = ["kernel", "machinery"];
 
 /** Where clocks, randomness, the environment and Node's modules may be used. Everything else also runs in a browser. */
 const IMPURE = [
+  "src/os/",
+  "src/instrumentation/",
   "src/programs/sandbox/",
   "src/kubernetes/cluster/manifests/files.ts",
   "src/kubernetes/cluster/manifests/rendering/",
-  "src/runner/loader/",
-  "src/runner/histories/",
-  "src/init/",
+  "src/kubernetes/check/command/",
   "src/kubernetes/check/expectations-file.ts",
+  "src/kubernetes/play/pages/",
   "src/kubernetes/schedule/writer.ts",
   "src/kubernetes/serve/server/",
+  "src/init/",
   "src/runner/",
+  "src/entries/products-on-demand.ts",
+  "src/vitest.ts",
   "src/cli/",
   "src/compat/",
 ];
-const USER_INTERFACES = ["src/runner/web/app/", "src/kubernetes/play/app/"];
+/** The code of the runner's pages runs in a browser. */
+const IN_BROWSER = "src/runner/web/";
 
 /**
  * A read waits for the watch cache, and the cache answers the reads that wait. Parting the two would move code that the
@@ -64,7 +80,14 @@ const sources = ["models", "src", "properties", "scenarios"]
   .sort();
 
 const isBelow = (paths: string[], file: string) => paths.some((path) => file.startsWith(path));
-const layerOf = (file: string) => LAYERS.findIndex((layer) => file.startsWith(layer));
+const isImpure = (file: string) => isBelow(IMPURE, file) && !file.startsWith(IN_BROWSER);
+const isUserInterface = (file: string) => /\.tsx$|\/app\//.test(file);
+const PATHS = Object.entries(PARTS)
+  .flatMap(([part, { paths }]) => paths.map((path) => ({ part, path })))
+  .sort((a, b) => b.path.length - a.path.length);
+const partOf = (file: string) => PATHS.find(({ path }) => file.startsWith(path))?.part;
+const mayImport = (from: string, to?: string): boolean =>
+  from === to || PARTS[from]!.imports.some((next) => mayImport(next, to));
 const read = (file: string) => readFileSync(top + file, "utf8");
 
 /** Static and dynamic imports, those of types and those in JSDoc included. */
@@ -117,12 +140,32 @@ function entriesOf({ file, target }: { file: string; target: string }) {
 }
 
 describe("architecture", () => {
-  test("every file belongs to a layer", () => {
-    expect(sources.filter((file) => layerOf(file) < 0)).toEqual([]);
+  test("every file belongs to a part", () => {
+    expect(sources.filter((file) => partOf(file) === undefined)).toEqual([]);
   });
 
-  test("a file imports from its own layer and lower ones", () => {
-    const upwards = OWN_IMPORTS.filter(({ file, target }) => layerOf(target) < 0 || layerOf(target) > layerOf(file));
+  test("a part imports only the parts that the table allows", () => {
+    const forbidden = OWN_IMPORTS.filter(
+      ({ file, target, isEager }) => !mayImport(partOf(file)!, partOf(target)) && (isEager || target !== STORE_TYPES),
+    );
+    expect(forbidden.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
+  });
+
+  test("the engine, the runner and the API of simulate know neither Kubernetes nor the sandboxes", () => {
+    for (const part of ["engine", "runner", "api"])
+      expect(
+        ["kubernetes", "programs"].filter((other) => mayImport(part, other)),
+        part,
+      ).toEqual([]);
+  });
+
+  test("the folders of the engine import only earlier ones, and properties only the first three", () => {
+    const order = ["simulator", "narration", "checkers", "harness", "generators", "reporters"];
+    const rankOf = (file: string) => order.indexOf(file.startsWith("properties/") ? "checkers" : file.split("/")[2]!);
+    const upwards = OWN_IMPORTS.filter(({ file, target }) => {
+      if (!isBelow(["src/engine/", "properties/"], file) || !target.startsWith("src/")) return false;
+      return !target.startsWith("src/engine/") || rankOf(target) > rankOf(file);
+    });
     expect(upwards.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
   });
 
@@ -131,7 +174,7 @@ describe("architecture", () => {
       ({ file, target }) => !(file === ALLOWED_CYCLE[0] && target.startsWith(ALLOWED_CYCLE[1]!)),
     )
       .map(entriesOf)
-      // The layers order the top folders.
+      // The table of parts orders the top folders.
       .filter((edge) => edge.every((entry) => /\/.*\/$/.test(entry)));
     expect(cyclesIn(edges)).toEqual([]);
   });
@@ -168,13 +211,13 @@ describe("architecture", () => {
   test("pure folders use no clock, randomness or environment", () => {
     const forbidden =
       /\b(Math\.random|Date\b|performance\.|process\.(env|argv|hrtime|exit|memoryUsage|cwd)|setTimeout|setInterval)/;
-    for (const file of sources.filter((name) => !isBelow([...IMPURE, ...USER_INTERFACES], name)))
+    for (const file of sources.filter((name) => !isImpure(name) && !isUserInterface(name)))
       expect(codeOf(file).match(forbidden)?.[0], file).toBeUndefined();
   });
 
   test("pure folders and user interfaces import none of Node's modules", () => {
     const usesNode = (file: string) => IMPORTS.get(file)!.some(({ target }) => target.startsWith("node:"));
-    expect(sources.filter((file) => !isBelow(IMPURE, file) && usesNode(file))).toEqual([]);
+    expect(sources.filter((file) => !isImpure(file) && usesNode(file))).toEqual([]);
   });
 
   test("models keep no state in a module", () => {

@@ -2,8 +2,15 @@
  * `seatrial`: simulations of state machines, programs and operators, their invariants, and the simulator itself.
  */
 
+import {
+  integer,
+  numberIn,
+  type Validated,
+  type ValidationError,
+  validate,
+  withDefault,
+} from "./engine/harness/schema.ts";
 import type { ConditionResult, RunningProcess, Service, Services } from "./entries/api.ts";
-import { integer, numberIn, type Validated, type ValidationError, validate, withDefault } from "./engine/harness/schema.ts";
 
 export * as Schema from "effect/Schema";
 
@@ -25,16 +32,6 @@ export {
   type Step,
 } from "../models/kernel/machine.ts";
 export { type Draft, Turn, withDraft } from "../models/kernel/turn.ts";
-// Clients, as async functions or as lists of commands.
-export {
-  type Client,
-  type ClientBehaviour,
-  type GeneratedClient,
-  NoAnswerError,
-  type SendOptions,
-  withInput,
-} from "./programs/clients/client.ts";
-export { type Command, type CommandStep, commands } from "./programs/clients/commands.ts";
 // What clients have asked, and what they were told.
 export {
   type AnswerOf,
@@ -48,25 +45,6 @@ export {
   watchHistory,
 } from "./api/clients/history.ts";
 export type { Requests } from "./api/clients/workload.ts";
-export type { DeploymentOptions, SetupProgram } from "./programs/deployment/options.ts";
-// A simulation: a machine, a program or a cluster, and its properties.
-export {
-  always,
-  type Cluster,
-  type ClusterSimulation,
-  type ClusterView,
-  type Condition,
-  type ConditionResult,
-  eventually,
-  type ProgramSimulation,
-  type RunningProcess,
-  type Service,
-  type Services,
-  type Simulation,
-  type SimulationSuite,
-  simulate,
-  sometimes,
-} from "./entries/api.ts";
 // Ready properties, and what the option `raft` reads.
 export {
   atMostOnce,
@@ -85,10 +63,14 @@ export {
   replicasConverge,
   type StatusReader,
 } from "./api/invariants/index.ts";
-export type { ProgramSettings } from "./programs/program-settings.ts";
 // Models for `linearizable`.
 export { type KvOp, kvModel } from "./engine/checkers/models/kv.ts";
-export { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./engine/checkers/models/register.ts";
+export {
+  type CasRegisterOp,
+  casRegisterModel,
+  type RegisterOp,
+  registerModel,
+} from "./engine/checkers/models/register.ts";
 // A property with a monitor of its own.
 export type { Evidence, Monitor, MonitorContext, Property } from "./engine/checkers/property.ts";
 // A suite: scenarios, how they are generated, and how they are run.
@@ -112,15 +94,46 @@ export {
   withDefault,
 } from "./engine/harness/schema.ts";
 export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./engine/harness/suite.ts";
-export type { HttpHeaders, HttpResponse } from "./programs/sandbox/node/http.ts";
-export type { HttpAnswer, HttpRequest, ProgramTypes } from "./programs/sandbox/node/machine.ts";
-// Databases for programs.
-export { type PostgresOptions, postgres } from "./programs/sandbox/postgres/index.ts";
-export { type RedisOptions, redis } from "./programs/sandbox/redis/index.ts";
 // The simulated world.
 export { hashText } from "./engine/simulator/hash.ts";
 export type { Observer, ProcessSpec, ProcessView, System } from "./engine/simulator/system.ts";
 export { World } from "./engine/simulator/world.ts";
+// A simulation: a machine, a program or a cluster, and its properties.
+export {
+  always,
+  type Cluster,
+  type ClusterSimulation,
+  type ClusterView,
+  type Condition,
+  type ConditionResult,
+  eventually,
+  type ProgramSimulation,
+  type RunningProcess,
+  type Service,
+  type Services,
+  type Simulation,
+  type SimulationSuite,
+  simulate,
+  sometimes,
+} from "./entries/api.ts";
+// Databases for programs.
+export { postgres, redis } from "./entries/services.ts";
+// Clients, as async functions or as lists of commands.
+export {
+  type Client,
+  type ClientBehaviour,
+  type GeneratedClient,
+  NoAnswerError,
+  type SendOptions,
+  withInput,
+} from "./programs/clients/client.ts";
+export { type Command, type CommandStep, commands } from "./programs/clients/commands.ts";
+export type { DeploymentOptions, SetupProgram } from "./programs/deployment/options.ts";
+export type { ProgramSettings } from "./programs/program-settings.ts";
+export type { HttpHeaders, HttpResponse } from "./programs/sandbox/node/http.ts";
+export type { HttpAnswer, HttpRequest, ProgramTypes } from "./programs/sandbox/node/machine.ts";
+export type { PostgresOptions } from "./programs/sandbox/postgres/index.ts";
+export type { RedisOptions } from "./programs/sandbox/redis/index.ts";
 // Names of earlier releases.
 export type {
   ConditionResult as Answer,

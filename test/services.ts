@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { programSuiteDefinition } from "../src/programs/program.ts";
 import { createSuite } from "../src/api/simulate.ts";
-import type { ProgramTypes } from "../src/programs/sandbox/node/machine.ts";
-import type { Service } from "../src/programs/sandbox/service.ts";
 import { FAULT_KINDS } from "../src/engine/simulator/faults.ts";
 import { EVEN_NETWORK } from "../src/engine/simulator/testing.ts";
 import { World } from "../src/engine/simulator/world.ts";
+import { programSuiteDefinition } from "../src/programs/program.ts";
+import type { ProgramTypes } from "../src/programs/sandbox/node/machine.ts";
+import type { Service } from "../src/programs/sandbox/service.ts";
 
 /** Writes a program for one test. It lies below this project, so that it finds its packages. */
 export function writeProgram(source: string): string {

@@ -1,3 +1,4 @@
+import { canonicalJson } from "../kernel/equality.ts";
 import type { Uid } from "./kinds/index.ts";
 
 /** The characters of generated names. They leave out vowels, 0, 1 and 3 (apimachinery util/rand). */
@@ -36,14 +37,6 @@ export function templateHash(template: unknown, collisionCount: number | null | 
   return safeEncode(
     collisionCount === null || collisionCount === undefined ? hash : fnv32a(`/${collisionCount}`, hash),
   );
-}
-
-/** JSON with the fields sorted by name. */
-export function canonicalJson(value: unknown): string {
-  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
-  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
-  const fields = Object.keys(value).sort();
-  return `{${fields.map((key) => `${JSON.stringify(key)}:${canonicalJson(value[key as keyof object])}`).join(",")}}`;
 }
 
 /** Makes a UID from a text. Equal texts give equal UIDs, so the text must be unique. */

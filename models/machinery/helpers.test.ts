@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { canonicalJson } from "../kernel/equality.ts";
 import { findCondition, isConditionTrue, withCondition, withoutCondition } from "./conditions.ts";
 import { deepEqual } from "./equality.ts";
-import { canonicalJson, fnv32a, nameSuffix, safeEncode, templateHash, uidFrom } from "./hash.ts";
+import { fnv32a, nameSuffix, safeEncode, templateHash, uidFrom } from "./hash.ts";
 import { percentOf, scaledValue } from "./int-or-string.ts";
 import type { Condition, KubeObject } from "./kinds/index.ts";
 import {

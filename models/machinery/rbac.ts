@@ -1,5 +1,5 @@
 /** The kinds of rbac.authorization.k8s.io/v1, and the aggregation of roles. */
-import { canonicalJson } from "./hash.ts";
+import { canonicalJson } from "../kernel/equality.ts";
 import type { KubeObject, LabelSelector } from "./kinds/index.ts";
 import { matchesLabels, selectorOf } from "./selectors.ts";
 

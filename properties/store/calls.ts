@@ -1,7 +1,12 @@
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import { OUTCOME_UNKNOWN, type StoreRequest } from "../../models/store/types.ts";
 import type { CallFormat } from "../../src/engine/checkers/history-recorder.ts";
-import { isAnswer, isReadRequest, type StoreModelRequest, type StoreOp } from "../../src/engine/checkers/models/store.ts";
+import {
+  isAnswer,
+  isReadRequest,
+  type StoreModelRequest,
+  type StoreOp,
+} from "../../src/engine/checkers/models/store.ts";
 
 /** How clients' messages show their calls about the content of a store. */
 export const STORE_CALLS: CallFormat<StoreWorldTypes, StoreOp> = {

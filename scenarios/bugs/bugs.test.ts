@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { SUITES } from "../../src/entries/built-in-suites.ts";
 import { loadCatalogue } from "../../src/runner/bugs/catalogue.ts";
 import { loadFindings, propertiesBroken } from "../../src/runner/bugs/known-findings.ts";
-import { SUITES } from "../../src/entries/built-in-suites.ts";
 
 const bugs = loadCatalogue().map(({ bug }) => bug);
 

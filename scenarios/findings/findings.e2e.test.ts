@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, test } from "vitest";
 import type { Verdict } from "../../src/engine/harness/run.ts";
-import { loadScenario } from "../../src/runner/loader/scenarios.ts";
-import { findingsForWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";
-import { WorkerPool } from "../../src/runner/workers/pool.ts";
 import { SUITES } from "../../src/entries/built-in-suites.ts";
+import { findingsForWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";
+import { loadScenario } from "../../src/runner/loader/scenarios.ts";
+import { WorkerPool } from "../../src/runner/workers/pool.ts";
 
 const findings = loadFindings(SUITES);
 const pool = new WorkerPool({ workers: 1, suites: [], findings: findingsForWorkers(findings) });

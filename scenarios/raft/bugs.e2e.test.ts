@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import type { RunResult } from "../../src/engine/harness/run.ts";
+import { raftSuite } from "../../src/raft/suites/raft/suite.ts";
+import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { mismatchOf } from "../../src/runner/loader/corpus.ts";
 import { loadScenario } from "../../src/runner/loader/scenarios.ts";
-import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { WorkerPool } from "../../src/runner/workers/pool.ts";
-import { raftSuite } from "../../src/raft/suites/raft/suite.ts";
 
 const named = (name: string) => loadScenario([raftSuite], fileURLToPath(new URL(`${name}.yaml`, import.meta.url)));
 

@@ -1,9 +1,9 @@
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { loadScenario } from "../../src/runner/loader/scenarios.ts";
-import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
-import { WorkerPool } from "../../src/runner/workers/pool.ts";
 import { storeSuite } from "../../src/raft/suites/store/suite.ts";
+import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
+import { loadScenario } from "../../src/runner/loader/scenarios.ts";
+import { WorkerPool } from "../../src/runner/workers/pool.ts";
 
 const catalogue = loadCatalogue();
 const pool = new WorkerPool({ workers: 1, suites: [] });

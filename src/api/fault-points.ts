@@ -1,9 +1,9 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import type { EffectPoint } from "../engine/generators/fault-arbitrary.ts";
 import { runScenario } from "../engine/harness/run.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import type { TraceEntry, TraceSink } from "../engine/simulator/trace.ts";
-import type { EffectPoint } from "../engine/generators/fault-arbitrary.ts";
 
 /** Observations from a run without faults. */
 export interface FaultFreeRun {

@@ -1,10 +1,10 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../engine/generators/arbitrary.ts";
+import { type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import type { Profile } from "../engine/harness/suite.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
-import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../engine/generators/arbitrary.ts";
-import { type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
 import { type ClientOperation, requestsTo } from "./clients/operations.ts";
 import { withFailovers } from "./failovers.ts";
 import { type FaultFreeRun, faultPointsIn } from "./fault-points.ts";

@@ -3,8 +3,8 @@ import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/ma
 import { suite } from "../../examples/two-phase-commit/simulation.ts";
 import { contractBreach } from "../../models/kernel/index.ts";
 import { runBatch, runNumbersOf } from "../engine/harness/campaign.ts";
+import { takeSimulations } from "../engine/harness/registry.ts";
 import { always, simulate } from "../entries/api.ts";
-import { takeSimulations } from "./registry.ts";
 
 const planOf = (runs: number, { name, profiles }: Pick<typeof suite, "name" | "profiles"> = suite) => ({
   suite: name,

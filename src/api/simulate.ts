@@ -3,27 +3,21 @@ import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index
 import type { Property } from "../engine/checkers/property.ts";
 import { Observation, type Scenario, scenarioFields } from "../engine/harness/scenario.ts";
 import { decode, integer, withDefault } from "../engine/harness/schema.ts";
-import type { AnySuite, Profile, Suite } from "../engine/harness/suite.ts";
-import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
+import type { Profile, Suite } from "../engine/harness/suite.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";
 import type { Supervision, System } from "../engine/simulator/system.ts";
+import { RAFT_TAB } from "../raft/etcd/page-tab.ts";
 import type { Workload } from "./clients/operations.ts";
 import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
-import type { ClusterSimulation, OperatorSuite } from "../kubernetes/operators/cluster/suite.ts";
-import type { OperatorTypes } from "../kubernetes/operators/cluster/system.ts";
-import { deployedProgram } from "../programs/deployed-program.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
 import { toKebabCase } from "./names.ts";
-import { suiteWithCluster } from "../kubernetes/operators/campaign/suite.ts";
-import { checkOptions } from "./options.ts";
-import type { ProgramSimulation } from "../programs/program.ts";
-import { registerSimulation } from "./registry.ts";
+import { checkMachineOptions } from "./options.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
 const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
@@ -71,70 +65,10 @@ export type SimulationSuite<T extends MachineTypes> = Suite<
   SimulationScenario
 >;
 
-/**
- * Runs an ordinary Node program, unchanged, on several hosts.
- *
- *     simulate("replicas agree", {
- *       program: "./server.ts",
- *       nodes: 3,
- *       request: (n) => ({ method: "PUT", path: `/k${n % 2}`, body: `v${n}` }),
- *       properties: [eventually("agree", (nodes) => differenceBetween(nodes))],
- *     });
- */
-export function simulate(name: string, simulation: ProgramSimulation): SimulationSuite<ProgramTypes>;
-/**
- * Runs a Kubernetes cluster, with people who use it, and an operator or another program that uses its API, unchanged.
- *
- *     simulate<Cluster>("every deployment has a config map", {
- *       cluster: { manifests: "k8s/" },
- *       program: "./operator.ts",
- *       properties: [
- *         eventually("each has one", (cluster) =>
- *           cluster.list("deployments").every(({ metadata }) => cluster.get("configmaps", metadata.name)),
- *         ),
- *       ],
- *     });
- *
- * Without `properties`, it injects a fault at each write of the operator, and checks the built-in properties.
- *
- * @typeParam T always `Cluster`; with it, TypeScript knows what conditions see
- */
-export function simulate<T extends OperatorTypes>(name: string, simulation: ClusterSimulation<T>): OperatorSuite;
-/**
- * Runs processes through crashes, partitions and lost messages, and checks their properties. `npx seatrial run FILE`
- * runs all simulations that a file defines.
- *
- *     simulate<TwoPhaseCommit>("two-phase commit", {
- *       machine,
- *       processes: { coordinator: { participants }, a: {}, b: {} },
- *       request: (n) => ({ kind: "begin", transaction: `t${n}` }),
- *       requestTo: ["coordinator"],
- *       properties: [always("atomic", (nodes) => splitOutcome(nodes))],
- *     });
- *
- * @typeParam T the types of the machine; name them, so that requests and properties are checked
- * @param name what is simulated, in a few words
- * @returns the suite, for whoever wants to run it from code
- */
-export function simulate<T extends MachineTypes>(name: string, simulation: Simulation<T>): SimulationSuite<T>;
-export function simulate(
-  name: string,
-  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
-): AnySuite {
-  checkOptions({ ...simulation });
-  const suite = suiteFor(name, simulation.properties === undefined ? simulation : withInvariants(simulation));
-  registerSimulation(suite);
-  return suite;
-}
-
-function suiteFor(
-  name: string,
-  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
-): AnySuite {
-  if ("cluster" in simulation)
-    return suiteWithCluster(name, { ...simulation, ...(simulation.probe && { look: simulation.probe }) });
-  if ("program" in simulation) return createSuite(name, deployedProgram(simulation));
-  const { processes, ...rest } = simulation;
+/** Checks the options of a simulation of a pure machine, and creates its suite. */
+export function machineSuite<T extends MachineTypes>(name: string, simulation: Simulation<T>): SimulationSuite<T> {
+  checkMachineOptions({ ...simulation });
+  const { processes, ...rest } = withInvariants(simulation);
   return createSuite(name, { ...rest, ids: Object.keys(processes), configOf: (id) => processes[id] });
 }
 
@@ -160,7 +94,7 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   /** Called for each run. */
   supervision?(): Supervision<T>;
   readonly generator?: RunGenerator<T>;
-  readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator" | "binaries">>;
+  readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator" | "binaries" | "sandbox">>;
 }
 
 export function createSuite<T extends MachineTypes>(name: string, simulation: SuiteDefinition<T>): SimulationSuite<T> {
@@ -194,6 +128,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       id: `${id}/${toKebabCase(property.id)}`,
     })),
     rules: [],
+    pageTabs: [RAFT_TAB],
     ...recorded,
     arbitrary(profile) {
       observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }), generator);

@@ -2,10 +2,10 @@ import { tmpdir } from "node:os";
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { FIXTURES, inProcess } from "../../test/cli.ts";
-import { VERSION } from "../runner/loader/project.ts";
 import { nearestName } from "../engine/narration/nearest.ts";
 import { REPORTERS } from "../engine/reporters/index.ts";
 import { loadCatalogue, patchedBug } from "../runner/bugs/catalogue.ts";
+import { VERSION } from "../runner/loader/project.ts";
 import { durationOption, integerOption, shardOption } from "./options.ts";
 
 const SUITES = ["--suites", `${FIXTURES}suites.ts`];

@@ -1,7 +1,7 @@
 import process from "node:process";
 import { CommanderError } from "commander";
-import { UsageError } from "../runner/loader/usage-error.ts";
 import { printableLines } from "../engine/narration/text.ts";
+import { UsageError } from "../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus } from "./exit.ts";
 import { createProgram } from "./program.ts";
 

@@ -6,10 +6,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, QUIET } from "../../test/browser.ts";
 import { inProcess } from "../../test/cli.ts";
 import { runScenario } from "../engine/harness/run.ts";
-import { loadScenario } from "../runner/loader/scenarios.ts";
-import { renderPlayPage } from "../runner/pages/html.ts";
 import { SUITES } from "../entries/built-in-suites.ts";
+import { renderPlayPage } from "../kubernetes/play/pages/documents.ts";
 import { networkSuite } from "../kubernetes/suites/network/suite.ts";
+import { loadScenario } from "../runner/loader/scenarios.ts";
 
 const HOSTILE = `</script><img src=x onerror="window.broken = true">`;
 

@@ -1,6 +1,6 @@
 import { Argument, Command, Option } from "commander";
-import { VERSION } from "../runner/loader/project.ts";
 import { REPORTERS } from "../engine/reporters/index.ts";
+import { VERSION } from "../runner/loader/project.ts";
 import type { ExitStatus } from "./exit.ts";
 import { HELP } from "./help.ts";
 import {

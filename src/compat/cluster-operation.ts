@@ -1,5 +1,5 @@
-import type { ClusterOperation } from "../kubernetes/cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import type { ClusterOperation } from "../kubernetes/cluster/scenario/operations.ts";
 import { session } from "../kubernetes/suites/shared/episode.ts";
 import { type OperationContext, type OperationKind, untimedOperation } from "../kubernetes/suites/shared/operations.ts";
 

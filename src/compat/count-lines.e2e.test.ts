@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterAll, expect, test } from "vitest";
-import { simulate } from "../entries/api.ts";
 import { BatchCollector, runBatch, runNumbersOf } from "../engine/harness/campaign.ts";
 import type { FileCoverage } from "../engine/harness/code-coverage.ts";
 import type { CampaignResult } from "../engine/harness/result.ts";
+import { simulate } from "../entries/api.ts";
 import { PROJECT_ROOT } from "../runner/loader/project.ts";
 import { countLines } from "./count-lines.ts";
 
@@ -70,7 +70,7 @@ import { definition } from "./definition.ts";
 
 simulate("service", definition);
 `,
-  "service.test.ts": `import { simulate } from "${PROJECT_ROOT}/src/entries/vitest.ts";
+  "service.test.ts": `import { simulate } from "${PROJECT_ROOT}/src/vitest.ts";
 import { definition } from "./definition.ts";
 
 simulate("service", definition, { runs: 3 });

@@ -1,7 +1,7 @@
+import { weighted } from "../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import type { ClusterScenario } from "../kubernetes/cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../kubernetes/cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import { weighted } from "../engine/generators/arbitrary.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 type System = ClusterScenario["system"];

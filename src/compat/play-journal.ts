@@ -1,5 +1,5 @@
-import type { KubectlCommand } from "../kubernetes/cluster/system/requests.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
+import type { KubectlCommand } from "../kubernetes/cluster/system/requests.ts";
 import { describeIncident, type Incident, incidentText } from "../kubernetes/play/incidents.ts";
 import type { InitialScenario } from "../kubernetes/play/protocol.ts";
 

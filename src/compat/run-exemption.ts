@@ -21,9 +21,9 @@ import { milliValue, value } from "../../models/machinery/quantity.ts";
 import { matchesLabels, selectorOf } from "../../models/machinery/selectors.ts";
 import { wallOf } from "../../models/machinery/time.ts";
 import { NO_PROVISIONER } from "../../models/machinery/well-known.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
 import { lostProcessExemption } from "../kubernetes/cluster/system/exemptions.ts";
 import { cachedObjects } from "../kubernetes/cluster/system/objects.ts";
-import type { ProcessView } from "../engine/simulator/system.ts";
 
 type View = ProcessView<ClusterTypes>;
 

@@ -1,9 +1,9 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { Namespace, Node, Pod } from "../../models/machinery/kinds/index.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
 import { isNodeReady } from "../kubernetes/cluster/driver/nodes.ts";
 import { podHealth } from "../kubernetes/cluster/driver/status.ts";
 import { cachedObjects } from "../kubernetes/cluster/system/objects.ts";
-import type { ProcessView } from "../engine/simulator/system.ts";
 
 /** Whether the cluster has converged, so that only clients and the calendar can change anything. */
 export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {

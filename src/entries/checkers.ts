@@ -11,7 +11,12 @@ export type {
 export { type CallFormat, type CallOutcome, HistoryRecorder } from "../engine/checkers/history-recorder.ts";
 export { checkLinearizability, DEFAULT_BOUNDS } from "../engine/checkers/linearizability.ts";
 export { type KvOp, kvModel } from "../engine/checkers/models/kv.ts";
-export { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "../engine/checkers/models/register.ts";
+export {
+  type CasRegisterOp,
+  casRegisterModel,
+  type RegisterOp,
+  registerModel,
+} from "../engine/checkers/models/register.ts";
 export { type StoreOp, storeModel } from "../engine/checkers/models/store.ts";
 export { type TransactionOp, transactionModel } from "../engine/checkers/models/transactions.ts";
 // Queues and sets.

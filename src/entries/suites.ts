@@ -4,6 +4,7 @@
 export type { ClusterTypes } from "../../models/cluster/types.ts";
 export type { ClusterContext, ClusterProperty } from "../../properties/cluster/cluster-property.ts";
 export { type ClusterLedger, clusterLedgerOf } from "../../properties/cluster/ledger.ts";
+export { COMMON_FAULTS, type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
 // Running and shrinking without the command line.
 export { sampleArbitrary } from "../engine/harness/fast-check.ts";
 export { phasesSchema } from "../engine/harness/scenario.ts";
@@ -16,7 +17,6 @@ export type { TraceEntry } from "../engine/simulator/trace.ts";
 // The built-in suites.
 export { controlPlaneSuite } from "../kubernetes/suites/control-plane/suite.ts";
 export { networkSuite } from "../kubernetes/suites/network/suite.ts";
-export { raftSuite } from "../raft/suites/raft/suite.ts";
 export { schedulerSuite } from "../kubernetes/suites/scheduler/suite.ts";
-export { COMMON_FAULTS, type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
+export { raftSuite } from "../raft/suites/raft/suite.ts";
 export { storeSuite } from "../raft/suites/store/suite.ts";

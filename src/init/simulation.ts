@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import process from "node:process";
-import { displayPath } from "../kubernetes/cluster/manifests/files.ts";
+import { displayPath } from "../os/files.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
 import { detectOperator, renderOperatorSimulation } from "./operator.ts";
 import { renderSimulation } from "./render.ts";

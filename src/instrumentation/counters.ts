@@ -16,6 +16,21 @@ export type Instrumenter = (file: string) => string | null;
 const counters = new Map<string, Float64Array>();
 let instrumenter: Instrumenter | null = null;
 
+/** Returns the hits of code that keeps counters of its own, and resets them. `pathOf` names a file for reports. */
+export type HitSource = (pathOf: (file: string) => string) => readonly FileHits[];
+
+const sources = new Set<HitSource>();
+
+/** Adds the hits of a sandbox whose code cannot use these counters to those that {@link takeHits} returns. */
+export function addHitSource(source: HitSource): void {
+  sources.add(source);
+}
+
+/** Whether this thread measures coverage. */
+export function isCounting(): boolean {
+  return instrumenter !== null;
+}
+
 function countersOf(layout: string, size: number): Float64Array {
   let counts = counters.get(layout);
   if (counts === undefined) {
@@ -42,12 +57,12 @@ export function instrumentedSource(file: string): string | null {
 }
 
 /** The files that were hit since the last call. Sets their counters to zero. */
-export function takeHits(): readonly FileHits[] {
+export function takeHits(pathOf = (file: string) => file): readonly FileHits[] {
   const hits: FileHits[] = [];
   for (const [layout, counts] of counters) {
     if (!counts.some((count) => count > 0)) continue;
     hits.push({ layout, counts: counts.slice() });
     counts.fill(0);
   }
-  return hits;
+  return [...hits, ...[...sources].flatMap((source) => source(pathOf))];
 }

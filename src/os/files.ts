@@ -1,4 +1,5 @@
-import { relative, resolve } from "node:path";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
 import process from "node:process";
 
 /** A path for messages: relative if it is below the current directory, otherwise absolute. */
@@ -6,4 +7,41 @@ export function displayPath(path: string): string {
   const absolute = resolve(path);
   const near = relative(process.cwd(), absolute);
   return near === "" ? "." : near.startsWith("..") ? absolute : near;
+}
+
+/** The error of the file system, in words. */
+export function describeFsError(error: unknown): string {
+  const { code, message } = error as NodeJS.ErrnoException;
+  const known: Record<string, string> = {
+    ENOENT: "there is no such file",
+    EISDIR: "it is a directory",
+    ENOTDIR: "part of its path is a file, not a directory",
+    EEXIST: "there is already a file with the name of the directory",
+    EACCES: "permission denied",
+    EROFS: "the file system is read-only",
+    ENOSPC: "the disk is full",
+  };
+  return known[code ?? ""] ?? message;
+}
+
+/** Windows PowerShell writes UTF-16, with a mark in front. */
+export function decodeFileText(bytes: Buffer): string {
+  const [first, second] = bytes;
+  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
+  if (first === 0xfe && second === 0xff) return new TextDecoder("utf-16be").decode(bytes);
+  return new TextDecoder().decode(bytes);
+}
+
+export function isDirectory(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
+const HIDDEN_OR_INSTALLED = /(?:^|[\\/])(?:\.[^\\/]+|node_modules)[\\/]/;
+
+/** Everything below a directory by name, without hidden folders and installed packages. */
+export function filesIn(folder: string): readonly string[] {
+  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => !HIDDEN_OR_INSTALLED.test(name))
+    .sort()
+    .map((name) => join(folder, name));
 }

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { MonitorContext } from "../engine/checkers/property.ts";
-import type { AssertionCall } from "./sandbox/go/output/assertion-calls.ts";
-import type { ProgramTypes } from "./sandbox/node/machine.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { assertionProperties } from "./antithesis.ts";
+import type { AssertionCall } from "./sandbox/go/output/assertion-calls.ts";
+import type { ProgramTypes } from "./sandbox/node/machine.ts";
 
 const call = (kind: AssertionCall["kind"], message: string | null, isOwn = true): AssertionCall => ({
   kind,

@@ -1,11 +1,12 @@
 /** The assertions of Antithesis' SDK in a Go program, as its properties. */
+
+import { toKebabCase } from "../api/names.ts";
 import type { Monitor, Property } from "../engine/checkers/property.ts";
 import { printable } from "../engine/narration/text.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
 import type { AssertionCall } from "./sandbox/go/output/assertion-calls.ts";
 import { type AssertionHit, describeHit, parseAssertionLine } from "./sandbox/go/output/index.ts";
 import type { ProgramTypes } from "./sandbox/node/machine.ts";
-import type { ProcessView } from "../engine/simulator/system.ts";
-import { toKebabCase } from "../api/names.ts";
 
 type Matcher = (hit: AssertionHit) => boolean;
 

@@ -1,6 +1,4 @@
-import { CALENDAR_START_MS } from "./sandbox/calendar.ts";
-import { firstUnsupportedCallOrStall, type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
-import { prepareProgram } from "./sandbox/programs.ts";
+import type { SuiteDefinition } from "../api/simulate.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { Supervision } from "../engine/simulator/system.ts";
 import { noCrashLoop } from "./deployment/crash-loops.ts";
@@ -8,7 +6,9 @@ import type { SetupProgram } from "./deployment/options.ts";
 import { setupOf } from "./deployment/setup.ts";
 import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
 import { applySettings, stringifyValues } from "./program-settings.ts";
-import type { SuiteDefinition } from "../api/simulate.ts";
+import { CALENDAR_START_MS } from "./sandbox/calendar.ts";
+import { firstUnsupportedCallOrStall, type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
+import { prepareProgram } from "./sandbox/programs.ts";
 import { programRuns } from "./timing/generator.ts";
 import { waitingForAnswers } from "./timing/open-requests.ts";
 

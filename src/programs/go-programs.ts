@@ -2,9 +2,9 @@
 import type { Property } from "../engine/checkers/property.ts";
 import type { Suite } from "../engine/harness/suite.ts";
 import { joinNames } from "../engine/narration/text.ts";
+import { assertionProperties } from "./antithesis.ts";
 import type { ProgramTypes } from "./sandbox/node/machine.ts";
 import { isGo, type PreparedProgram } from "./sandbox/programs.ts";
-import { assertionProperties } from "./antithesis.ts";
 
 /** Its cgo file only loads a library of Antithesis' own platform. */
 const ANTITHESIS_LOADER = "github.com/antithesishq/antithesis-sdk-go/internal";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { WEIGHT } from "../engine/narration/narrator.ts";
-import type { ProgramTypes } from "./sandbox/node/machine.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { exitMessageOf } from "./program-output.ts";
+import type { ProgramTypes } from "./sandbox/node/machine.ts";
 
 const step = (input: object, printed: readonly string[] = []) =>
   ({ process: { id: "n1", state: { printed } }, what: { kind: "step", input } }) as unknown as TraceEntry<ProgramTypes>;

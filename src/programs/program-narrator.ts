@@ -2,11 +2,11 @@ import type { ProcessId } from "../../models/kernel/index.ts";
 import { type NarratedLine, type Narrator, WEIGHT, type Weight } from "../engine/narration/narrator.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { truncate, truncateMiddle } from "../engine/narration/text.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
+import type { TraceEntry } from "../engine/simulator/trace.ts";
 import { describeItem, type LogEntry, type OutputItem, readOutput } from "./sandbox/go/output/index.ts";
 import type { HttpRequest, ProgramTypes } from "./sandbox/node/machine.ts";
 import type { MessageFormatter } from "./sandbox/service.ts";
-import type { ProcessView } from "../engine/simulator/system.ts";
-import type { TraceEntry } from "../engine/simulator/trace.ts";
 
 export type MessageFormatters = Readonly<Record<ProcessId, MessageFormatter | undefined>>;
 

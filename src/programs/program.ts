@@ -1,26 +1,28 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
+import type { Requests } from "../api/clients/workload.ts";
+import type { RaftOption } from "../api/invariants/raft/status.ts";
+import type { ConditionContext } from "../api/properties.ts";
+import type { SuiteDefinition } from "../api/simulate.ts";
 import type { Property } from "../engine/checkers/property.ts";
 import { printable } from "../engine/narration/text.ts";
+import type { Fault } from "../engine/simulator/faults.ts";
+import type { World } from "../engine/simulator/world.ts";
+import type { ClientBehaviour } from "./clients/client.ts";
+import { clientAssertions } from "./clients/runner.ts";
+import { programWorkload } from "./clients/workload.ts";
+import { staysUp } from "./deployment/exits.ts";
+import type { DeploymentOptions } from "./deployment/options.ts";
+import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
+import { ProgramNarrator } from "./program-narrator.ts";
+import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
+import { PROGRAM_SANDBOX } from "./sandbox/for-runner.ts";
 import { programMachine } from "./sandbox/machine.ts";
 import { connectionRefusal, digestProgram, type HttpRequest, type ProgramTypes } from "./sandbox/node/machine.ts";
 import { loadResident } from "./sandbox/node/resident.ts";
 import { checkPlatform } from "./sandbox/node/self-test.ts";
 import { isGo, prepareProgram } from "./sandbox/programs.ts";
 import type { Service } from "./sandbox/service.ts";
-import type { Fault } from "../engine/simulator/faults.ts";
-import type { World } from "../engine/simulator/world.ts";
-import type { ClientBehaviour } from "./clients/client.ts";
-import { clientAssertions } from "./clients/runner.ts";
-import { programWorkload, type Requests } from "../api/clients/workload.ts";
-import { staysUp } from "./deployment/exits.ts";
-import type { DeploymentOptions } from "./deployment/options.ts";
-import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
-import type { RaftOption } from "../api/invariants/raft/status.ts";
-import { ProgramNarrator } from "./program-narrator.ts";
-import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
-import type { ConditionContext } from "../api/properties.ts";
 import { guardProperties } from "./sandbox-limits.ts";
-import type { SuiteDefinition } from "../api/simulate.ts";
 
 /** An ordinary Node or Go program on several hosts. Only `program`, `nodes` and `properties` are needed. */
 export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
@@ -163,6 +165,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     },
     more: {
       ...binariesOf(programs),
+      sandbox: PROGRAM_SANDBOX,
       probe: (world: World<ProgramTypes>, poll) => {
         if (probe === undefined || poll % PROBE_POLLS !== 0) return;
         for (const id of ids) world.request(id, `look${poll}.${id}`, { look: probe });

@@ -4,15 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterAll, describe, expect, test } from "vitest";
+import { always, eventually } from "../api/properties.ts";
 import { runScenario } from "../engine/harness/run.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import { decode } from "../engine/harness/schema.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
+import { simulate } from "../entries/simulate.ts";
+import type { ProgramSimulation } from "./program.ts";
 import type { ProgramTypes } from "./sandbox/node/machine.ts";
 import { runStandalone } from "./sandbox/node/standalone.ts";
-import type { ProgramSimulation } from "./program.ts";
-import { always, eventually } from "../api/properties.ts";
-import { simulate } from "../api/simulate.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-obstacles-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

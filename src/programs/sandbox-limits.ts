@@ -1,6 +1,9 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import type { ConditionContext } from "../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
+import { hasEndedByItself } from "./deployment/ending.ts";
+import { exitMessageOf } from "./program-output.ts";
 import {
   firstUnsupportedCallOrStall,
   isProgramConfig,
@@ -9,9 +12,6 @@ import {
 } from "./sandbox/node/machine.ts";
 import { explainWithheld } from "./sandbox/node/modules/withheld.ts";
 import { explainPostgresGap, explainProbeFailure } from "./sandbox/postgres/gaps.ts";
-import { hasEndedByItself } from "./deployment/ending.ts";
-import { exitMessageOf } from "./program-output.ts";
-import type { ConditionContext } from "../api/properties.ts";
 
 type Blocker =
   | UnsupportedCallOrStall

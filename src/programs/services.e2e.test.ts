@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runBatch, runNumbersOf } from "../engine/harness/campaign.ts";
-import type { ProgramTypes } from "./sandbox/node/machine.ts";
 import { always, type ProgramSimulation, type Service, simulate, sometimes } from "../entries/api.ts";
+import type { ProgramTypes } from "./sandbox/node/machine.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-services-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

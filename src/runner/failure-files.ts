@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
-import { describeFsError, displayPath } from "../kubernetes/cluster/manifests/files.ts";
 import type { CampaignPlan, FoundViolation } from "../engine/harness/campaign.ts";
 import { FAILURE_FORMAT, type Failure } from "../engine/harness/failure.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
+import { describeFsError, displayPath } from "../os/files.ts";
 import { NODE_VERSION, VERSION } from "./loader/project.ts";
 import { probeFile, warn, writeAtomically } from "./loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";

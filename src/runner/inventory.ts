@@ -1,9 +1,9 @@
 import type { AnySuite } from "../engine/harness/suite.ts";
-import { entryName, namedScenarios } from "./loader/corpus.ts";
-import { loadSuites, pickSuites } from "./loader/suites.ts";
 import { FAULT_KINDS } from "../engine/simulator/faults.ts";
 import { loadCatalogue } from "./bugs/catalogue.ts";
 import { loadFindings } from "./bugs/known-findings.ts";
+import { entryName, namedScenarios } from "./loader/corpus.ts";
+import { loadSuites, pickSuites } from "./loader/suites.ts";
 
 export type Inventory = Awaited<ReturnType<typeof loadInventory>>;
 

@@ -3,14 +3,14 @@ import { join } from "node:path";
 import type { CampaignResult } from "../engine/harness/result.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { caveatsOf } from "../engine/harness/verdict.ts";
-import { namedScenarios, savedFailures } from "./loader/corpus.ts";
-import type { LoadedScenario } from "./loader/scenarios.ts";
-import { warn } from "./loader/writing.ts";
 import { printable } from "../engine/narration/text.ts";
 import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
 import { localBackend } from "./campaign/batches.ts";
 import { runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import { OutputFiles } from "./failure-files.ts";
+import { namedScenarios, savedFailures } from "./loader/corpus.ts";
+import type { LoadedScenario } from "./loader/scenarios.ts";
+import { warn } from "./loader/writing.ts";
 import { Progress } from "./progress.ts";
 import { inThisThread } from "./tasks/tasks.ts";
 

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { ATTACHMENTS, type VolumeAttachment } from "../../models/machinery/attachments.ts";
 import type { Deployment, EndpointSlice, KubeObject, Lease, Node, Pod } from "../../models/machinery/kinds/index.ts";
+import { applyManifests, INCIDENTS } from "../../src/kubernetes/check/index.ts";
 import type { KubectlCommand } from "../../src/kubernetes/cluster/index.ts";
 import { readManifests } from "../../src/kubernetes/cluster/manifests/index.ts";
-import { applyManifests, INCIDENTS } from "../../src/kubernetes/check/index.ts";
 import { HELP_AFTER_SECONDS, OUT_OF_SERVICE, type Pair } from "./pairs.ts";
 import { struckNodes } from "./target.ts";
 import { Recording, type Timeline } from "./timeline.ts";

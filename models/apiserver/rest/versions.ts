@@ -2,8 +2,10 @@
  * A write of a custom resource is admitted and checked in the version of its URL, and stored in the storage version
  * (apiextensions-apiserver pkg/apiserver/customresource_handler.go).
  */
+
+import { canonicalJson } from "../../kernel/equality.ts";
 import type { Status } from "../../machinery/api.ts";
-import { canonicalJson, uidFrom } from "../../machinery/hash.ts";
+import { uidFrom } from "../../machinery/hash.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
 import { forbidden } from "../../machinery/status.ts";

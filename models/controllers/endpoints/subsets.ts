@@ -1,5 +1,5 @@
 /** The content of Endpoints (kubernetes pkg/controller/endpoint; pkg/api/v1/endpoints/util.go). */
-import { canonicalJson } from "../../machinery/hash.ts";
+import { canonicalJson } from "../../kernel/equality.ts";
 import type { EndpointAddress, EndpointSubset, Pod, Service } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
 import { type EndpointPorts, endpointOf, hasEndpoint, portsOf } from "../endpointslice/endpoints.ts";

@@ -1,5 +1,5 @@
 /** Computes the endpoints of a service (staging/src/k8s.io/endpointslice/utils.go, util/controller_utils.go). */
-import { canonicalJson } from "../../machinery/hash.ts";
+import { canonicalJson } from "../../kernel/equality.ts";
 import type {
   Container,
   Endpoint,

@@ -1,8 +1,9 @@
+import { canonicalJson } from "../../kernel/equality.ts";
 import { copyWith } from "../../kernel/index.ts";
 import type { ApiRequest } from "../../machinery/api.ts";
 import { createRequest, deleteRequest, updateRequest } from "../../machinery/client/requests.ts";
 import { deepEqual } from "../../machinery/equality.ts";
-import { canonicalJson, fnv32a, safeEncode } from "../../machinery/hash.ts";
+import { fnv32a, safeEncode } from "../../machinery/hash.ts";
 import type { ControllerRevision, Json, KubeObject, PodTemplateSpec, StringMap } from "../../machinery/kinds/index.ts";
 import { controllerReference } from "../../machinery/meta.ts";
 import { namespaceOf } from "./pod-control.ts";

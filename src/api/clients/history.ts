@@ -2,8 +2,6 @@
 import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import type { MonitorContext } from "../../engine/checkers/property.ts";
 import { ConditionError } from "../../engine/harness/condition-error.ts";
-import type { HttpRequest, HttpResponse } from "../../programs/sandbox/node/http.ts";
-import type { ProgramTypes } from "../../programs/sandbox/node/machine.ts";
 
 /**
  * What a client knows about the effect of a call, as in Jepsen.
@@ -16,10 +14,14 @@ import type { ProgramTypes } from "../../programs/sandbox/node/machine.ts";
 export type Outcome = "ok" | "failed" | "unknown";
 
 /** The request of a client: for a program, an HTTP request. */
-export type RequestOf<T extends MachineTypes> = T extends ProgramTypes ? HttpRequest : T["request"];
+export type RequestOf<T extends MachineTypes> = T extends { readonly client: { readonly request: infer Request } }
+  ? Request
+  : T["request"];
 
 /** The answer that a client gets: for a program, an HTTP response. */
-export type AnswerOf<T extends MachineTypes> = T extends ProgramTypes ? HttpResponse : T["response"];
+export type AnswerOf<T extends MachineTypes> = T extends { readonly client: { readonly answer: infer Answer } }
+  ? Answer
+  : T["response"];
 
 /** The client and the times of a call or an operation. */
 export interface HistoryEntry {

@@ -4,26 +4,20 @@ import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
 import { requestId } from "../../engine/harness/run.ts";
 import type { Operation } from "../../engine/harness/scenario.ts";
-import type { HttpRequest, ProgramTypes } from "../../programs/sandbox/node/machine.ts";
 import { optional } from "../../engine/simulator/schema.ts";
 import type { World } from "../../engine/simulator/world.ts";
-import { mistake } from "../conditions.ts";
 import { type Arrival, arrivals } from "./arrivals.ts";
 import { CallTracker } from "./calls.ts";
-import type { ClientBehaviour } from "../../programs/clients/client.ts";
 import { type Generated, GeneratedSchema, isArbitrary, ValueSource } from "./generated.ts";
 import type { RequestOf } from "./history.ts";
-import { HttpCallTracker } from "../../programs/clients/http-calls.ts";
 import type { Workload } from "./operations.ts";
-import { requestFlawOf } from "../../programs/clients/request-check.ts";
 import { requestSchema } from "./requests.ts";
-import { ClientRunner } from "../../programs/clients/runner.ts";
 
 /** The n-th request of a run, from 0; or a fast-check arbitrary, whose requests are shrunk with the faults. */
 export type Requests<Request> = ((n: number) => Request) | Arbitrary<Request>;
 
 /** One request, or the start of a client function. */
-interface ClientStart extends Operation {
+export interface ClientStart extends Operation {
   readonly kind: "request" | "client";
   readonly to: ProcessId;
   /** Its number among those of its kind. */
@@ -32,10 +26,10 @@ interface ClientStart extends Operation {
 }
 
 type Kind = ClientStart["kind"];
-type Sources = Readonly<Partial<Record<Kind, ValueSource>>>;
+export type Sources = Readonly<Partial<Record<Kind, ValueSource>>>;
 
 /** The processes that a scenario may ask, and those that generated runs ask. */
-interface Targets {
+export interface Targets {
   readonly ids: readonly ProcessId[];
   readonly asked: readonly ProcessId[];
 }
@@ -59,72 +53,20 @@ export function machineWorkload<T extends MachineTypes>(
   };
 }
 
-/** The requests and the client functions of a program. */
-export function programWorkload(
-  targets: Targets,
-  request: Requests<HttpRequest> | undefined,
-  client: ClientBehaviour | undefined,
-): Workload<ProgramTypes, ClientStart> {
-  const sources: Sources = {
-    ...(isArbitrary(request) && { request: new ValueSource("request", request, true) }),
-    ...(typeof client === "object" && { client: new ValueSource("client", client.input, false) }),
-  };
-  const kinds = (["request", "client"] as const).filter((kind) => ({ request, client })[kind] !== undefined);
-  const runs = new WeakMap<object, { readonly calls: HttpCallTracker; readonly runner: ClientRunner }>();
-  return {
-    ...generatedStarts(targets, kinds, sources, { smoke: 60, quick: 150, ci: 150, long: 250 }),
-    isAsync: client !== undefined,
-    clients(world, scenario) {
-      const calls = new HttpCallTracker(world);
-      const runner = new ClientRunner(world, scenario, calls, targets.asked.length > 0 ? targets.asked : targets.ids);
-      runs.set(world, { calls, runner });
-      const isPlanned = kinds.length > 0 && targets.asked.length > 0;
-      return {
-        onBoot: calls.onBoot.bind(calls),
-        onStep: calls.onStep.bind(calls),
-        onReply: calls.onReply.bind(calls),
-        onCrash: calls.onCrash.bind(calls),
-        isBusy: () => runner.isBusy(),
-        tally: () =>
-          calls.tally(
-            isPlanned,
-            client && runner.counts(),
-            scenario.faults.map(({ atMs }) => world.originUs / 1000 + atMs),
-          ),
-      };
-    },
-    perform(world, start, index) {
-      const { calls, runner } = runs.get(world)!;
-      if (start.kind === "client") {
-        const input = structuredClone(generatedValueOf(start, sources));
-        runner.start(start.n, start.to, index, (own) =>
-          typeof client === "object" ? client.run(own, input) : client!(own),
-        );
-        return;
-      }
-      const asked = requestOf(start, request, sources);
-      const flaw = sources.request === undefined ? null : requestFlawOf(asked);
-      if (flaw !== null) throw mistake(`request: ${flaw}`);
-      const id = requestId(index, 0);
-      calls.send(id, id, start.to, asked as HttpRequest);
-    },
-  };
-}
-
-function requestOf(start: ClientStart, request: Requests<unknown> | undefined, sources: Sources): unknown {
+export function requestOf(start: ClientStart, request: Requests<unknown> | undefined, sources: Sources): unknown {
   if (start.generated === undefined && typeof request === "function") return request(start.n);
   return generatedValueOf(start, sources);
 }
 
 /** A scenario that was written by hand, or before the option became an arbitrary, may have no value. */
-function generatedValueOf({ kind, n, generated }: ClientStart, sources: Sources): unknown {
+export function generatedValueOf({ kind, n, generated }: ClientStart, sources: Sources): unknown {
   return (generated ?? sources[kind]?.generate(n))?.value;
 }
 
 /** The starts in the run without faults: enough for a `request` that takes turns with several routes. */
 const FAULT_FREE = { request: 8, client: 3 };
 
-function generatedStarts(
+export function generatedStarts(
   { ids, asked }: Targets,
   kinds: readonly Kind[],
   sources: Sources,

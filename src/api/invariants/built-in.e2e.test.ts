@@ -6,7 +6,7 @@ import { electionSafety } from "../../../properties/raft/election-safety.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { formatOf } from "../../engine/checkers/state-format.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
-import { simulate } from "../simulate.ts";
+import { simulate } from "../../entries/simulate.ts";
 import { campaign } from "./testdata/campaign.ts";
 
 const top = fileURLToPath(new URL("../../../", import.meta.url));

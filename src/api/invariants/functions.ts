@@ -1,5 +1,5 @@
 /** What the ready properties share: their options, and the calls of users' functions. */
-import { canonicalJson } from "../../../models/machinery/hash.ts";
+import { canonicalJson } from "../../../models/kernel/equality.ts";
 import { isObject } from "../../engine/checkers/plain-data.ts";
 import { ConditionError } from "../../engine/harness/condition-error.ts";
 import { printable, quoteValue } from "../../engine/narration/text.ts";

@@ -3,8 +3,8 @@ import type { Call, LinearizabilityEvidence, SequentialModel } from "../../engin
 import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
 import { isObject } from "../../engine/checkers/plain-data.ts";
 import type { Evidence, MonitorContext, Property } from "../../engine/checkers/property.ts";
+import { isProgramConfig } from "../../engine/harness/sandbox.ts";
 import { quoteValue } from "../../engine/narration/text.ts";
-import { isProgramConfig } from "../../programs/sandbox/node/machine.ts";
 import { type ClientCall, type HistoryEntry, historyOf, type RecordedOperation } from "../clients/history.ts";
 import { guardFunction, type InvariantOptions, nameIn, propertyMistake } from "./functions.ts";
 import { type Attempt, type Model, modelOfAttempts, normalizeOperation, type OperationFor } from "./models.ts";

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ConditionError } from "../../engine/harness/condition-error.ts";
-import { type Simulation, simulate } from "../simulate.ts";
+import { simulate } from "../../entries/simulate.ts";
+import type { Simulation } from "../simulate.ts";
 import { atMostOnce, linearizable, type Model, noLostWrites, replicasConverge } from "./index.ts";
 import { campaign } from "./testdata/campaign.ts";
 import { type Bug, type Store, store } from "./testdata/store.ts";

@@ -17,25 +17,19 @@ interface Options {
   readonly nodes?: number;
   readonly probe?: unknown;
   readonly look?: unknown;
-  readonly cluster?: unknown;
 }
-
-/** Every cluster has a store and an API server. */
-const CLUSTER_PROCESSES: readonly ProcessSample[] = [
-  { config: { kind: "member", raft: {} }, state: null },
-  { config: { kind: "apiServer" }, state: null },
-];
 
 /**
  * The simulation with the properties of its option `raft`.
  *
  * @param simulation its options are valid
+ * @param samples processes like those that the properties will read. By default, they are those of the machine
  * @throws Error if a property cannot read what it needs, and so could never fail
  */
-export function withInvariants<S extends object>(simulation: S): S {
+export function withInvariants<S extends object>(simulation: S, samples?: readonly ProcessSample[]): S {
   const options = simulation as Options;
   const { properties, raft, faults, processes = {}, nodes = Object.keys(processes).length } = options;
-  const unreadable = unreadableReason(properties, () => samplesOf(options));
+  const unreadable = unreadableReason(properties, () => samples ?? samplesOf(options));
   if (unreadable !== null) throw new Error(printable(`properties: ${unreadable}`));
   if (properties.some(needsProbe) && (options.probe ?? options.look) === undefined)
     throw new Error("properties: replicasConverge needs a function of one node, or a program with the option probe");
@@ -44,8 +38,7 @@ export function withInvariants<S extends object>(simulation: S): S {
 }
 
 /** The state of a program is never that of a model. */
-function samplesOf({ cluster, machine, processes = {} }: Options): readonly ProcessSample[] {
-  if (cluster !== undefined) return CLUSTER_PROCESSES;
+function samplesOf({ machine, processes = {} }: Options): readonly ProcessSample[] {
   if (machine === undefined) return [];
   const reading = { now: 0, wall: 0, hostBoots: 1 };
   return Object.values(processes).map((config) => ({

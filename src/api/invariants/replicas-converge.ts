@@ -1,7 +1,8 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
+import type { ProgramState } from "../../engine/harness/sandbox.ts";
+import { isProgramConfig } from "../../engine/harness/sandbox.ts";
 import { truncate } from "../../engine/narration/text.ts";
-import { isProgramConfig, type ProgramTypes } from "../../programs/sandbox/node/machine.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";
 import { hasExited } from "./exited.ts";
 import { guardFunction, type InvariantOptions, identityOf, nameIn, propertyMistake } from "./functions.ts";
@@ -71,7 +72,7 @@ function isEmpty(value: unknown): boolean {
 function probedContent<T extends MachineTypes>(name: string, { id, config, state }: RunningProcess<T>): Content {
   if (!isProgramConfig(config))
     throw propertyMistake(name, "only programs answer a probe: give it a function of one node");
-  const { seen } = state as ProgramTypes["state"];
+  const { seen } = state as ProgramState;
   if (seen === null) return { pending: `${id} has not answered the probe` };
   if ("error" in seen) return { pending: `${id} has not answered the probe: ${seen.error}` };
   const { status } = seen;

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
+import { printable } from "../../engine/narration/text.ts";
+import { displayPath } from "../../os/files.ts";
+import { BuildRefusal, type GoProgram, isGoProgram, prepareGoProgram } from "../../programs/sandbox/go/build/index.ts";
+import { OutputFiles } from "../../runner/failure-files.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable } from "../../runner/loader/writing.ts";
-import { printable } from "../../engine/narration/text.ts";
-import { OutputFiles } from "../../runner/failure-files.ts";
-import { BuildRefusal, type GoProgram, isGoProgram, prepareGoProgram } from "../../programs/sandbox/go/build/index.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 interface BuildOptions {

@@ -1,16 +1,16 @@
 import process from "node:process";
 import { MODEL_NAMES, type ModelName } from "../../engine/checkers/formats/models.ts";
 import type { HistoriesResult, HistoryResult } from "../../engine/harness/histories.ts";
-import { RESULT_HEADER } from "../../runner/loader/project.ts";
-import { UsageError } from "../../runner/loader/usage-error.ts";
-import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { printableResult, renderHistory } from "../../engine/reporters/histories.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
+import { checkHistoryFile, type HistoryOptions, suggestModel } from "../../runner/histories/files.ts";
+import { RESULT_HEADER } from "../../runner/loader/project.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import { renderHistoriesPage } from "../../runner/pages/html.ts";
 import { Progress } from "../../runner/progress.ts";
-import { checkHistoryFile, type HistoryOptions, suggestModel } from "../../runner/histories/files.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { colorsFor } from "../paint.ts";
 

@@ -1,9 +1,9 @@
 import process from "node:process";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { type CheckCommandOptions, checkManifests } from "../../kubernetes/check/command/check.ts";
 import { renderFix } from "../../kubernetes/check/fix/report.ts";
 import { renderIncidents } from "../../kubernetes/check/render.ts";
 import { renderObjects, renderRisks, renderSummary, renderVerdict } from "../../kubernetes/check/report/summary.ts";
+import { displayPath } from "../../os/files.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { colorsFor } from "../paint.ts";
 

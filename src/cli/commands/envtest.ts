@@ -1,10 +1,10 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { UsageError } from "../../runner/loader/usage-error.ts";
 import { printableLines } from "../../engine/narration/text.ts";
 import { startEtcd } from "../../kubernetes/serve/server/envtest/etcd.ts";
 import { keepLastError, tellUser } from "../../kubernetes/serve/server/envtest/messages.ts";
 import { writePrograms } from "../../kubernetes/serve/server/envtest/programs.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 type Program = "kube-apiserver" | "etcd";

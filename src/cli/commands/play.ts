@@ -1,6 +1,6 @@
 import process from "node:process";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { type PlayCommandOptions, writePlayPage } from "../../kubernetes/play/pages/standalone.ts";
+import { displayPath } from "../../os/files.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** Writes a page with an interactive cluster. */

@@ -1,12 +1,13 @@
 import process from "node:process";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
-import { holdsSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import { isConditionError } from "../../engine/harness/condition-error.ts";
-import { assertWritable, warn } from "../../runner/loader/writing.ts";
+import { holdsSecrets } from "../../engine/harness/secrets.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
+import { displayPath } from "../../os/files.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
+import { suiteNamedAtStart } from "../../runner/loader/document.ts";
+import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import {
   isInCorpus,
   type Regression,
@@ -46,7 +47,9 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
   const savesJson = saveFile !== undefined && !/\.ya?ml$/.test(saveFile);
   const savesRegression = save !== undefined && !savesJson;
   assertWritable({ "--save": saveFile, "--trace-file": traceFile, "--html": html });
-  const { source: given, suites, modules, isServed } = await loadReplaySource(what, options);
+  const isServed = what !== undefined && suiteNamedAtStart(what) === "served";
+  const format = isServed ? (await import("../../kubernetes/serve/server/recording.ts")).RECORDING_FORMAT : undefined;
+  const { source: given, suites, modules } = await loadReplaySource(what, options, format);
   const replayer = new Replayer(modules, loadFindings(suites, options.findings), options.runTimeout);
   const output = new OutputFiles();
   try {
@@ -64,7 +67,8 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
     if (retold.outcome.kind === "ended")
       print(...compareWithReport(options, (shrunk?.before ?? retold.outcome.result).hash));
     const isNew = violationOf(retold.outcome) !== null && known.length === 0 && !failure?.bug;
-    if (savesRegression) print(...saveRegression(await replayer.regressionOf(replayed), saveFile, output));
+    if (savesRegression)
+      print(...saveRegression(await replayer.regressionOf(replayed, format?.module), saveFile, output));
     else if (isNew && save === undefined && scenario.expect === undefined)
       print(paint.faint("  Add --save to shrink it and keep it as a regression test."));
     if (html !== undefined && !hasDied(retold) && output.write(html, await replayer.renderPage(replayed)))
@@ -123,11 +127,13 @@ function saveRegression(regression: Regression, given: string | undefined, outpu
   const use = isInCorpus(suite, file)
     ? "Commit it: every later run tries it first."
     : `Later runs only try the files in ${scenarioDirectory(suite)}.`;
-  const warning = holdsSecretValues(scenario) ? ["  It has values of Secrets. Replace them before you share it."] : [];
+  const warning = holdsSecrets(suite, scenario)
+    ? ["  It has values of Secrets. Replace them before you share it."]
+    : [];
   return [`  Saved: ${printable(displayPath(file))}`, ...warning, `  ${use}`];
 }
 
 /** Only its owner may read a file with values of Secrets. */
-function modeOf({ scenario }: Pick<Regression, "scenario">): { readonly mode?: number } {
-  return holdsSecretValues(scenario) ? { mode: 0o600 } : {};
+function modeOf({ suite, scenario }: Pick<Regression, "suite" | "scenario">): { readonly mode?: number } {
+  return holdsSecrets(suite, scenario) ? { mode: 0o600 } : {};
 }

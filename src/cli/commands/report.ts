@@ -2,14 +2,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import type { CampaignResult } from "../../engine/harness/result.ts";
-import { unknownSuite } from "../../runner/loader/suites.ts";
-import { UsageError } from "../../runner/loader/usage-error.ts";
 import { renderCoverage } from "../../engine/reporters/coverage.ts";
 import type { FileFormat } from "../../engine/reporters/index.ts";
 import { NO_COLORS } from "../../engine/reporters/text.ts";
 import { CampaignReports, type ReportingOptions } from "../../runner/campaign/reports.ts";
 import { mergeResults, readResult } from "../../runner/campaign/results.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
+import { unknownSuite } from "../../runner/loader/suites.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { colorsFor } from "../paint.ts";
 

@@ -1,13 +1,13 @@
 import process from "node:process";
 import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import { loadSchedulerProfiles, loadStoredObjects } from "../../kubernetes/schedule/input.ts";
-import { UsageError } from "../../runner/loader/usage-error.ts";
-import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import { placePods } from "../../kubernetes/schedule/place.ts";
 import { renderExplanation, renderPods } from "../../kubernetes/schedule/render.ts";
 import { type PodResult, podResult } from "../../kubernetes/schedule/result.ts";
 import { withPodsOfWorkloads } from "../../kubernetes/schedule/workloads.ts";
 import { ResultWriter } from "../../kubernetes/schedule/writer.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { colorsFor } from "../paint.ts";
 

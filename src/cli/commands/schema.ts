@@ -4,9 +4,9 @@ import { BugSchema } from "../../engine/harness/bugs.ts";
 import { FailureSchema } from "../../engine/harness/failure.ts";
 import { HistoriesResultSchema } from "../../engine/harness/histories.ts";
 import { BugsResultSchema, CampaignResultSchema } from "../../engine/harness/result.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
 import { loadSuites, suiteNamed } from "../../runner/loader/suites.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
-import { didYouMean } from "../../engine/narration/nearest.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 const SCHEMAS = {

@@ -1,8 +1,8 @@
 import process from "node:process";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { pageListener } from "../../kubernetes/play/pages/served.ts";
-import { setOptimizationLimited } from "../../runner/workers/v8-flags.ts";
 import { type ServeCommandOptions, startServing } from "../../kubernetes/serve/server/serving.ts";
+import { displayPath } from "../../os/files.ts";
+import { setOptimizationLimited } from "../../runner/workers/v8-flags.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts } from "../interrupt.ts";
 

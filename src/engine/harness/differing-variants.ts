@@ -1,6 +1,7 @@
 /** Finds the variants of a suite that would change a run, at a fraction of the cost of a run with each. */
+
+import { deepEqual } from "../../../models/kernel/equality.ts";
 import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
-import { deepEqual } from "../../../models/machinery/equality.ts";
 import type { ProcessSpec } from "../simulator/system.ts";
 import { runInSlices } from "./run.ts";
 import type { Scenario } from "./scenario.ts";

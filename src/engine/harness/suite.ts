@@ -3,9 +3,11 @@ import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import type { Narrator } from "../narration/narrator.ts";
 import type { Observer, ProcessView, System } from "../simulator/system.ts";
+import type { TraceSink } from "../simulator/trace.ts";
 import type { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import type { Arbitrary } from "./fast-check.ts";
+import type { Sandbox } from "./sandbox.ts";
 import type { Operation, Scenario } from "./scenario.ts";
 
 /** The size of a campaign and its runs. */
@@ -51,6 +53,11 @@ export interface ParsedInput {
 
 /** How a suite reads manifests: for all runs of a campaign, or for a scenario that names their files. */
 export interface ManifestReader {
+  /**
+   * Reads the files at a path that the user has named. By default, these are the file itself, or the YAML and JSON files
+   * below a directory.
+   */
+  load?(path: string): readonly InputFile[];
   read(files: readonly InputFile[]): ParsedInput;
   /**
    * Replaces the names of files in an unchecked scenario by their objects.
@@ -61,6 +68,16 @@ export interface ManifestReader {
     scenario: unknown,
     read: (names: readonly string[], path: readonly (string | number)[]) => readonly unknown[],
   ): unknown;
+}
+
+/** How a suite finds the values that no log, report or page may show, such as those of Kubernetes Secrets. */
+export interface Secrets {
+  /** Returns the secret values in a scenario. Each character of a value stands for one byte. */
+  find(scenario: object): ReadonlySet<string>;
+  /** Returns the scenario, or any other plain data, with placeholders instead of its secret values. */
+  hide<T extends object>(scenario: T): T;
+  /** Returns a trace sink that reports each secret value that a run creates. Only suites with programs need one. */
+  collector?(found: (bytes: string) => void): TraceSink;
 }
 
 /** The clients of one run, if they are not processes of the system. They observe each event before the properties. */
@@ -161,6 +178,15 @@ export interface Suite<
   abstractState?(processes: readonly ProcessView<T>[]): string;
   /** Describes a run in the terms of its field, for `replay`. Left out: messages and requests are shown as data. */
   narrator?(): Narrator<T>;
+  /** Finds and hides the secret values of scenarios. Without it, the system's `concealed` is applied to them. */
+  readonly secrets?: Secrets;
+  /**
+   * The modules that add a tab to the HTML page of a run, as absolute paths or paths from seatrial's own folder. Each
+   * module exports a `PageExtension` as its default.
+   */
+  readonly pageTabs?: readonly string[];
+  /** The sandbox in which the suite's programs run, if it has any. Coverage, mutation testing and queues use it. */
+  readonly sandbox?: Sandbox;
   /** Simpler scenarios, such as those with fewer hosts or with settings at their defaults. */
   simplify(scenario: S): Iterable<S>;
   /** Simpler versions of an operation, the largest changes first. */

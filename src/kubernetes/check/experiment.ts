@@ -5,6 +5,13 @@ import { attachedDisks, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import { hasBackends } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf, objectNameOf } from "../cluster/driver/names.ts";
 import { type EntryPoint, Reachability } from "../cluster/driver/reachability.ts";
+import {
+  nodeStatusOf,
+  podStatusOf,
+  type Status,
+  StatusRecorder,
+  serviceStatusOf,
+} from "../cluster/driver/status-history.ts";
 import { podsOf, SERVING_KINDS, servicesWithPods } from "../cluster/driver/workloads.ts";
 import { podSpecOf } from "../cluster/manifests/index.ts";
 import type { Application } from "./application/index.ts";
@@ -16,7 +23,6 @@ import { HEARTBEAT_MS, SILENT_NODES, withBestPhase } from "./phases.ts";
 import type { BlockedOperation, IncidentResult, ServiceFigures } from "./result.ts";
 import { CUT_OFF_MS } from "./scripts/nodes.ts";
 import { creationFailureOf } from "./scripts/workloads.ts";
-import { nodeStatusOf, podStatusOf, type Status, StatusRecorder, serviceStatusOf } from "../cluster/driver/status-history.ts";
 import type { SteadyState } from "./steady-state.ts";
 import { Timeline } from "./timeline.ts";
 import { runningTimerSeconds, startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";

@@ -1,13 +1,13 @@
 import type { Service } from "../../../models/machinery/kinds/index.ts";
 import { POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
 import { BROKEN_REGISTRY, NEW_VERSION } from "../cluster/driver/images.ts";
 import type { ObjectName } from "../cluster/driver/names.ts";
 import { displayName } from "../cluster/driver/names.ts";
 import { isMaster, zoneOf } from "../cluster/driver/nodes.ts";
 import { podsOf } from "../cluster/driver/workloads.ts";
 import { resolveClusterRole } from "../cluster/system/roles.ts";
-import { UsageError } from "../../runner/loader/usage-error.ts";
-import { groupBy } from "../../engine/simulator/collections.ts";
 import type { BlockedOperation } from "./result.ts";
 import { cutOff, drain, lose, restart, upgrade } from "./scripts/nodes.ts";
 import type { IncidentScript, IncidentTarget } from "./scripts/steps.ts";

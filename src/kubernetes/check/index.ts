@@ -1,11 +1,11 @@
 import { indexValues } from "../../../models/machinery/client/indexers.ts";
 import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
 import { attachedDisks } from "../cluster/driver/disks.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import { PODS_MAX, totalDesiredPods } from "../cluster/driver/sizing.ts";
 import { podsOf } from "../cluster/driver/workloads.ts";
 import { type Manifests, podSpecOf } from "../cluster/manifests/index.ts";
-import { UsageError } from "../../runner/loader/usage-error.ts";
 import { applicationOf, type DescribedManifests } from "./application/index.ts";
 import { setupOf } from "./application/simulation.ts";
 import { installManifests } from "./apply-manifests.ts";

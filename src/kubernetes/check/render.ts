@@ -1,10 +1,10 @@
-import type { CheckFinding } from "../cluster/driver/names.ts";
-import { displayName } from "../cluster/driver/names.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { joinNames, printable } from "../../engine/narration/text.ts";
 import { formatTable, wrapText } from "../../engine/reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../engine/reporters/text.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
+import type { CheckFinding } from "../cluster/driver/names.ts";
+import { displayName } from "../cluster/driver/names.ts";
 import { serviceCell, workloadCell } from "./cells.ts";
 import { blockedIn } from "./expectations.ts";
 import type { CheckProblem, CheckResult, IncidentResult, LoadedObject, ServiceFigures } from "./result.ts";

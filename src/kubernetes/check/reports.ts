@@ -1,8 +1,8 @@
-import { entryPointName } from "../cluster/driver/ingress.ts";
-import { displayName } from "../cluster/driver/names.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
 import { markdownCell } from "../../engine/reporters/markdown.ts";
+import { entryPointName } from "../cluster/driver/ingress.ts";
+import { displayName } from "../cluster/driver/names.ts";
 import { fixAsMarkdown } from "./fix/report.ts";
 import { matrixRows, SERVICE_CELLS } from "./render.ts";
 import { risksIn } from "./report/risks.ts";

@@ -2,8 +2,8 @@ import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../models/machinery/meta.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
-import { type AttachedDisk, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import { joinNames } from "../../engine/narration/text.ts";
+import { type AttachedDisk, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import type { TimelineEntry } from "./result.ts";
 
 /** Tells what the cluster notices and does during an incident, from what the API shows. */

@@ -1,8 +1,8 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import type { Cluster, InjectedFault } from "../cluster/driver/cluster.ts";
 import { msToUs } from "../../raft/etcd/raft-config.ts";
+import type { Cluster, InjectedFault } from "../cluster/driver/cluster.ts";
 import type { KubectlCommand } from "../cluster/system/requests.ts";
 
 /** A cluster as the scripts of incidents see it: they name hosts, and wait for answers of kubectl. */

@@ -1,8 +1,8 @@
 import type { Node } from "../../../models/machinery/kinds/index.ts";
-import { formatDiagnostics, type Manifests, readStoredObjects } from "../cluster/manifests/index.ts";
-import { loadManifestFile } from "../../runner/loader/manifests.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { warn } from "../../runner/loader/writing.ts";
+import { formatDiagnostics, type Manifests, readStoredObjects } from "../cluster/manifests/index.ts";
+import { loadManifestFile } from "./manifests.ts";
 
 /** The nodes in files from `kubectl get nodes -o yaml`. */
 export function loadNodes(files: readonly string[]): readonly Node[] {

@@ -1,7 +1,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { EndpointSlice, Node, Pod, Service } from "../../../models/machinery/kinds/index.ts";
-import { cachedObjects } from "../cluster/system/objects.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
+import { countUpTo, type Recording, stateAfter } from "../../runner/web/recording.ts";
 import {
   nodeStatusOf,
   podStatusOf,
@@ -10,7 +10,7 @@ import {
   StatusRecorder,
   serviceStatusOf,
 } from "../cluster/driver/status-history.ts";
-import { countUpTo, type Recording, stateAfter } from "../../runner/web/recording.ts";
+import { cachedObjects } from "../cluster/system/objects.ts";
 
 /** The objects of a cluster that its operator looks at first. */
 export interface ClusterObjects {

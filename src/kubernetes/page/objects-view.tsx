@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
+import { manifestLabel } from "../../runner/web/scenario-parts.ts";
 import { stringifyYaml } from "../cluster/manifests/yaml.ts";
 import type { ObjectLine } from "./objects.ts";
-import { manifestLabel } from "../../runner/web/scenario-parts.ts";
 
 /** Objects below their owners, each with the columns of `kubectl get`, and as YAML on request. */
 export function ObjectsView({ lines }: { readonly lines: readonly ObjectLine[] }) {

@@ -1,12 +1,12 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
+import type { Recording } from "../../runner/web/recording.ts";
 import { tableOf } from "../cluster/http/tables/index.ts";
 import { redactingReplacer } from "../cluster/scenario/secrets.ts";
 import { WORKLOAD_KINDS, type WorkloadKind } from "../cluster/scenario/workload-plan.ts";
 import { cachedObjects } from "../cluster/system/objects.ts";
 import { processesAt } from "./cluster.ts";
-import type { Recording } from "../../runner/web/recording.ts";
 
 /** An object in a tree of owners. */
 export interface ObjectLine {

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { pluralize } from "../../engine/narration/numbers.ts";
-import type { StatusHistory, StatusSeries } from "../cluster/driver/status-history.ts";
 import { countUpTo } from "../../runner/web/recording.ts";
+import type { StatusHistory, StatusSeries } from "../cluster/driver/status-history.ts";
 
 interface Properties {
   readonly history: StatusHistory;

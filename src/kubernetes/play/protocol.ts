@@ -1,8 +1,8 @@
+import type { PageData } from "../../runner/web/data.ts";
 import type { ConsoleOutput } from "../cluster/driver/command-runner.ts";
 import type { ClusterHealth } from "../cluster/driver/health.ts";
 import type { Tone } from "../cluster/driver/status.ts";
 import type { NetworkScenarioSchema } from "../cluster/scenario/network.ts";
-import type { PageData } from "../../runner/web/data.ts";
 import type { Incident } from "./incidents.ts";
 
 /** A scenario without the actions of the user. Fields with their defaults may be left out. */

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
-import type { NetworkScenario } from "../cluster/scenario/network.ts";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import type { NetworkScenario } from "../cluster/scenario/network.ts";
 import { networkSuite } from "../suites/network/suite.ts";
 
 /** The result of a run of a saved scenario. */

@@ -1,12 +1,12 @@
 import type { Micros } from "../../../models/kernel/index.ts";
+import { decode } from "../../engine/harness/schema.ts";
+import { describeProperties } from "../../runner/web/data.ts";
 import { LoadBalancers } from "../cluster/driver/balancers.ts";
 import { Cluster, type InjectedFault, startWorld } from "../cluster/driver/cluster.ts";
 import { ScenarioLog } from "../cluster/driver/events.ts";
 import { withConsoleSessions } from "../cluster/driver/sizing.ts";
 import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from "../cluster/scenario/network.ts";
-import { decode } from "../../engine/harness/schema.ts";
 import { networkSuite } from "../suites/network/suite.ts";
-import { describeProperties } from "../../runner/web/data.ts";
 import { describeIncident, type Incident, incidentText } from "./incidents.ts";
 import { ClusterPage } from "./page.ts";
 import type { InitialScenario, PageRequest, PageUpdate } from "./protocol.ts";

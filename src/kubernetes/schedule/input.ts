@@ -3,11 +3,11 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { Profile } from "../../../models/scheduler/framework/profile.ts";
 import { readConfiguration } from "../../../models/scheduler/plugins/config.ts";
 import { defaultProfile } from "../../../models/scheduler/plugins/index.ts";
-import { formatDiagnostics, parseFieldPath, readStoredObjects } from "../cluster/manifests/index.ts";
 import { readDocument } from "../../runner/loader/document.ts";
-import { loadManifestFile } from "../../runner/loader/manifests.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { warn } from "../../runner/loader/writing.ts";
+import { formatDiagnostics, parseFieldPath, readStoredObjects } from "../cluster/manifests/index.ts";
+import { loadManifestFile } from "../input/manifests.ts";
 
 /** The objects of the files, as the cluster stores them. An object that is given again replaces the earlier one. */
 export function loadStoredObjects(files: readonly string[]): readonly KubeObject[] {

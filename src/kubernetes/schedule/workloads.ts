@@ -16,8 +16,8 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { storageClass } from "../cluster/manifests/index.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
+import { storageClass } from "../cluster/manifests/index.ts";
 import { objectsOfKind } from "./admission.ts";
 
 /** It is used if the files have no class at all. */

@@ -12,6 +12,9 @@ import type {
 } from "../../../models/machinery/api.ts";
 import type { Event, Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
+import { requestId } from "../../engine/harness/run.ts";
+import type { Observer, ProcessView, System } from "../../engine/simulator/system.ts";
+import type { World } from "../../engine/simulator/world.ts";
 import { beginsWithState } from "../cluster/api-faults/machine.ts";
 import { Cluster, startWorld } from "../cluster/driver/cluster.ts";
 import { DirectInput } from "../cluster/driver/events.ts";
@@ -24,9 +27,6 @@ import {
 } from "../cluster/http/index.ts";
 import { isServing } from "../cluster/system/objects.ts";
 import { KUBECTL } from "../cluster/system/process-ids.ts";
-import { requestId } from "../../engine/harness/run.ts";
-import type { Observer, ProcessView, System } from "../../engine/simulator/system.ts";
-import type { World } from "../../engine/simulator/world.ts";
 import { type ApiActivity, activityIn, CONTROL_API_GROUP, isClientVisible, isWriteRequest } from "./changes.ts";
 import type { ClientRequest, ClientResponse } from "./clients.ts";
 import { EventWriter, MANAGER } from "./events.ts";

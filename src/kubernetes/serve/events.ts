@@ -4,8 +4,8 @@ import { findCondition, isConditionTrue } from "../../../models/machinery/condit
 import type { Event, Job, KubeObject, Node, Pod, ReplicaSet, Time } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { isAlreadyExists, isNamespaceTerminating } from "../../../models/machinery/status.ts";
-import { isNodeReady } from "../cluster/driver/nodes.ts";
 import { LruCache } from "../../engine/simulator/lru-cache.ts";
+import { isNodeReady } from "../cluster/driver/nodes.ts";
 import { changesAfter } from "./changes.ts";
 
 /** The user of the controllers. */

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, Job, KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
-import { interactiveClusterSpec } from "../cluster/driver/sizing.ts";
 import { fc } from "../../engine/harness/fast-check.ts";
 import { runScenario } from "../../engine/harness/run.ts";
+import { interactiveClusterSpec } from "../cluster/driver/sizing.ts";
 import { servedSuite } from "./suite.ts";
 import { configMap, controlObject, TestCluster } from "./testing.ts";
 

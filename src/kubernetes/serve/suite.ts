@@ -1,15 +1,6 @@
 import * as Schema from "effect/Schema";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
-import { commandApiServers } from "../cluster/api-faults/inject.ts";
-import { API_FAULTS, ApiFaultSchema } from "../cluster/api-faults/schema.ts";
-import { applyClusterEvent } from "../cluster/driver/events.ts";
-import { ClusterNarrator } from "../cluster/narration/narrator.ts";
-import { OperationSchema } from "../cluster/scenario/operations.ts";
-import { clusterFields } from "../cluster/scenario/scenario.ts";
-import type { ClusterSpec } from "../cluster/scenario/schema.ts";
-import { withAllKinds } from "../cluster/system/all-kinds.ts";
-import type { ClusterOptions } from "../cluster/system/system.ts";
 import { fc } from "../../engine/harness/fast-check.ts";
 import { requestId } from "../../engine/harness/run.ts";
 import { FaultSchema, type Scenario } from "../../engine/harness/scenario.ts";
@@ -17,6 +8,17 @@ import { decode, described, integer, numberIn, withDefault } from "../../engine/
 import type { AnySuite, Suite } from "../../engine/harness/suite.ts";
 import { formatSeconds } from "../../engine/reporters/format.ts";
 import type { World } from "../../engine/simulator/world.ts";
+import { commandApiServers } from "../cluster/api-faults/inject.ts";
+import { API_FAULTS, ApiFaultSchema } from "../cluster/api-faults/schema.ts";
+import { applyClusterEvent } from "../cluster/driver/events.ts";
+import { ClusterNarrator } from "../cluster/narration/narrator.ts";
+import { OperationSchema } from "../cluster/scenario/operations.ts";
+import { clusterFields } from "../cluster/scenario/scenario.ts";
+import { CLUSTER_SECRETS } from "../cluster/scenario/scenario-secrets.ts";
+import type { ClusterSpec } from "../cluster/scenario/schema.ts";
+import { withAllKinds } from "../cluster/system/all-kinds.ts";
+import type { ClusterOptions } from "../cluster/system/system.ts";
+import { CLUSTER_TABS } from "../suites/shared/suite-base.ts";
 import type { ClientRequest } from "./clients.ts";
 import { sameAsRecorded } from "./same-as-recorded.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
@@ -154,6 +156,8 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
     ),
   excuse: () => null,
   narrator: () => new ClusterNarrator() as never,
+  secrets: CLUSTER_SECRETS,
+  pageTabs: CLUSTER_TABS,
   simplify: () => [],
 };
 

@@ -5,10 +5,10 @@ import { parse } from "@babel/parser";
 import { expect, test } from "vitest";
 import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { PROJECT_ROOT } from "../../runner/loader/project.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
-import { FEATURES } from "./shared/features/index.ts";
+import { PROJECT_ROOT } from "../../runner/loader/project.ts";
 import { SCHEDULER_SUITE_FEATURES } from "./scheduler/features.ts";
+import { FEATURES } from "./shared/features/index.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: syntax trees and manifests
 type Loose = any;

@@ -1,5 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { type Machine, type MachineTypes, Turn } from "../../../models/kernel/index.ts";
+import { arrivals } from "../../api/clients/arrivals.ts";
+import { ValueSource } from "../../api/clients/generated.ts";
+import type { ClientHistory } from "../../api/clients/history.ts";
+import { always } from "../../api/properties.ts";
+import type { Simulation } from "../../api/simulate.ts";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
 import { fc } from "../../engine/harness/fast-check.ts";
 import { runScenario } from "../../engine/harness/run.ts";
@@ -7,13 +12,9 @@ import type { Scenario } from "../../engine/harness/scenario.ts";
 import { decode } from "../../engine/harness/schema.ts";
 import { shrink } from "../../engine/harness/shrink.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { CookieJar } from "../sandbox/node/cookies.ts";
+import { simulate } from "../../entries/simulate.ts";
 import { exitMessageOf } from "../program-output.ts";
-import { always } from "../../api/properties.ts";
-import { type Simulation, simulate } from "../../api/simulate.ts";
-import { arrivals } from "../../api/clients/arrivals.ts";
-import { ValueSource } from "../../api/clients/generated.ts";
-import type { ClientHistory } from "../../api/clients/history.ts";
+import { CookieJar } from "../sandbox/node/cookies.ts";
 
 interface Doubler extends MachineTypes {
   readonly state: { readonly asked: number };

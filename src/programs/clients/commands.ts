@@ -1,6 +1,6 @@
+import { isArbitrary } from "../../api/clients/generated.ts";
 import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
 import { type Client, type GeneratedClient, withInput } from "./client.ts";
-import { isArbitrary } from "../../api/clients/generated.ts";
 
 /** One kind of step of a client, like an `AsyncCommand` of fast-check. Its generated part is plain data. */
 export interface Command<Model, Input> {

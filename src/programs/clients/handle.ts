@@ -1,10 +1,10 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { ClientCall, Ledger, Outcome } from "../../api/clients/history.ts";
 import { quoteValue } from "../../engine/narration/text.ts";
 import { CookieJar } from "../sandbox/node/cookies.ts";
 import type { HttpRequest, HttpResponse } from "../sandbox/node/http.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { type Client, NoAnswerError, type SendOptions } from "./client.ts";
-import type { ClientCall, Ledger, Outcome } from "../../api/clients/history.ts";
 import { describeCall } from "./http-calls.ts";
 import { requestFlawOf } from "./request-check.ts";
 

@@ -1,12 +1,12 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
-import { type ClientTally, hasOnlyFailures, lacksSuccess } from "../../engine/harness/client-tally.ts";
-import { printable, truncate } from "../../engine/narration/text.ts";
-import type { HttpAnswer, HttpRequest, HttpResponse } from "../sandbox/node/http.ts";
-import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import type { ProcessView } from "../../engine/simulator/system.ts";
-import { OutputLog } from "../program-output.ts";
 import { type CallResult, CallTracker, HOST_DOWN } from "../../api/clients/calls.ts";
 import type { ClientCall } from "../../api/clients/history.ts";
+import { type ClientTally, hasOnlyFailures, lacksSuccess } from "../../engine/harness/client-tally.ts";
+import { printable, truncate } from "../../engine/narration/text.ts";
+import type { ProcessView } from "../../engine/simulator/system.ts";
+import { OutputLog } from "../program-output.ts";
+import type { HttpAnswer, HttpRequest, HttpResponse } from "../sandbox/node/http.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
 
 type Process = ProcessView<ProgramTypes>;
 type State = ProgramTypes["state"];

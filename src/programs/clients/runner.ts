@@ -3,19 +3,19 @@
  * all promises before it ends. V8 does that only outside a promise job: see `Suite.hasAsyncClients`.
  */
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
+import { type ClientCall, type HistoryContext, historyOf } from "../../api/clients/history.ts";
+import { conditionError, FailedAssertion, isAssertionError, mistake } from "../../api/conditions.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { ConditionError } from "../../engine/harness/condition-error.ts";
 import { requestId } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import { settlePromises } from "../sandbox/node/settle-promises.ts";
 import { hashData } from "../../engine/simulator/hash.ts";
 import { randomInt, randomUniform, type StreamKey, streamKey } from "../../engine/simulator/random.ts";
 import type { World } from "../../engine/simulator/world.ts";
-import { conditionError, FailedAssertion, isAssertionError, mistake } from "../../api/conditions.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
+import { settlePromises } from "../sandbox/node/settle-promises.ts";
 import { type Client, NoAnswerError } from "./client.ts";
 import { type ClientPort, createClient, GiveUp } from "./handle.ts";
-import { type ClientCall, type HistoryContext, historyOf } from "../../api/clients/history.ts";
 import { describeCall, type HttpCallTracker } from "./http-calls.ts";
 
 type Call = ClientCall<ProgramTypes>;

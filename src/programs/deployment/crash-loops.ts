@@ -1,10 +1,10 @@
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate, truncateMiddle } from "../../engine/narration/text.ts";
-import { describePanic, findPanic } from "../sandbox/go/output/index.ts";
-import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { exitMessageOf } from "../program-output.ts";
+import { describePanic, findPanic } from "../sandbox/go/output/index.ts";
+import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import { hasEndedByItself } from "./ending.ts";
 
 /** After the heal, a process may still learn of a broken connection or two. */

@@ -7,9 +7,9 @@ import { runBatch } from "../../engine/harness/campaign.ts";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { decode } from "../../engine/harness/schema.ts";
-import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { always, type ProgramSimulation, simulate } from "../../entries/api.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-deployment-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

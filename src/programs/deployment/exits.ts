@@ -1,9 +1,9 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
-import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { exitMessageOf } from "../program-output.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { hasEndedByItself } from "./ending.ts";
 
 const EXIT_MESSAGE_MAX = 500;

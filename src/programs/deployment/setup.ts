@@ -1,8 +1,8 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { truncateMiddle } from "../../engine/narration/text.ts";
-import { firstUnsupportedCallOrStall, type ProgramTypes } from "../sandbox/node/machine.ts";
 import type { ProcessView, Setup } from "../../engine/simulator/system.ts";
 import { exitMessageOf, meaningfulLines } from "../program-output.ts";
+import { firstUnsupportedCallOrStall, type ProgramTypes } from "../sandbox/node/machine.ts";
 import type { SetupProgram } from "./options.ts";
 
 const LIMIT_MS = 120_000;

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { foldersUpFrom } from "../../os/packages.ts";
 import { isHidden, isWithin } from "./node/modules/project.ts";
-import { foldersUpFrom, type WithheldList } from "./node/modules/withheld.ts";
+import type { WithheldList } from "./node/modules/withheld.ts";
 
 /**
  * The names of what programs find on this machine, and a bundle lacks.

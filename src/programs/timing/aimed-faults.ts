@@ -1,8 +1,8 @@
-import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
-import type { Fault } from "../../engine/simulator/faults.ts";
-import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
 import type { ClientOperation } from "../../api/clients/operations.ts";
 import { type FaultScope, singleFault } from "../../api/faults.ts";
+import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import type { Fault } from "../../engine/simulator/faults.ts";
 import type { RequestSpan } from "./observer.ts";
 
 export interface Actions {

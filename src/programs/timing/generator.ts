@@ -1,10 +1,10 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
+import { withTimers } from "../../api/fault-points.ts";
+import { type FaultScope, type RunGenerator, requestsAndFaults } from "../../api/faults.ts";
+import { weighted } from "../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import { weighted } from "../../engine/generators/arbitrary.ts";
-import { withTimers } from "../../api/fault-points.ts";
-import { type FaultScope, type RunGenerator, requestsAndFaults } from "../../api/faults.ts";
 import { type Actions, withAimedFault, withLongFault } from "./aimed-faults.ts";
 import { TimingObserver } from "./observer.ts";
 import { type GivenPhases, type LongRun, planTime } from "./plan.ts";

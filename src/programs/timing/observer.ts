@@ -1,7 +1,7 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
-import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import { DatabaseTraffic } from "./database-traffic.ts";
 
 /** The work of a host from a request to its answer. */

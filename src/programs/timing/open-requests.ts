@@ -1,8 +1,8 @@
 import type { Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
-import { combineMonitors } from "../../engine/checkers/shared-monitor.ts";
-import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import type { Observer } from "../../engine/simulator/system.ts";
 import type { Workload } from "../../api/clients/operations.ts";
+import { combineMonitors } from "../../engine/checkers/shared-monitor.ts";
+import type { Observer } from "../../engine/simulator/system.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
 
 /** A request that is older than this, such as one for a stream of events, keeps no run going. */
 const PATIENCE_US = 10_000_000;

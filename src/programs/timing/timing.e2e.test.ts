@@ -5,11 +5,11 @@ import { hasPostgres } from "../../../test/postgres.ts";
 import { runBatch, scenarioOf } from "../../engine/harness/campaign.ts";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { durationMsOf } from "../../engine/simulator/faults.ts";
+import { always, type ProgramSimulation, simulate } from "../../entries/api.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { postgres } from "../sandbox/postgres/index.ts";
 import { redis } from "../sandbox/redis/index.ts";
-import { durationMsOf } from "../../engine/simulator/faults.ts";
-import { always, type ProgramSimulation, simulate } from "../../entries/api.ts";
 
 // Below this project, so that programs find its packages.
 const directory = mkdtempSync(join(import.meta.dirname, "../../../node_modules/.timing-"));

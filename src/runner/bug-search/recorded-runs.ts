@@ -1,8 +1,8 @@
 /** The file of `bugs --record` and `bugs --recorded`: for each seeded bug, the number of a run that found it. */
 import * as Schema from "effect/Schema";
 import { integer } from "../../engine/harness/schema.ts";
-import { readDocument } from "../loader/document.ts";
 import { RUNS_UNBOUNDED } from "../campaign/batches.ts";
+import { readDocument } from "../loader/document.ts";
 
 /** The options that decide which scenario a run's number stands for. */
 interface Search {

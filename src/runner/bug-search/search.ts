@@ -4,13 +4,15 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { isObject } from "../../engine/checkers/plain-data.ts";
-import { type BatchCollector, type CampaignPlan, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
+import {
+  type BatchCollector,
+  type CampaignPlan,
+  type FoundViolation,
+  scenarioOf,
+} from "../../engine/harness/campaign.ts";
 import type { BugResult } from "../../engine/harness/result.ts";
 import type { ShrinkBudget } from "../../engine/harness/shrink.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { validateScenario } from "../loader/scenarios.ts";
-import { loadSuites } from "../loader/suites.ts";
-import { UsageError } from "../loader/usage-error.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import { bugNamed, type CataloguedBug, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
@@ -20,6 +22,9 @@ import { Guide } from "../campaign/guide.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { saveCounterexample } from "../campaign/violations.ts";
 import { foundRunOf } from "../failure-files.ts";
+import { validateScenario } from "../loader/scenarios.ts";
+import { loadSuites } from "../loader/suites.ts";
+import { UsageError } from "../loader/usage-error.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { profileOf } from "../plan.ts";
 import { progressOf, secondsSince } from "../progress.ts";

@@ -2,15 +2,15 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { applyEdits, type Bug, BugSchema, type Edit, EditError, type Patch } from "../../engine/harness/bugs.ts";
 import { validate } from "../../engine/harness/schema.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
+import { displayPath } from "../../os/files.ts";
 import { filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { RELEASED } from "../loader/hooks/compat.mjs";
 import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import { didYouMean } from "../../engine/narration/nearest.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
 
 /** A seeded bug and the file that describes it. */

@@ -1,16 +1,16 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { type Finding, FindingSchema } from "../../engine/harness/known-findings.ts";
 import type { KnownFindingRow } from "../../engine/harness/result.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
+import { displayPath } from "../../os/files.ts";
+import { fileReplayCommand } from "../failure-files.ts";
 import { filesAt, filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { libraryRoots } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import { didYouMean } from "../../engine/narration/nearest.ts";
-import { fileReplayCommand } from "../failure-files.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
 import { patchOf } from "./catalogue.ts";
 

@@ -1,6 +1,12 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
-import { BatchCollector, type BatchResult, type CampaignPlan, runCount, runNumbersOf } from "../../engine/harness/campaign.ts";
+import {
+  BatchCollector,
+  type BatchResult,
+  type CampaignPlan,
+  runCount,
+  runNumbersOf,
+} from "../../engine/harness/campaign.ts";
 import { secondsSince } from "../progress.ts";
 import type { FinishedViolation, FinishTask, TaskRunner } from "../tasks/tasks.ts";
 import { type BatchOptions, type BatchRunner, LocalBatchRunner } from "./batch-runner.ts";

@@ -1,21 +1,21 @@
 /** The reports of a campaign, which `run` and `report` make in the same way. */
 import { dirname, join, relative, sep } from "node:path";
 import process from "node:process";
-import { describeFsError, displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import type { CampaignResult } from "../../engine/harness/result.ts";
 import { decideVerdict } from "../../engine/harness/verdict.ts";
-import { UsageError } from "../loader/usage-error.ts";
-import { isReplaceable, writeAtomically } from "../loader/writing.ts";
 import { coverageFailures, parseThresholds, type Thresholds } from "../../engine/reporters/coverage/gate.ts";
 import { renderCoverageMarkdown } from "../../engine/reporters/coverage/markdown.ts";
 import { renderCoverageSummary } from "../../engine/reporters/coverage/summary.ts";
 import { type FileFormat, REPORTERS } from "../../engine/reporters/index.ts";
 import * as markdown from "../../engine/reporters/markdown.ts";
 import * as text from "../../engine/reporters/text.ts";
-import { renderCampaignPage } from "../web/campaign/index.ts";
+import { describeFsError, displayPath } from "../../os/files.ts";
 import { writeCoverageFiles } from "../coverage/formats.ts";
 import { readSource } from "../coverage/sources.ts";
 import type { OutputFiles } from "../failure-files.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import { isReplaceable, writeAtomically } from "../loader/writing.ts";
+import { renderCampaignPage } from "../web/campaign/index.ts";
 import { hasCodeCoverage, readResult } from "./results.ts";
 
 /** The options that `run` and `report` share. In `run`, each file format has an option that takes the file. */

@@ -4,10 +4,10 @@ import type { CampaignResult } from "../../engine/harness/result.ts";
 import { totalsOf } from "../../engine/harness/shards.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { decideVerdict } from "../../engine/harness/verdict.ts";
-import type { CorpusEntry } from "../loader/corpus.ts";
-import { RESULT_HEADER } from "../loader/project.ts";
 import { unlessAborted } from "../abort.ts";
 import { projectPath } from "../failure-files.ts";
+import type { CorpusEntry } from "../loader/corpus.ts";
+import { RESULT_HEADER } from "../loader/project.ts";
 import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
 
 /** One suite with its corpus and its generated runs. */

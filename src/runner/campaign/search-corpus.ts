@@ -1,16 +1,17 @@
 /** The files of `--search-corpus`: for each suite, the scenarios that guided search has kept. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import * as Schema from "effect/Schema";
-import { holdsSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import { holdsSecrets } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { readDocument } from "../loader/document.ts";
-import { validateScenario } from "../loader/scenarios.ts";
-import { warn } from "../loader/writing.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import type { OutputFiles } from "../failure-files.ts";
+import { readDocument } from "../loader/document.ts";
+import { validateScenario } from "../loader/scenarios.ts";
+import { warn } from "../loader/writing.ts";
 
 const SearchCorpusSchema = Schema.Struct({ format: Schema.Literal(1), scenarios: Schema.Array(Schema.Unknown) });
 
@@ -44,7 +45,7 @@ export function writeSearchCorpus(
 ): void {
   const lines: string[] = [];
   let bytes = 0;
-  for (const scenario of kept.filter((one) => !holdsSecretValues(one)).slice(0, SCENARIOS_MAX)) {
+  for (const scenario of kept.filter((one) => !holdsSecrets(suite, one)).slice(0, SCENARIOS_MAX)) {
     const line = JSON.stringify(scenario);
     bytes += line.length;
     if (bytes <= BYTES_MAX) lines.push(line);

@@ -1,16 +1,16 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { addRun, BatchCollector, type CampaignPlan, emptyTotals, runCount } from "../../engine/harness/campaign.ts";
 import { runSeedOf } from "../../engine/harness/fast-check.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
-import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } from "../loader/corpus.ts";
+import { displayPath } from "../../os/files.ts";
 import { unlessAborted } from "../abort.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
 import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles } from "../failure-files.ts";
+import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } from "../loader/corpus.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";

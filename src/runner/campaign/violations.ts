@@ -1,15 +1,15 @@
 import { join } from "node:path";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { CAUSES_MAX, type FoundViolation, type ViolationGroup } from "../../engine/harness/campaign.ts";
 import { causeKeyOf } from "../../engine/harness/cause.ts";
 import type { ViolationRow } from "../../engine/harness/result.ts";
 import type { RunResult, Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { type CorpusEntry, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import { displayPath } from "../../os/files.ts";
 import { unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
+import { type CorpusEntry, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { countActions, storyLines } from "../replay/report.ts";
 import { STORY_FORMAT } from "../tasks/replay.ts";

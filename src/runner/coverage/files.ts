@@ -1,14 +1,13 @@
 import { realpathSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { BuildOptions } from "esbuild";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { isProgramConfig } from "../../engine/harness/sandbox.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { locateBuiltIn } from "../loader/built-in.ts";
 import { followImports } from "../loader/imports.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { suitesIn } from "../loader/suites.ts";
-import { programOf } from "../../programs/sandbox/node/bundle.ts";
-import { isProgramConfig, type ProgramConfig } from "../../programs/sandbox/node/machine.ts";
-import { runsGo } from "../../programs/sandbox/node/program-config.ts";
 import { selectModel } from "./selection.ts";
 import type { SourceFile } from "./sources.ts";
 
@@ -25,7 +24,7 @@ export async function findModule(suite: AnySuite, modules: readonly string[]): P
 /** The models that a built-in suite imports. */
 export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceFile[]> {
   // A package has no tsconfig.json, and has to find the same files as a checkout.
-  const files = await listImports([join(PROJECT_ROOT, "src", "suites", name, "suite.ts")], { tsconfigRaw: {} });
+  const files = await listImports([locateBuiltIn(name)!.file], { tsconfigRaw: {} });
   return files.flatMap((file) => selectModel(file) ?? []);
 }
 
@@ -41,7 +40,5 @@ export function listProgramFiles(suite: AnySuite): readonly string[] {
   const [profile] = Object.values(suite.profiles);
   const { processes } = suite.system(scenarioOf(suite, { seed: 1, profile: profile! }, 0));
   const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
-  const filesOf = (config: ProgramConfig) =>
-    runsGo(config) ? [config.root] : programOf(config.program, config.root).listOwnFiles();
-  return [...new Set(configs.flatMap(filesOf))];
+  return [...new Set(configs.flatMap((config) => suite.sandbox?.listFiles(config) ?? []))];
 }

@@ -1,11 +1,10 @@
 import { join, posix, relative } from "node:path";
 import process from "node:process";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
-import { VERSION } from "../loader/project.ts";
-import { writeAtomically } from "../loader/writing.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { renderGoProfile } from "../../programs/sandbox/go/coverage.ts";
+import { VERSION } from "../loader/project.ts";
+import { writeAtomically } from "../loader/writing.ts";
 import { locateSource } from "./sources.ts";
 
 /**
@@ -155,4 +154,15 @@ function ratesOf(files: readonly FileCoverage[]): string {
     total === 0 ? ofNone : Math.floor((10_000 * covered) / total) / 10_000;
   // Code without branches has covered all of them only if it ran.
   return `line-rate="${rateOf(lines, 0)}" branch-rate="${rateOf(branches, lines.covered > 0 ? 1 : 0)}" complexity="0"`;
+}
+
+/** The profile that `go test -coverprofile` writes, and `go tool cover` reads. Null: there are no Go files. */
+function renderGoProfile(files: readonly FileCoverage[]): string | null {
+  const lines = files.flatMap(({ go }) =>
+    (go?.blocks ?? []).map(
+      ([startLine, startColumn, endLine, endColumn, statements, hits]) =>
+        `${go!.name}:${startLine}.${startColumn},${endLine}.${endColumn} ${statements} ${hits}\n`,
+    ),
+  );
+  return lines.length === 0 ? null : `mode: count\n${lines.join("")}`;
 }

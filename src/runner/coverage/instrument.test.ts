@@ -4,7 +4,7 @@ import { transformSync } from "esbuild";
 import { describe, expect, test } from "vitest";
 import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../instrumentation/counters.ts";
-import { inlineSourceMapOf } from "../../programs/sandbox/node/stack-frames.ts";
+import { inlineSourceMapOf } from "../../instrumentation/insertions.ts";
 import { fillLayout } from "./hits.ts";
 import { instrumentForCoverage, layoutOf } from "./instrument.ts";
 import type { SourceFile } from "./sources.ts";

@@ -1,13 +1,11 @@
 import { readFileSync } from "node:fs";
 import Module from "node:module";
+import { extname } from "node:path";
 import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { registerHooks } from "../loader/hooks/typescript.mjs";
-import { startCountingGo } from "../../programs/sandbox/go/build/hits.ts";
-import { SOURCE_EXTENSION } from "../../programs/sandbox/node/bundle.ts";
-import { type FileHits, startCounting, takeHits } from "../../instrumentation/counters.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
-import { GoCoverage } from "../../programs/sandbox/go/coverage.ts";
+import { type FileHits, startCounting, takeHits } from "../../instrumentation/counters.ts";
+import { registerHooks } from "../loader/hooks/typescript.mjs";
 import { HitSum } from "./hits.ts";
 import { instrumentForCoverage } from "./instrument.ts";
 import { FileSelection } from "./selection.ts";
@@ -19,7 +17,7 @@ export class ThreadCoverage {
   readonly #loading = new HitSum();
   /** The hits of loading any module, seatrial's models included. */
   readonly #allLoading = new HitSum();
-  readonly #go: GoCoverage;
+  readonly #selection: FileSelection;
   #hasBegun = false;
   #sum = new HitSum();
   #runs = 0;
@@ -31,9 +29,8 @@ export class ThreadCoverage {
       return file?.origin === "project" ? instrumentForCoverage(file, readFileSync(path, "utf8")) : null;
     };
     startCounting(instrumentFile);
-    startCountingGo();
-    this.#go = new GoCoverage(selection);
-    registerHooks(new URL(`./hooks${SOURCE_EXTENSION}`, import.meta.url).href, { data: settings });
+    this.#selection = selection;
+    registerHooks(new URL(`./hooks${extname(import.meta.url)}`, import.meta.url).href, { data: settings });
     instrumentCommonJs(instrumentFile);
   }
 
@@ -98,7 +95,7 @@ export class ThreadCoverage {
   }
 
   #take(): readonly FileHits[] {
-    return [...takeHits(), ...this.#go.take()];
+    return takeHits((file) => this.#selection.pathOf(file));
   }
 }
 

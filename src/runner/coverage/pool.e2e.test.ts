@@ -4,10 +4,10 @@ import { FIXTURES, has, seedWith } from "../../../test/cli.ts";
 import type { BatchCollector, CampaignPlan } from "../../engine/harness/campaign.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { loadSuites, suiteNamed } from "../loader/suites.ts";
 import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
 import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage, discardCoverage, unusedCode } from "../campaign/coverage.ts";
+import { loadSuites, suiteNamed } from "../loader/suites.ts";
 import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
 import { readSource } from "./sources.ts";
 

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import process from "node:process";
-import { UsageError } from "../loader/usage-error.ts";
 import { printable } from "../../engine/narration/text.ts";
+import { UsageError } from "../loader/usage-error.ts";
 
 /** The measured files of a project. All fields but `root` and `copies` are c8's settings, with its defaults. */
 export interface CoverageSettings {

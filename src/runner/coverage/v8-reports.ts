@@ -3,8 +3,7 @@ import type { Profiler } from "node:inspector";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
-import { BUNDLE_DIRECTORY } from "../../programs/sandbox/node/bundle.ts";
-import { inlineSourceMapOf } from "../../programs/sandbox/node/stack-frames.ts";
+import { inlineSourceMapOf } from "../../instrumentation/insertions.ts";
 
 /** Node's report about a process or a worker thread when `NODE_V8_COVERAGE` is set. */
 interface Report {
@@ -66,7 +65,7 @@ export function coverSources(directory: string, pid: number): void {
 }
 
 function isBundle(url: string): boolean {
-  return url.startsWith(`${pathToFileURL(BUNDLE_DIRECTORY).href}/`);
+  return /^file:.*\/seatrial-programs-[^/]*\/[^/]*$/.test(url);
 }
 
 /** The parts of a bundle that were made of the user's own files. Each file has lines of its own in it. */

@@ -9,7 +9,12 @@ import {
 } from "../../engine/checkers/formats/read.ts";
 import { type InvalidHistory, readCalls } from "../../engine/checkers/formats/source.ts";
 import { TransactionCalls } from "../../engine/checkers/formats/transactions.ts";
-import type { Call, LinearizabilityEvidence, LinearizabilityVerdict, SearchBounds } from "../../engine/checkers/history.ts";
+import type {
+  Call,
+  LinearizabilityEvidence,
+  LinearizabilityVerdict,
+  SearchBounds,
+} from "../../engine/checkers/history.ts";
 import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
 import { nameOfKey } from "../../engine/checkers/models/multi-register.ts";
 import { type Anomaly, checkIsolation, type IsolationVerdict } from "../../engine/checkers/transactions/check.ts";

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { displayPath } from "../../os/files.ts";
 import { readDocument } from "./document.ts";
 import { libraryRoots } from "./project.ts";
 import {

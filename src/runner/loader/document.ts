@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
+import { closeSync, openSync, readFileSync, readSync } from "node:fs";
 import type * as Schema from "effect/Schema";
 import { type Document, LineCounter, parseDocument } from "yaml";
-import { readOctalsInObjects } from "../../kubernetes/cluster/manifests/embedded.ts";
-import { decodeFileText, describeFsError } from "../../kubernetes/cluster/manifests/files.ts";
 import { renderPath, type ValidationError, validate } from "../../engine/harness/schema.ts";
 import { positionOfPath, type SourcePosition } from "../../engine/harness/source-positions.ts";
+import { decodeFileText, describeFsError } from "../../os/files.ts";
+import { readOctalsInObjects } from "./octals.ts";
 import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
 import { rewordSchemaError } from "./schema-errors.ts";
 import { UsageError } from "./usage-error.ts";
@@ -99,6 +99,20 @@ export function readDocument(file: string): SourceDocument {
     throw new UsageError(`${file}: cannot be read: ${describeFsError(error)}`);
   }
   return new SourceDocument(file, text);
+}
+
+/** Returns the suite that a JSON file names in its first field, without reading the rest, which may be incomplete. */
+export function suiteNamedAtStart(file: string): string | undefined {
+  const beginning = Buffer.alloc(100);
+  try {
+    const descriptor = openSync(file, "r");
+    readSync(descriptor, beginning);
+    closeSync(descriptor);
+  } catch {
+    // The caller that reads the whole file reports what is wrong with it.
+    return undefined;
+  }
+  return /^\s*\{\s*"suite":\s*"([^"]*)"/.exec(beginning.toString("latin1"))?.[1];
 }
 
 /** The YAML parser is slow, and failure files are large. Undefined: the text is no JSON. */

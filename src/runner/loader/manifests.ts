@@ -1,14 +1,8 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import {
-  type RenderOptions,
-  readManifestFile,
-  readManifestPath,
-  readManifestTree,
-} from "../../kubernetes/cluster/manifests/files.ts";
-import { JSON_CHARACTERS_MAX, type ManifestFile } from "../../kubernetes/cluster/manifests/index.ts";
-import type { AnySuite, InputFile, ParsedInput } from "../../engine/harness/suite.ts";
-import { UsageError } from "./usage-error.ts";
+import type { AnySuite, InputFile, ManifestReader, ParsedInput } from "../../engine/harness/suite.ts";
+import { decodeFileText, displayPath, filesIn, isDirectory } from "../../os/files.ts";
+import { asUsage, UsageError } from "./usage-error.ts";
 
 /**
  * The objects in one manifest, or in all manifests below a directory.
@@ -21,7 +15,7 @@ export function loadManifests(suite: AnySuite, path: string, warn: (line: string
   if (manifests === undefined)
     throw new UsageError(`--manifests: suite ${suite.name} takes no manifests; try seatrial run control-plane`);
   if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
-  const files = loadManifestPath(path);
+  const files = loadFiles(manifests, path);
   if (files.length === 0) throw new UsageError(`${path}: expected a directory with .yaml, .yml or .json files in it`);
   const given = manifests.read(files);
   const objects = objectsOf(given, warn);
@@ -47,7 +41,7 @@ export function withManifests(
   const { manifests } = suite;
   if (manifests === undefined) return scenario;
   return manifests.inline(scenario, (names) => {
-    const files = names.flatMap((name) => loadManifestPath(join(dirname(file), name)));
+    const files = names.flatMap((name) => loadFiles(manifests, join(dirname(file), name)));
     return objectsOf(manifests.read(files), warn);
   });
 }
@@ -58,25 +52,11 @@ function objectsOf({ objects, warnings, flaws }: ParsedInput, warn: (line: strin
   return objects;
 }
 
-/** The content of a file with manifests; `-` is standard input. */
-export function loadManifestFile(path: string): InputFile {
-  return asUsage(() => readManifestFile(path, JSON_CHARACTERS_MAX * 2));
+function loadFiles(manifests: ManifestReader, path: string): readonly InputFile[] {
+  return asUsage(() => manifests.load?.(path) ?? readPlainFiles(path));
 }
 
-/** The manifests at a path: a file, `-`, a directory with manifests, a chart or a kustomization. */
-export function loadManifestPath(path: string, options: RenderOptions = {}): readonly ManifestFile[] {
-  return asUsage(() => readManifestPath(path, JSON_CHARACTERS_MAX * 2, options));
-}
-
-export function filesBelow(path: string): readonly string[] {
-  return asUsage(() => readManifestTree(path));
-}
-
-/** A file that cannot be read is a mistake of whoever named it. */
-function asUsage<T>(read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw new UsageError((error as Error).message);
-  }
+function readPlainFiles(path: string): readonly InputFile[] {
+  const files = isDirectory(path) ? filesIn(path).filter((file) => /\.(ya?ml|json)$/.test(file)) : [path];
+  return files.map((file) => ({ path: displayPath(file), text: decodeFileText(readFileSync(file)) }));
 }

@@ -1,19 +1,16 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { takeSimulations } from "../../api/registry.ts";
+import { takeSimulations } from "../../engine/harness/registry.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
+import { BUILT_IN_NAMES, loadBuiltIn } from "./built-in.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
-import { moduleOf, PROJECT_ROOT } from "./project.ts";
 import { UsageError } from "./usage-error.ts";
 
 interface SuitesModule {
   readonly SUITES?: readonly AnySuite[];
 }
-
-/** The sources of the built-in suites, each in the folder of its name. */
-const BUILT_IN = `${pathToFileURL(PROJECT_ROOT).href}/src/suites/`;
 
 /**
  * Loads the built-in suites, and the suites that the user's own modules export as `SUITES`. A suite of the user
@@ -32,17 +29,15 @@ export async function loadSuites(
   query = "",
 ): Promise<readonly AnySuite[]> {
   // Before those of the user, which may be TypeScript: from then on, every module takes longer to load.
-  const all = names.length === 0 ? await allBuiltIn(query) : null;
+  const all = names.length === 0 ? await loadBuiltIn(BUILT_IN_NAMES, query) : null;
   const own: AnySuite[] = [];
   for (const module of modules) own.push(...(await suitesIn(module, query)));
   const wanted = names.filter((name) => !own.some((suite) => suite.name === name));
-  const builtIn = all ?? (await builtInNamed(wanted, query)) ?? (await allBuiltIn(query));
+  const areKnown = wanted.every((name) => BUILT_IN_NAMES.includes(name));
+  const builtIn = all ?? (await loadBuiltIn(areKnown ? wanted : BUILT_IN_NAMES, query));
   const byName = new Map([...builtIn, ...own].map((suite) => [suite.name, suite]));
   return [...byName.values()];
 }
-
-/** The built-in suites, in the order in which they run. Knowing their names does not need their code. */
-export const BUILT_IN_NAMES: readonly string[] = ["raft", "store", "control-plane", "scheduler", "network"];
 
 /** Like {@link loadSuites}, but refuses an unknown name with a UsageError before it loads the built-in suites. */
 export async function loadNamedSuites(
@@ -56,25 +51,6 @@ export async function loadNamedSuites(
   if (unknown === undefined) return loadSuites(modules, names);
   const suites = [...known].map((name) => ({ name }));
   throw new UsageError(unknownSuite(suites, unknown));
-}
-
-async function allBuiltIn(query: string): Promise<readonly AnySuite[]> {
-  return ((await import(`${moduleOf(`${BUILT_IN}index.ts`)}${query}`)) as SuitesModule).SUITES ?? [];
-}
-
-/** Built-in suites; null if a name is not built in. */
-async function builtInNamed(names: readonly string[], query: string): Promise<readonly AnySuite[] | null> {
-  const suites: AnySuite[] = [];
-  for (const name of names) {
-    const module = moduleOf(`${BUILT_IN}${encodeURIComponent(name)}/suite.ts`);
-    const exported = existsSync(new URL(module))
-      ? Object.values((await import(module + query)) as Record<string, AnySuite>)
-      : [];
-    const suite = exported.find((value) => value?.name === name && Array.isArray(value.properties));
-    if (suite === undefined) return null;
-    suites.push(suite);
-  }
-  return suites;
 }
 
 /** The simulations of each loaded module, by its URL. A module only defines them when it is first loaded. */

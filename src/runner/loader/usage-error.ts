@@ -8,3 +8,12 @@ export class UsageError extends Error {
     this.lines = lines;
   }
 }
+
+/** Reads a file that the user has named, and turns any error into a {@link UsageError}. */
+export function asUsage<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new UsageError((error as Error).message);
+  }
+}

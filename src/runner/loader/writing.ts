@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { dirname, resolve } from "node:path";
 import process from "node:process";
-import { describeFsError } from "../../kubernetes/cluster/manifests/files.ts";
+import { describeFsError } from "../../os/files.ts";
 import { UsageError } from "./usage-error.ts";
 
 /**

@@ -2,16 +2,16 @@
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isAbsolute, join, sep } from "node:path";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
-import { UsageError } from "../loader/usage-error.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { compareText } from "../../engine/simulator/collections.ts";
+import { displayPath } from "../../os/files.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { FileSelection } from "../coverage/selection.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
 import type { SourceFile } from "../coverage/sources.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import { UsageError } from "../loader/usage-error.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
 import { idPrefixOf, mutantsOf, type PlannedMutant, sampleOf } from "./mutants.ts";

@@ -1,9 +1,9 @@
 import type { CampaignPlan } from "../../engine/harness/campaign.ts";
 import { type FileCoverage, keyOfFile } from "../../engine/harness/code-coverage.ts";
-import { UsageError } from "../loader/usage-error.ts";
-import type { FileHits } from "../../instrumentation/counters.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
 import { hashSource } from "../coverage/sources.ts";
+import { UsageError } from "../loader/usage-error.ts";
 import type { PlannedMutant } from "./mutants.ts";
 
 /** A run that holds without a mutant. */

@@ -2,13 +2,18 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import type { FoundViolation } from "../../engine/harness/campaign.ts";
-import { type MutantOutcome, OUTPUTS, type OutputDifference, type TestedMutant } from "../../engine/harness/mutation.ts";
+import {
+  type MutantOutcome,
+  OUTPUTS,
+  type OutputDifference,
+  type TestedMutant,
+} from "../../engine/harness/mutation.ts";
 import type { SuiteResult } from "../../engine/harness/result.ts";
-import { UsageError } from "../loader/usage-error.ts";
 import { SHRINK_BUDGET } from "../bug-search/search.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { saveCounterexample } from "../campaign/violations.ts";
 import { fileReplayCommand, foundRunOf } from "../failure-files.ts";
+import { UsageError } from "../loader/usage-error.ts";
 import { secondsSince } from "../progress.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
 import { WorkerDeath } from "../workers/pool.ts";

@@ -3,11 +3,9 @@ import { basename, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { gzipSync } from "node:zlib";
 import type { Plugin } from "esbuild";
-import { secretValuesIn } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Redactor } from "../../engine/narration/redactor.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
-import { Redactor } from "../../engine/narration/redactor.ts";
 import {
   definitionAround,
   locateProperty,
@@ -73,7 +71,7 @@ export const withoutSeatrial: Plugin = {
 };
 
 /** The user's modules, and the files of the user that they import. */
-export async function userFilesOf(modules: readonly string[], scenario: Scenario): Promise<readonly UserFile[]> {
+export async function userFilesOf(modules: readonly string[], redactor: Redactor): Promise<readonly UserFile[]> {
   if (modules.length === 0) return [];
   const { build } = await import("esbuild");
   const entryPoints = modules.map((module) => resolve(module));
@@ -86,8 +84,6 @@ export async function userFilesOf(modules: readonly string[], scenario: Scenario
     // Node loads some modules that esbuild cannot bundle.
     () => entryPoints,
   );
-  const redactor = new Redactor();
-  for (const bytes of secretValuesIn(scenario)) redactor.add(bytes);
   return paths.flatMap((path) => {
     const file = pageFileOf(path, readFileSync(path, "utf8"));
     if (file === null || !file.isOwn) return [];

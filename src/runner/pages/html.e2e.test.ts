@@ -19,12 +19,13 @@ import type { HistoryResult } from "../../engine/harness/histories.ts";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { decode, validate } from "../../engine/harness/schema.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
+import { renderCheckPage } from "../../kubernetes/check/command/page.ts";
 import type { IncidentResult } from "../../kubernetes/check/index.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 import { recordForPage } from "../tasks/recorded.ts";
-import { type RunPageInput, renderCheckPage, renderHistoriesPage, renderRunPage } from "./html.ts";
+import { type RunPageInput, renderHistoriesPage, renderRunPage } from "./html.ts";
 
 /** The story that the page shows until it has replayed the run. */
 const LED: readonly StoryLine[] = [

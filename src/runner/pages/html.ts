@@ -1,20 +1,17 @@
-import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import type { HistoriesResult } from "../../engine/harness/histories.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import { scenarioRedactor, secretsOf } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
-import { BUILT_IN_NAMES } from "../loader/suites.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { type CheckData, describeProperties, type PageData } from "../web/data.ts";
-import type { InitialScenario } from "../../kubernetes/play/protocol.ts";
-import type { PackedRecording } from "../web/recording.ts";
+import { locateBuiltIn } from "../loader/built-in.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
+import { describeProperties, type PageData } from "../web/data.ts";
+import type { PackedRecording } from "../web/recording.ts";
+import { bundleViewer, PAGE_DATA, renderDocument, specifierOf } from "./document.ts";
 import { builtInFile, definitionsOf, packSources, type UserFile, userFilesOf, withoutSeatrial } from "./files.ts";
 import { PROBES_GLOBAL } from "./instrument.ts";
 import { bundleScript, bundleSimulator, type SimulatorBundle } from "./script.ts";
@@ -38,8 +35,6 @@ export interface RunSource {
   readonly story: () => Promise<readonly StoryLine[]>;
 }
 
-const APP = `${PROJECT_ROOT}/src/runner/web/app`;
-
 /**
  * One file that holds a scenario, its suite and the simulator. It runs the scenario when it is opened, without a network.
  * Programs, and suites that import modules of Node, cannot do that: their page holds the run. So does the page of a
@@ -49,10 +44,10 @@ export async function renderRunPage(
   { title, suite, scenario, modules, bug, ...known }: RunPageInput,
   { record, story }: RunSource,
 ): Promise<string> {
-  const own = await userFilesOf(modules, scenario);
+  const own = await userFilesOf(modules, scenarioRedactor(suite, scenario));
   const needsRecording =
     programProcessesOf(suite, scenario).length > 0 || own.some(({ mayHoldSecret }) => mayHoldSecret);
-  const simulator = needsRecording ? null : await simulatorWith(suite.name, modules, bug);
+  const simulator = needsRecording ? null : await simulatorWith(suite, modules, bug);
   const run =
     simulator === null
       ? recordedRun(suite, await record(), own)
@@ -61,14 +56,15 @@ export async function renderRunPage(
           rules: describeProperties(suite.properties, simulator.files),
           sources: simulator.sources,
         };
-  const data = redactedPage<PageData>({
+  const data = redactedPage<PageData>(suite, {
     ...{ title, suite: suite.name, summary: suite.summary, scenario, ...known, ...run },
     ...(bug === null || bug.properties === null ? {} : { properties: bug.properties }),
   });
   // A browser shows this while it still reads the script.
   const headline = data.violation?.explanation ?? "";
   const first = `<main class="waiting"><header><p class="title">${escapeXml(title)}</p><h1 class="violated">${escapeXml(headline)}</h1></header></main>`;
-  return documentOf(title, simulator?.script ?? (await bundleScript(ONLY_SHOWN)), data, { ...PLAIN, first });
+  const script = simulator?.script ?? (await bundleScript(showingRecording(suite)));
+  return renderDocument(title, script, secretsOf(suite, scenario).hide(data), { first });
 }
 
 /** A recorded run, with the definition of the property that it violates. */
@@ -85,7 +81,7 @@ function recordedRun({ properties }: AnySuite, recorded: PackedRecording, own: r
 
 /** The simulator with the user's own modules; null: they import what no browser has. */
 async function simulatorWith(
-  suite: string,
+  suite: AnySuite,
   modules: readonly string[],
   bug: PatchedBug | null,
 ): Promise<SimulatorBundle | null> {
@@ -111,106 +107,31 @@ async function importNode(modules: readonly string[]): Promise<boolean> {
 
 /** A page about the verdicts on recorded histories. */
 export async function renderHistoriesPage(result: HistoriesResult): Promise<string> {
-  const script = await bundleScript(showing("history.tsx", "startHistories"));
-  return documentOf(result.files.map(({ file }) => file).join(", "), script, result);
+  const script = await bundleViewer("src/runner/web/app/history.tsx", "startHistories");
+  return renderDocument(result.files.map(({ file }) => file).join(", "), script, result);
 }
 
-/** A page about what incidents do to somebody's manifests. */
-export async function renderCheckPage(data: CheckData): Promise<string> {
-  return documentOf("seatrial check", await bundleScript(showing("check.tsx", "startCheck")), data);
-}
-
-/**
- * A page with a cluster that people use and break. Its script runs twice: on the page, and in a worker that has the
- * cluster. It also shows a run of what people did, in another tab.
- *
- * @param opening the cluster
- */
-export async function renderPlayPage(opening: InitialScenario): Promise<string> {
-  const script = await bundleScript(PLAYING);
-  return documentOf(opening.title ?? "", script, opening, {
-    ...PLAIN,
-    style: "/../play/app/style.css",
-    workers: "worker-src blob:",
-  });
-}
-
-/** The page that shows a served cluster. It asks its own address for what there is to show. */
-export async function renderServedPage(): Promise<string> {
-  const title = "A served cluster";
-  const more = { ...PLAIN, style: "/../play/app/style.css", workers: "connect-src 'self'" };
-  return documentOf(title, await bundleScript(SERVED), { title }, more);
-}
-
-const PLAIN = { style: "", workers: "", first: "" };
-
-/**
- * One file that needs nothing else, and may load nothing.
- *
- * @param more a style sheet after the common one, what the page may start, and its content before the script runs
- */
-function documentOf(title: string, script: string, content: object, more: typeof PLAIN = PLAIN): string {
-  const sheets = ["/style.css", "/run.css", more.style].filter(Boolean);
-  const style = sheets.map((sheet) => readFileSync(`${APP}${sheet}`, "utf8")).join("");
-  const data = JSON.stringify(withoutSecretValues(content)).replace(/</g, "\\u003c");
-  const hashOf = (text: string) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
-  const policy = `default-src 'none'; script-src ${hashOf(script)}; style-src ${hashOf(style)}; ${more.workers}`;
-  return `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width">
-<title>${escapeXml(title)}</title>
-<style>${style}</style>
-<div id="app">${more.first}</div>
-<script type="application/json" id="data">${data}</script>
-<script>${script}</script>
-</html>
-`;
-}
-
-const DATA = 'JSON.parse(document.getElementById("data").textContent)';
-
-function showing(file: string, start: string): string {
+/** Returns the statements that import `startRunPage`, and define `extensions` as the page tabs of a suite. */
+export function runPageImports({ pageTabs = [] }: Pick<AnySuite, "pageTabs">): string {
   return `
-    import { ${start} } from "${APP}/${file}";
-    ${start}(${DATA});`;
+    import { startRunPage } from ${specifierOf("src/runner/web/app/main.tsx")};
+    ${pageTabs.map((path, i) => `import tab${i} from ${specifierOf(path)};`).join("\n")}
+    const extensions = [${pageTabs.map((_, i) => `tab${i}`).join(", ")}];`;
 }
 
-const PLAYING = `
-  import { servePage } from "${PROJECT_ROOT}/src/kubernetes/play/worker.ts";
-  import { startPlay } from "${PROJECT_ROOT}/src/kubernetes/play/app/main.tsx";
-  import { networkSuite } from "${PROJECT_ROOT}/src/kubernetes/suites/network/suite.ts";
-  import { startRunPage } from "${APP}/main.tsx";
-  const data = typeof document === "undefined" ? null : ${DATA};
-  if (data === null) servePage(self);
-  else if ("scenario" in data) startRunPage([networkSuite], data);
-  else {
-    const script = new Blob([document.currentScript.textContent], { type: "text/javascript" });
-    startPlay(data, new Worker(URL.createObjectURL(script)));
-  }`;
-
-const SERVED = `
-  import { RemoteWorker } from "${PROJECT_ROOT}/src/kubernetes/play/app/remote.ts";
-  import { startPlay } from "${PROJECT_ROOT}/src/kubernetes/play/app/main.tsx";
-  startPlay(${DATA}, new RemoteWorker("page"), true);`;
-
-const ONLY_SHOWN = `
-  import { startRunPage } from "${APP}/main.tsx";
-  startRunPage([], ${DATA});`;
+function showingRecording(suite: AnySuite): string {
+  return `${runPageImports(suite)} startRunPage([], ${PAGE_DATA}, extensions);`;
+}
 
 /** Starts the page with the suites of the user, or else the built-in one. The same script serves every page of a suite. */
-function simulating(suite: string, modules: readonly string[]): string {
-  const exported = `${suite.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())}Suite`;
-  const builtIn = BUILT_IN_NAMES.includes(suite)
-    ? `import { ${exported} as builtIn } from "${PROJECT_ROOT}/src/suites/${suite}/suite.ts";`
-    : "const builtIn = [];";
+function simulating(suite: AnySuite, modules: readonly string[]): string {
+  const builtIn = locateBuiltIn(suite.name);
   const own = modules.map((module, i) => `import * as own${i} from ${JSON.stringify(resolve(module))};`);
   return `
     ${own.join("\n")}
-    import { takeSimulations } from "${PROJECT_ROOT}/src/api/registry.ts";
-    ${builtIn}
-    import { startRunPage } from "${APP}/main.tsx";
+    import { takeSimulations } from ${specifierOf("src/engine/harness/registry.ts")};
+    ${builtIn === null ? "const builtIn = [];" : `import { ${builtIn.exported} as builtIn } from ${specifierOf(builtIn.file)};`}
+    ${runPageImports(suite)}
     const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeSimulations()];
-    startRunPage(own.concat(builtIn), ${DATA}, ${PROBES_GLOBAL});`;
+    startRunPage(own.concat(builtIn), ${PAGE_DATA}, extensions, ${PROBES_GLOBAL});`;
 }

@@ -2,8 +2,8 @@ import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
 import { runScenario } from "../../engine/harness/run.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 import { locateProperty } from "../web/code/sources.ts";
 import { bundleSimulator } from "./script.ts";
 

@@ -131,12 +131,17 @@ const withoutNode: Plugin = {
   name: "without-node",
   setup(bundler) {
     // Each import that passes the filter costs a message from esbuild's process, and there are thousands.
-    bundler.onResolve({ filter: /^(\.|file:).*(sandbox\/|cluster\/|\/files)/ }, ({ path, resolveDir }) => {
-      const file = relative(PROJECT_ROOT, path.startsWith("file:") ? fileURLToPath(path) : resolve(resolveDir, path));
-      return /^(dist\/)?src\/(sandbox\/|api\/cluster\/|cluster\/manifests\/files)/.test(file)
-        ? { path, namespace: NEEDS_NODE_NAMESPACE }
-        : undefined;
-    });
+    bundler.onResolve(
+      { filter: /^(\.|file:).*(programs\/index|sandbox\/|operators\/|\/files)/ },
+      ({ path, resolveDir }) => {
+        const file = relative(PROJECT_ROOT, path.startsWith("file:") ? fileURLToPath(path) : resolve(resolveDir, path));
+        return /^(dist\/)?src\/(programs\/(sandbox\/|index)|kubernetes\/(operators\/|cluster\/manifests\/files))/.test(
+          file,
+        )
+          ? { path, namespace: NEEDS_NODE_NAMESPACE }
+          : undefined;
+      },
+    );
     bundler.onLoad({ filter: /./, namespace: NEEDS_NODE_NAMESPACE }, () => ({ contents: NEEDS_NODE }));
   },
 };

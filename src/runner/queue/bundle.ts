@@ -18,16 +18,13 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
+import type { ProgramShipment } from "../../engine/harness/sandbox.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { displayPath } from "../../os/files.ts";
+import { foldersUpFrom, packageNameOf, packageRootOf } from "../../os/packages.ts";
 import { followImports } from "../loader/imports.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import { pluralize } from "../../engine/narration/numbers.ts";
-import { preparedGoPrograms } from "../../programs/sandbox/go/build/index.ts";
-import { packShipments } from "../../programs/sandbox/go/build/shipped.ts";
-import { packageRootOf, preparedPrograms } from "../../programs/sandbox/node/bundle.ts";
-import { foldersUpFrom, packageNameOf, WITHHELD_FILE, type WithheldList } from "../../programs/sandbox/node/modules/withheld.ts";
-import { listLeftBehind } from "../../programs/sandbox/left-behind.ts";
 
 /** The user's own files, for other machines: those of their projects, and the packages that they import. */
 export interface Bundle {
@@ -41,7 +38,7 @@ export interface Bundle {
 
 /** The content of a bundle, with paths from its base. */
 interface Content {
-  readonly files: readonly (readonly [path: string, bytes: Buffer])[];
+  readonly files: readonly (readonly [path: string, bytes: Uint8Array])[];
   /** Packages that npm or pnpm has linked. */
   readonly links: readonly (readonly [path: string, target: string])[];
 }
@@ -57,44 +54,39 @@ export function isSeatrialFile(file: string): boolean {
 /**
  * Packs what a worker needs to load some modules.
  *
- * @param entries the modules, and the main files of the programs that they simulate
+ * @param modules the modules of suites
  * @param others single files that have to come along
  * @param results files and folders that change with each run
+ * @param programs the programs that the modules simulate, if there are any
  * @returns null if everything is a part of seatrial
  * @throws UsageError when an import cannot be found, or the bundle would be too large
  */
 export async function packBundle(
-  entries: readonly string[],
+  modules: readonly string[],
   others: readonly string[],
   results: readonly string[],
+  programs?: ProgramShipment,
 ): Promise<Bundle | null> {
-  const own = entries.filter((file) => !isSeatrialFile(file));
+  const own = [...modules, ...(programs?.entries ?? [])].filter((file) => !isSeatrialFile(file));
   if (own.length + others.length === 0) return null;
   const { files, imports } = await importsOf(own);
-  const programs = preparedPrograms().filter((program) => own.includes(program.file));
-  const shipments = own.length === 0 ? [] : preparedGoPrograms();
-  const goRoots = shipments.map(({ program }) => program.root);
-  const roots = [...new Set([...[...files, ...others].map((file) => packageRootOf(dirname(file))), ...goRoots])];
+  const shipped = own.length === 0 ? undefined : programs;
+  const builtRoots = shipped?.roots ?? [];
+  const roots = [...new Set([...[...files, ...others].map((file) => packageRootOf(dirname(file))), ...builtRoots])];
   const isResult = (file: string) => results.some((path) => file === path || file.startsWith(path + sep));
-  // Workers get the modules of Go programs, and build nothing.
-  const isBuilt = (file: string) =>
-    goRoots.some((root) => file.startsWith(join(root, "vendor") + sep)) ||
-    shipments.some(({ path }) => path === file && path.endsWith(".wasm"));
-  const ofProjects = roots.flatMap(filesOfProject).filter((file) => !isResult(file) && !isBuilt(file));
+  const ofProjects = roots.flatMap(filesOfProject).filter((file) => !isResult(file) && !shipped?.isBuilt(file));
   const packages = new Packages();
-  for (const [name, from] of imports) packages.add(name, from);
-  // The run without faults has shown which packages computed imports reach.
-  for (const [name, from] of programs.flatMap((program) => program.usedPackages())) packages.add(name, from);
+  for (const [name, from] of [...imports, ...(shipped?.packages ?? [])]) packages.add(name, from);
   // A tool that runs as a program reads the other files of its package, too.
   for (const file of own) {
     const [, from, name] = /^(.*)[\\/]node_modules[\\/](.*)$/.exec(file) ?? [];
     if (from !== undefined) packages.add(packageNameOf(name!.replaceAll(sep, "/"))!, from);
   }
   const all = [...new Set([...files, ...others, ...ofProjects, ...packages.files()])].sort();
-  const base = commonFolder([...all, ...packages.links.keys(), ...goRoots.map((root) => join(root, "go.mod"))]);
+  const base = commonFolder([...[...all, ...packages.links.keys()].map(dirname), ...builtRoots]);
   const path = (file: string) => relative(base, file).replaceAll("\\", "/");
   let size = 0;
-  const contents = all.map((file): [string, Buffer] => {
+  const contents = all.map((file): Content["files"][number] => {
     const bytes = readFileSync(file);
     size += bytes.length;
     if (size > MEGABYTES_MAX * 1e6)
@@ -103,16 +95,12 @@ export async function packBundle(
       );
     return [path(file), bytes];
   });
-  if (shipments.length > 0) contents.push(...packShipments(base, shipments));
-  const withheld: WithheldList = {
-    ...listLeftBehind(base, [...all, ...packages.links.keys()], [...roots, ...packages.folders], results),
-    above: [...new Set(programs.flatMap(({ project }) => project.namesAbove()))].sort(),
-  };
-  contents.push([WITHHELD_FILE, Buffer.from(JSON.stringify(withheld))]);
   const links = [...packages.links].map(([link, target]): [string, string] => [path(link), path(target)]).sort();
+  const packed = [...all, ...packages.links.keys()];
+  contents.push(...(shipped?.extraFiles(base, packed, [...roots, ...packages.folders], results) ?? []));
   const bytes = serialize({ files: contents, links } satisfies Content);
   const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 24);
-  const binaries = shipments.length === 0 ? "" : `, and ${pluralize(shipments.length, "Go binary", "Go binaries")}`;
+  const binaries = shipped?.binaries ? `, and ${shipped.binaries}` : "";
   const summary = `the files of ${roots.join(", ")} and ${pluralize(packages.folders.size, "package")}: ${(size / 1e6).toFixed(1)} MB${binaries}`;
   return { base, hash, bytes: gzipSync(bytes, { level: 1 }), summary };
 }
@@ -208,9 +196,8 @@ function* filesBelow(folder: string): Generator<string> {
   }
 }
 
-function commonFolder(files: readonly string[]): string {
-  let folder = dirname(files[0]!);
-  while (!files.every((file) => file.startsWith(folder.endsWith(sep) ? folder : folder + sep)))
-    folder = dirname(folder);
-  return folder;
+function commonFolder(folders: readonly string[]): string {
+  const contains = (top: string) =>
+    folders.every((folder) => (folder + sep).startsWith(top.endsWith(sep) ? top : top + sep));
+  return foldersUpFrom(folders[0]!).find(contains)!;
 }

@@ -1,7 +1,7 @@
 import type { Redis } from "ioredis";
-import { UsageError } from "../loader/usage-error.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { unlessAborted } from "../abort.ts";
+import { UsageError } from "../loader/usage-error.ts";
 
 /** The start of all keys in Redis. */
 export const KEY_PREFIX = "seatrial";

@@ -9,7 +9,6 @@ import {
 } from "../../engine/harness/campaign.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { unlessAborted } from "../abort.ts";
 import { type BatchRunner, LocalBatchRunner } from "../campaign/batch-runner.ts";
@@ -17,6 +16,7 @@ import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCa
 import { coverageOfSuite } from "../campaign/coverage.ts";
 import { toCoverage } from "../coverage/hits.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { secondsSince } from "../progress.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
@@ -260,7 +260,8 @@ export async function openCoordinator(
     if (modules.length > 0)
       for (const { suite, plan } of plans)
         programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
-    const { own, parcel } = await packUserCode({ modules, findings, results });
+    const sandbox = plans.find(({ suite }) => suite.sandbox !== undefined)?.suite.sandbox;
+    const { own, parcel } = await packUserCode({ modules, findings, results }, sandbox);
     if (parcel !== null) say(`Workers get ${parcel.summary}`);
     const suites = plans.map(({ suite }) => suite);
     const coordinator = new Coordinator(connection, channel, { pool, own, parcel, say, suites, modules });

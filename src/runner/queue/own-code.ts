@@ -1,8 +1,8 @@
 import { realpathSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import type { Sandbox } from "../../engine/harness/sandbox.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
-import { bundledPrograms } from "../../programs/sandbox/node/bundle.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
 import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
 
@@ -27,19 +27,19 @@ const OF_SEATRIAL = "seatrial:";
 const OF_BUNDLE = "parcel:";
 
 /** The suites must have been loaded: only then is it known which programs they simulate. */
-export async function packUserCode({
-  modules,
-  findings,
-  results,
-}: UserCode): Promise<{ readonly own: PackedUserCode; readonly parcel: Bundle | null }> {
+export async function packUserCode(
+  { modules, findings, results }: UserCode,
+  sandbox?: Sandbox,
+): Promise<{ readonly own: PackedUserCode; readonly parcel: Bundle | null }> {
   const files = modules.map((module) => realpathSync(module));
   const edited = findings.flatMap(({ patch }) => patch.edits.map(({ file }) => fileURLToPath(file)));
   const others = edited.filter((file) => !isSeatrialFile(file));
-  const entries = files.length === 0 ? [] : [...files, ...bundledPrograms()];
+  const programs = files.length === 0 ? undefined : sandbox?.shipment((file) => !isSeatrialFile(file));
   const bundle = await packBundle(
-    entries,
+    files,
     others,
     results.map((path) => resolve(path)),
+    programs,
   );
   const placed = (file: string) => {
     const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_BUNDLE, bundle!.base];

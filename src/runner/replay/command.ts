@@ -1,10 +1,10 @@
 /** The `seatrial replay` commands that reports print. None of them needs a file that the campaign wrote. */
 
-import { holdsSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import { holdsSecrets } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { type CorpusEntry, isNamedScenario, scenarioOfEntry } from "../loader/corpus.ts";
 import { type FoundRun, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
+import { type CorpusEntry, isNamedScenario, scenarioOfEntry } from "../loader/corpus.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
 import { encodeInline } from "./inline.ts";
@@ -75,7 +75,7 @@ export class ReplayCommands {
    * The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log.
    */
   forScenario(run: KnownRun, shrink: boolean): string | null {
-    if (holdsSecretValues(run.scenario)) return null;
+    if (holdsSecrets(this.#suite, run.scenario)) return null;
     const { title: _title, module: _module, ...scenario } = run.scenario;
     const word = encodeInline(withoutDefaults(this.#suite, scenario));
     if (word.length > INLINE_LENGTH_MAX) return null;

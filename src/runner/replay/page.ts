@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { displayPath } from "../../kubernetes/cluster/manifests/files.ts";
 import type { Failure } from "../../engine/harness/failure.ts";
 import type { ViolationRow } from "../../engine/harness/result.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
+import { displayPath } from "../../os/files.ts";
 import { type OutputFiles, pagePathOf } from "../failure-files.ts";
 import { type RunPageInput, renderRunPage } from "../pages/html.ts";
 import type { Progress } from "../progress.ts";

@@ -2,11 +2,10 @@
 import { EventEmitter, once } from "node:events";
 import { MessageChannel } from "node:worker_threads";
 import type { Violation } from "../../engine/harness/run.ts";
-import { suitesIn } from "../loader/suites.ts";
 import type { LineFormat } from "../../engine/narration/trace-lines.ts";
-import { SERVED_SUITE_MODULE } from "../../kubernetes/serve/server/recording.ts";
 import { bugOfFailure, patchedBug } from "../bugs/catalogue.ts";
 import { findingsForWorkers, type KnownFinding } from "../bugs/known-findings.ts";
+import { suitesIn } from "../loader/suites.ts";
 import { Progress } from "../progress.ts";
 import { type ReplayResult, type ReplayTask, violationOf } from "../tasks/replay.ts";
 import type { ScenarioTask } from "../tasks/tasks.ts";
@@ -101,11 +100,12 @@ export class Replayer {
     return renderReplayPage(this.#pool, run, retold.story);
   }
 
-  async regressionOf({ suite, scenario, retold, known, failure }: ReplayedRun): Promise<Regression> {
+  /** @param implied a module that `replay` loads without being told, so that the file need not name it */
+  async regressionOf({ suite, scenario, retold, known, failure }: ReplayedRun, implied?: string): Promise<Regression> {
     const verdict = retold.outcome.kind === "ended" ? retold.outcome.result.verdict : null;
     let module: string | undefined;
     for (const candidate of this.#modules)
-      if (candidate !== SERVED_SUITE_MODULE && (await suitesIn(candidate)).includes(suite)) module = candidate;
+      if (candidate !== implied && (await suitesIn(candidate)).includes(suite)) module = candidate;
     return { suite, scenario, verdict, finding: known[0]?.id, module, formerly: failure?.property };
   }
 

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
-import { loadScenarioOrFailure } from "../loader/scenarios.ts";
 import { NO_COLORS } from "../../engine/reporters/text.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
+import { loadScenarioOrFailure } from "../loader/scenarios.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import { verdictLines } from "./report.ts";
 

@@ -5,9 +5,6 @@ import { describeAffected } from "../../engine/harness/known-findings.ts";
 import { distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { mismatchOf } from "../loader/corpus.ts";
-import { NODE_VERSION, VERSION } from "../loader/project.ts";
-import type { LoadedScenario } from "../loader/scenarios.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { actorsOf, ColumnFormatter, relativeTimeText } from "../../engine/narration/render.ts";
 import { printable, printableLines, truncate } from "../../engine/narration/text.ts";
@@ -15,6 +12,9 @@ import { formatSeconds, wrapText } from "../../engine/reporters/format.ts";
 import { nameOfFinding } from "../../engine/reporters/known-findings.ts";
 import type { Colors } from "../../engine/reporters/text.ts";
 import { renderLine } from "../../engine/simulator/trace.ts";
+import { mismatchOf } from "../loader/corpus.ts";
+import { NODE_VERSION, VERSION } from "../loader/project.ts";
+import type { LoadedScenario } from "../loader/scenarios.ts";
 import { type ReplayResult, violationOf } from "../tasks/replay.ts";
 
 /** The scenario that is replayed, and where it comes from. */

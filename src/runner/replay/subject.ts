@@ -7,7 +7,6 @@ import { loadScenarioOrFailure, modulesNamedIn, validateScenario } from "../load
 import { loadSuites, suiteNamed } from "../loader/suites.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { warn } from "../loader/writing.ts";
-import { isRecording, readRecording, SERVED_SUITE_MODULE } from "../../kubernetes/serve/server/recording.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import type { ReplayCheck } from "./command.ts";
@@ -26,26 +25,35 @@ export interface ReplaySourceOptions extends PlanOptions {
   readonly check?: ReplayCheck;
 }
 
+/** A kind of scenario file that has a reader and a suite of its own, such as a recording of `serve`. */
+export interface ScenarioFormat {
+  /** The name of the suite that runs such files. */
+  readonly suite: string;
+  /** The path of the module that exports the suite. */
+  readonly module: string;
+  read(file: string): SourceDocument;
+}
+
 type Suites = readonly AnySuite[];
 
 /**
  * Loads the scenario that the arguments name, and the suites that it needs.
  *
+ * @param format the format of the file, unless it is an ordinary scenario or failure file
  * @throws UsageError if the arguments name no scenario, or another one than `--check` demands
  */
-export async function loadReplaySource(what: string | undefined, options: ReplaySourceOptions) {
-  const isServed = what !== undefined && isRecording(what);
-  const named = what === undefined || isSeed(what) || isServed ? [] : modulesNamedIn(what);
-  const modules = [...(options.suites ?? named), ...(isServed ? [SERVED_SUITE_MODULE] : [])];
+export async function loadReplaySource(
+  what: string | undefined,
+  options: ReplaySourceOptions,
+  format?: ScenarioFormat,
+) {
+  const named = what === undefined || isSeed(what) || format !== undefined ? [] : modulesNamedIn(what);
+  const modules = [...(options.suites ?? named), ...(format === undefined ? [] : [format.module])];
   // Findings that the user names may be about any suite.
-  const name = options.findings !== undefined ? undefined : isServed ? "served" : suiteNameOf(what, options);
+  const name = options.findings !== undefined ? undefined : (format?.suite ?? suiteNameOf(what, options));
   const suites = await loadSuites(modules, name === undefined ? [] : [name]);
-  return {
-    source: await outsidePromiseJobs(suites, () => resolveSource(what, suites, options)),
-    suites,
-    modules,
-    isServed,
-  };
+  const source = await outsidePromiseJobs(suites, () => resolveSource(what, suites, options, format));
+  return { source, suites, modules };
 }
 
 /** The name of the suite that the arguments need; undefined if they do not say, which is reported later. */
@@ -57,13 +65,18 @@ function suiteNameOf(what: string | undefined, { suite, inline }: ReplaySourceOp
   return typeof name === "string" ? name : undefined;
 }
 
-function resolveSource(what: string | undefined, suites: Suites, options: ReplaySourceOptions): ReplaySource {
+function resolveSource(
+  what: string | undefined,
+  suites: Suites,
+  options: ReplaySourceOptions,
+  format?: ScenarioFormat,
+): ReplaySource {
   const isBySeed = options.run !== undefined || options.seed !== undefined || (what !== undefined && isSeed(what));
   if (options.inline !== undefined && (isBySeed || what !== undefined))
     throw new UsageError("--inline is the whole scenario: leave out the file, --seed and --run");
   if (!isBySeed && (options.schedule ?? options.manifests) !== undefined)
     throw new UsageError("--schedule and --manifests belong to a run of a campaign: use them with --seed and --run");
-  const source = isBySeed ? generatedRun(what, suites, options) : givenScenario(what, suites, options);
+  const source = isBySeed ? generatedRun(what, suites, options) : givenScenario(what, suites, options, format);
   if (options.suite !== undefined && source.suite.name !== options.suite)
     throw new UsageError(`${source.name}: is for the suite ${source.suite.name}, not ${options.suite}`);
   if (options.check !== undefined) verify(source, options.check, isBySeed);
@@ -75,11 +88,16 @@ function isSeed(what: string): boolean {
   return /^\d+$/.test(what);
 }
 
-function givenScenario(what: string | undefined, suites: Suites, options: ReplaySourceOptions): ReplaySource {
+function givenScenario(
+  what: string | undefined,
+  suites: Suites,
+  options: ReplaySourceOptions,
+  format?: ScenarioFormat,
+): ReplaySource {
   if (options.inline !== undefined) return inlineScenario(options.inline, suites, options);
   if (what === undefined)
     throw new UsageError("expected a failure file, a scenario file, or --suite, --seed and --run");
-  const loaded = loadScenarioOrFailure(suites, what, warn, isRecording(what) ? readRecording(what, warn) : undefined);
+  const loaded = loadScenarioOrFailure(suites, what, warn, format?.read(what));
   if (loaded.kind === "scenario")
     return { name: what, suite: loaded.suite, scenario: loaded.scenario, failure: null, loaded };
   const { failure } = loaded;

@@ -1,6 +1,6 @@
+import { isProgramConfig } from "../../engine/harness/sandbox.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { isProgramConfig } from "../../programs/sandbox/node/program-config.ts";
 import { type PackedRecording, type ProcessSnapshot, packRecording, recordRun } from "../web/recording.ts";
 import { redactorFor } from "./redaction.ts";
 

@@ -9,13 +9,14 @@ import {
   servedWithSecrets,
   suiteWithSecrets,
 } from "../../../test/fixtures/secrets.ts";
-import { holdsSecretValues, withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { decode } from "../../engine/harness/schema.ts";
+import { holdsSecrets } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { controlPlaneSuite } from "../../kubernetes/suites/control-plane/suite.ts";
+import { withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import { servedSuite } from "../../kubernetes/serve/suite.ts";
+import { controlPlaneSuite } from "../../kubernetes/suites/control-plane/suite.ts";
 import { replayScenario } from "./replay.ts";
 
 const reports = new Reports();
@@ -38,7 +39,7 @@ describe("a scenario without the values of its Secrets", () => {
     const redacted = withoutSecretValues(scenario);
     expect(canariesIn(JSON.stringify(scenario))).toHaveLength(values);
     expect(canariesIn(JSON.stringify(redacted))).toEqual([]);
-    expect([holdsSecretValues(scenario), holdsSecretValues(redacted)]).toEqual([true, false]);
+    expect([scenario, redacted].map((one) => holdsSecrets(controlPlaneSuite, one))).toEqual([true, false]);
     expect(runScenario(suite, redacted)).toEqual(runScenario(suite, scenario));
   });
 });

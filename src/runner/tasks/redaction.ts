@@ -1,28 +1,23 @@
-import { SecretCollector } from "../../kubernetes/operators/cluster/secret-collector.ts";
-import { secretValuesIn, withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import { type BatchResult, type CampaignPlan, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import { scenarioRedactor, secretsOf } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { Redactor } from "../../engine/narration/redactor.ts";
-import { isProgramConfig } from "../../programs/sandbox/node/program-config.ts";
+import type { Redactor } from "../../engine/narration/redactor.ts";
 import type { PageData } from "../web/data.ts";
 
 /**
- * Knows all values of Kubernetes Secrets in the run of a scenario. With programs beside a cluster, that takes a run of
- * its own, because a program may print a value before it writes the Secret.
+ * Returns a redactor that knows all secret values in the run of a scenario. With programs, that takes a run of its own,
+ * because a program may print a value before it stores it as a secret.
  */
 export function redactorFor(suite: AnySuite, scenario: Scenario): Redactor {
-  const redactor = new Redactor();
+  const redactor = scenarioRedactor(suite, scenario);
+  const trace = suite.secrets?.collector?.((bytes) => redactor.add(bytes));
   try {
-    const { concealed, processes } = suite.system(scenario);
-    if (concealed === undefined) return redactor;
-    if (processes.some(({ config }) => isProgramConfig(config)))
-      runScenario(suite, scenario, { trace: new SecretCollector((bytes) => redactor.add(bytes)) });
+    if (trace !== undefined) runScenario(suite, scenario, { trace });
   } catch {
     // The run that is shown ends with the same error at the same event, and reports it.
   }
-  for (const bytes of secretValuesIn(scenario)) redactor.add(bytes);
   return redactor;
 }
 
@@ -75,13 +70,15 @@ function redactViolation(violation: Violation, redactor: Redactor): Violation {
 }
 
 /** Redacts the scenario and the violation of a page. Its story and its recording are redacted already. */
-export function redactedPage<T extends Pick<PageData, "scenario" | "violation" | "recorded">>(data: T): T {
-  const scenario = withoutSecretValues(data.scenario);
+export function redactedPage<T extends Pick<PageData, "scenario" | "violation" | "recorded">>(
+  suite: AnySuite,
+  data: T,
+): T {
+  const scenario = secretsOf(suite, data.scenario).hide(data.scenario);
   if (data.violation === undefined) return { ...data, scenario };
   // Only a run shows what programs write.
   const verdict = data.recorded?.result.verdict;
-  const redactor = new Redactor();
-  for (const bytes of secretValuesIn(data.scenario)) redactor.add(bytes);
+  const redactor = scenarioRedactor(suite, data.scenario);
   const { property, explanation, atUs } = verdict?.kind === "violated" ? verdict.violation : data.violation;
   return { ...data, scenario, violation: { property, explanation: redactor.text(explanation), atUs } };
 }

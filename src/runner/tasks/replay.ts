@@ -4,12 +4,12 @@ import { DivergenceFinder } from "../../engine/harness/failure.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { CHUNK_LENGTH, StreamedFile } from "../loader/writing.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import { Story, type StoryLine, withNote } from "../../engine/narration/story.ts";
 import { truncateMiddle } from "../../engine/narration/text.ts";
 import { createLineWriter, type LineFormat, narrationOf } from "../../engine/narration/trace-lines.ts";
 import type { TraceLine } from "../../engine/simulator/trace.ts";
+import { CHUNK_LENGTH, StreamedFile } from "../loader/writing.ts";
 import { redactorFor, redactResult } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 

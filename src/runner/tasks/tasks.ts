@@ -14,9 +14,8 @@ import { runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../../engine/harness/shrink.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import type { FileHits } from "../../instrumentation/counters.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../engine/simulator/trace.ts";
-import type { ExperimentsTask, NumberedResult } from "../../kubernetes/check/experiment-tasks.ts";
+import type { FileHits } from "../../instrumentation/counters.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PatchedBug, ViolationAttributor } from "./judge.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
@@ -106,10 +105,18 @@ export type SuiteTasks = {
   };
 };
 
+/** A call of a function that a module exports. */
+export interface CallTask {
+  /** The URL of the module. */
+  readonly module: string;
+  readonly name: string;
+  readonly argument: unknown;
+}
+
 /** The tasks of a worker, with inputs and outputs. All of them survive a structured clone. */
 export interface Tasks extends SuiteTasks {
-  /** Runs a share of the experiments of `check`. */
-  readonly experiments: { readonly input: ExperimentsTask; readonly output: readonly NumberedResult[] };
+  /** Work that needs no suite, such as a share of the experiments of `check`. */
+  readonly call: { readonly input: CallTask; readonly output: unknown };
   /** In a worker that measures coverage: the code that ran while it loaded the suite. */
   readonly loadingHits: { readonly input: SuiteTask; readonly output: readonly FileHits[] };
 }

@@ -1,21 +1,20 @@
-import type { ApiRequest } from "../../../models/machinery/api.ts";
-import { redactingReplacer } from "../../kubernetes/cluster/scenario/secrets.ts";
 import { requestId } from "../../engine/harness/run.ts";
 import { FAULT_LABEL, narrateWorldEvent } from "../../engine/narration/faults.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import { FAULT_KINDS, type Fault } from "../../engine/simulator/faults.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import type { RedactingReplacer } from "./changes.ts";
 import type { DisplayedRun, Row } from "./recording.ts";
 import { manifestLabel } from "./scenario-parts.ts";
 
 const LENGTH_MAX = 140;
 
 /** A fault or an operation in words. */
-export function actionText(action: { readonly kind: string }): string {
+export function describeAction(action: { readonly kind: string }, redact?: RedactingReplacer): string {
   if ((FAULT_KINDS as readonly string[]).includes(action.kind)) return faultText(action as Fault);
-  const request = (action as { readonly body?: { readonly request?: Partial<ApiRequest> } }).body?.request;
-  if (request?.verb !== undefined) return requestText(request as ApiRequest);
-  const redacted = JSON.parse(JSON.stringify(action, redactingReplacer)) as Readonly<Record<string, unknown>>;
+  const request = (action as { readonly body?: { readonly request?: RecordedRequest } }).body?.request;
+  if (request?.verb !== undefined) return requestText(request);
+  const redacted = JSON.parse(JSON.stringify(action, redact)) as Readonly<Record<string, unknown>>;
   const { kind, atMs: _, on: _on, ...fields } = redacted;
   const words = Object.entries(fields)
     .filter(([, value]) => !isEmpty(value))
@@ -23,9 +22,18 @@ export function actionText(action: { readonly kind: string }): string {
   return truncate([kind, words.join(", ")].join(" "), LENGTH_MAX);
 }
 
+/** The fields by which a recorded request to an API is described. Its body may be secret, and is never shown. */
+interface RecordedRequest {
+  readonly verb?: string;
+  readonly resource?: string;
+  readonly namespace?: string;
+  readonly name?: string;
+  readonly object?: { readonly metadata?: { readonly name?: string } };
+}
+
 /** A request of a client of a served cluster: `patch secrets default/s` */
-function requestText(request: ApiRequest): string {
-  const name = ("name" in request && request.name) || ("object" in request && request.object.metadata?.name) || "";
+function requestText(request: RecordedRequest): string {
+  const name = request.name || request.object?.metadata?.name || "";
   return `${request.verb} ${request.resource} ${[request.namespace, name].filter(Boolean).join("/")}`.trimEnd();
 }
 
@@ -46,13 +54,16 @@ export function describeFaults({ scenario, recording }: DisplayedRun): readonly 
       index === i ? (recording.rows[place] ?? []) : [],
     );
     const texts = new Set(rows.map(({ what }) => what.replace(`${FAULT_LABEL} `, "")));
-    const text = texts.size === 0 ? `${actionText(fault)} (did not take place)` : [...texts].join("; ");
+    const text = texts.size === 0 ? `${describeAction(fault)} (did not take place)` : [...texts].join("; ");
     return { text, row: rows[0] ?? null, trigger: triggerText(fault.on) };
   });
 }
 
 /** The operations of a scenario in the words of its run, where a person or a client outside gives a command. */
-export function describeOperations({ scenario, recording }: DisplayedRun): readonly DescribedAction[] {
+export function describeOperations(
+  { scenario, recording }: DisplayedRun,
+  redact?: RedactingReplacer,
+): readonly DescribedAction[] {
   const inside = new Set<string>(["", ...recording.processes]);
   const commands = recording.rows.filter(({ who }) => !inside.has(who));
   const used = new Set<Row>();
@@ -63,15 +74,10 @@ export function describeOperations({ scenario, recording }: DisplayedRun): reado
       commands.find(({ about }) => about.includes(requestId(i, 0))) ??
       commands.find((one) => operation.on === undefined && one.atUs === atUs && isAnonymous(one) && !used.has(one));
     const trigger = triggerText(operation.on);
-    if (row === undefined) return { text: actionText(operation), row: null, trigger };
+    if (row === undefined) return { text: describeAction(operation, redact), row: null, trigger };
     used.add(row);
     return { text: row.whom === undefined ? row.what : `${row.who} → ${row.whom} ${row.what}`, row, trigger };
   });
-}
-
-/** The texts of {@link describeOperations}. */
-export function operationTexts(run: DisplayedRun): readonly string[] {
-  return describeOperations(run).map(({ text }) => text);
 }
 
 /** `just after the leader sends appendEntries` */

@@ -2,7 +2,6 @@ import type { Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
-import type { CheckProblem, CheckResult } from "../../kubernetes/check/index.ts";
 import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";
 import type { PackedRecording } from "./recording.ts";
 
@@ -49,14 +48,4 @@ export interface PageData {
   readonly recorded?: PackedRecording;
   /** The code of the models and properties. A recorded run only has that of the violated property. */
   readonly sources?: PackedSources;
-}
-
-/** The input of the page of `check`. */
-export interface CheckData {
-  /** The manifests, as the user named them. */
-  readonly paths: readonly string[];
-  readonly result: CheckResult;
-  readonly problems: readonly CheckProblem[];
-  /** The description of each incident, by name. */
-  readonly summaries: Readonly<Record<string, string>>;
 }

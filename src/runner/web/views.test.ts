@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { appendEntry, compactTo, EMPTY_LOG } from "../../../models/raft/log.ts";
 import type { RaftState } from "../../../models/raft/types.ts";
 import { redactingReplacer } from "../../kubernetes/cluster/scenario/secrets.ts";
+import { entryText, firstConflict, indexesToShow, type Member } from "../../raft/page/members.ts";
 import { definitionAround, locateProperty } from "./code/sources.ts";
 import { matchingRowIndexes, NO_FILTER, objectNamesIn } from "./filter.ts";
 import { fragmentOf, parseFragment } from "./link.ts";
-import { entryText, firstConflict, indexesToShow, type Member } from "../../raft/page/members.ts";
 import type { Recording, Row } from "./recording.ts";
 
 function row(event: number, who: string, what: string, about: readonly string[], whom?: string): Row {

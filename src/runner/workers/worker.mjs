@@ -1,9 +1,15 @@
 // The start of a worker thread. It returns errors as values: if the pool throws, the thread itself has died.
 import { workerData } from "node:worker_threads";
 import "../loader/hooks/packages.mjs";
-import "../loader/hooks/edits.mjs";
-import { acceptOwnSources } from "../loader/hooks/typescript.mjs";
+import { acceptEdits } from "../loader/hooks/edits.mjs";
+import { acceptOwnSources, isCheckout, preloadEntry } from "../loader/hooks/typescript.mjs";
 
+// Every module that is loaded after the first hooks passes through their thread. So a package loads its own modules
+// first, and needs no hooks at all for a built-in suite, until it has to edit one.
+const hasModules = workerData.suites.length > 0;
+const hooksSeeAll = isCheckout || workerData.coverage !== undefined;
+if (!hooksSeeAll && hasModules) await Promise.all([import("./worker.ts"), preloadEntry()]);
+if (hooksSeeAll || hasModules) acceptEdits();
 acceptOwnSources();
 
 /** @type {import("../coverage/meter.ts").ThreadCoverage | undefined} */

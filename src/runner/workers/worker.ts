@@ -1,10 +1,9 @@
 import { workerData } from "node:worker_threads";
-import { PatchedSuites } from "../loader/patched-suites.ts";
-import type { ExperimentsTask } from "../../kubernetes/check/experiment-tasks.ts";
 import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
+import { PatchedSuites } from "../loader/patched-suites.ts";
 import { ViolationAttributor } from "../tasks/judge.ts";
-import { performTask, type SuiteTasks, type TaskKind, type Tasks } from "../tasks/tasks.ts";
+import { type CallTask, performTask, type SuiteTasks, type TaskKind, type Tasks } from "../tasks/tasks.ts";
 import type { PoolOptions } from "./pool.ts";
 import { tuneV8For } from "./v8-flags.ts";
 
@@ -15,8 +14,10 @@ const patchedSuites = new PatchedSuites(suites);
 
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
-  if (kind === "experiments")
-    return (await import("../../kubernetes/check/experiment-tasks.ts")).performExperimentsTask(input as ExperimentsTask);
+  if (kind === "call") {
+    const { module, name, argument } = input as CallTask;
+    return (await import(module))[name](argument);
+  }
   if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
   if (kind === "batch") tuneV8For(await patchedSuites.suite(task.suite));
@@ -25,7 +26,7 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
 
 /** Performs a task, and adds its hits if there is a meter. Only the runs of a campaign and of its corpus have hits. */
 export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["input"], meter?: ThreadCoverage) {
-  if (meter !== undefined && kind !== "experiments") {
+  if (meter !== undefined && kind !== "call") {
     const task = input as Tasks[typeof kind]["input"];
     await meter.begin(() => patchedSuites.suite(task.suite));
     if (kind === "loadingHits") return { output: meter.loadingHits };

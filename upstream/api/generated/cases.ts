@@ -1,6 +1,7 @@
 /** The requests of a seed. They come in cases: some creates of one example, and then changes of one object. */
-import { BUILT_IN_RESOURCES } from "../../../src/kubernetes/cluster/http/discovery/resources.ts";
+
 import { fc, sampleArbitrary } from "../../../src/engine/harness/fast-check.ts";
+import { BUILT_IN_RESOURCES } from "../../../src/kubernetes/cluster/http/discovery/resources.ts";
 import { EXAMPLES, isRecord, type Loose, named } from "./examples.ts";
 import { type Draw, type Edit, edited, editOf, pick } from "./mutations.ts";
 

@@ -1,7 +1,8 @@
 /** Checks values against schemas (kube-openapi pkg/validation/validate, apiextensions-apiserver apiserver/validation). */
+
+import { canonicalJson } from "../../../kernel/equality.ts";
 import { deepEqual } from "../../../machinery/equality.ts";
 import { formatCheck } from "../../../machinery/formats.ts";
-import { canonicalJson } from "../../../machinery/hash.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { ownField } from "../../../machinery/meta.ts";
 import type { FieldError } from "../../strategy.ts";

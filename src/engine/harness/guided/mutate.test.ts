@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { TraceRecorder } from "../../simulator/trace.ts";
 import { raftSuite } from "../../../raft/suites/raft/suite.ts";
+import { TraceRecorder } from "../../simulator/trace.ts";
 import { scenarioOf } from "../campaign.ts";
 import { sampleArbitrary } from "../fast-check.ts";
 import { runScenario } from "../run.ts";

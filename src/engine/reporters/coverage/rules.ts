@@ -1,9 +1,6 @@
-import { CLIENT_NOTES as STORE_CLIENT_NOTES } from "../../../../models/client/notes.ts";
-import { CLIENT_NOTES as API_CLIENT_NOTES } from "../../../../models/machinery/client/notes.ts";
-import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../../models/network/notes.ts";
-import { RAFT_NOTES } from "../../../../models/raft/notes.ts";
 import type { SuiteResult } from "../../harness/result.ts";
 import { compareText } from "../../simulator/collections.ts";
+import { componentsOfRules } from "./components.ts";
 
 /** A row of a suite's table of rules by fault. */
 export interface RuleRow {
@@ -20,14 +17,6 @@ export interface RuleRow {
 
 /** The component of all rows that count delivered messages. */
 export const MESSAGES_COMPONENT = "messages";
-
-/** Models whose rules do not begin with the name of their folder. */
-const FOLDER_OF_RULE: ReadonlyMap<string, string> = new Map([
-  ...RAFT_NOTES.map((name) => [name, "raft"] as const),
-  ...[...DNS_NOTES, ...TRAFFIC_CLIENT_NOTES].map((name) => [name, "network"] as const),
-]);
-
-const API_CLIENT_RULES: ReadonlySet<string> = new Set(API_CLIENT_NOTES);
 
 /** Most parts of a report need the same rows. */
 const rowsOfSuite = new WeakMap<SuiteResult, readonly RuleRow[]>();
@@ -48,14 +37,7 @@ function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
   const listed = new Set([...(rules ?? []), ...neverTaken]);
   // Older results lack the list. If no rule was missed either, the suite may list none, and 100 % would mean nothing.
   const isListImplied = rules === undefined && neverTaken.length > 0;
-  // The clients of the store and of the API share some names. No suite has both.
-  const hasApiClient = API_CLIENT_NOTES.some((name) => countsOf.has(name) && !STORE_CLIENT_NOTES.includes(name));
-  const componentOf = (name: string): string => {
-    if (hasApiClient && API_CLIENT_RULES.has(name)) return "machinery";
-    const parts = name.split("/");
-    if (parts.length === 1) return suite;
-    return FOLDER_OF_RULE.get(name) ?? parts.slice(0, parts[0] === "controllers" ? 2 : 1).join("/");
-  };
+  const componentOf = componentsOfRules(suite, [...countsOf.keys()]);
   return [...countsOf]
     .sort(([a], [b]) => compareText(a, b))
     .map(([name, counts]): RuleRow => {

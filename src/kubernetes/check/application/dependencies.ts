@@ -1,8 +1,8 @@
 /** Which Services a program needs, by the host names in its settings. */
 import type { Container, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
 import { imageNameOf, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
 import { containersOf, isForMetrics, selects, serviceKey } from "./selection.ts";
 import { type Configured, lineOf, type Setting } from "./settings.ts";

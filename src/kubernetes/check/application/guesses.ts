@@ -1,7 +1,8 @@
 /** Tells what the model of the application has guessed, where that has a part in the figures. */
+
+import { joinNames } from "../../../engine/narration/text.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
-import { joinNames } from "../../../engine/narration/text.ts";
 import type { Guess, IncidentResult } from "../result.ts";
 import type { Application, Fact, Program } from "./types.ts";
 

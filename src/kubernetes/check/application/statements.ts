@@ -1,11 +1,11 @@
 /** The part of `seatrial.expect` that describes programs. */
 import { isObject } from "../../../../models/machinery/apply/values.ts";
 import { parseSeconds } from "../../../../models/machinery/duration.ts";
+import type { ValidationError } from "../../../engine/harness/schema.ts";
+import { didYouMean } from "../../../engine/narration/nearest.ts";
+import type { SourceDocument } from "../../../runner/loader/document.ts";
 import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
-import type { ValidationError } from "../../../engine/harness/schema.ts";
-import type { SourceDocument } from "../../../runner/loader/document.ts";
-import { didYouMean } from "../../../engine/narration/nearest.ts";
 import type { StatedValues, Statement } from "./types.ts";
 
 const SECONDS_MAX = 1800;

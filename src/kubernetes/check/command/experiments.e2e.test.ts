@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { WorkerPool } from "../../../runner/workers/pool.ts";
 import { readManifests } from "../../cluster/manifests/index.ts";
 import { parseIncidentNames } from "../incidents.ts";
 import { applyManifests, planExperiments } from "../index.ts";
-import { WorkerPool } from "../../../runner/workers/pool.ts";
+import { runShare } from "./experiments.ts";
 
 test("a worker takes what nobody has taken, and comes to the same results", async () => {
   const text = `apiVersion: apps/v1
@@ -17,7 +18,7 @@ spec:
   const taken = new SharedArrayBuffer(4);
   new Int32Array(taken)[0] = 1;
   const pool = new WorkerPool({ workers: 1, suites: [] });
-  const share = await pool.run("experiments", { manifests, nodes: [], incidents, isFilmed: false, taken });
+  const share = await runShare(pool, { manifests, nodes: [], incidents, isFilmed: false, taken });
   await pool.close();
   const experiments = planExperiments(applyManifests(manifests, []), manifests, parseIncidentNames(incidents));
   expect(share).toEqual(experiments.map(({ tryOut }, i) => [i, tryOut()]).slice(1));

@@ -1,10 +1,12 @@
 import { availableParallelism } from "node:os";
 import { setImmediate } from "node:timers/promises";
-import { type ExperimentsTask, runUnclaimedExperiments } from "../experiment-tasks.ts";
+import { pathToFileURL } from "node:url";
+import { moduleOf, PROJECT_ROOT } from "../../../runner/loader/project.ts";
+import { WorkerPool } from "../../../runner/workers/pool.ts";
+import { type ExperimentsTask, type NumberedResult, runUnclaimedExperiments } from "../experiment-tasks.ts";
 import type { Incident } from "../incidents.ts";
 import { type IncidentResult, planExperiments } from "../index.ts";
 import type { SteadyState } from "../steady-state.ts";
-import { WorkerPool } from "../../../runner/workers/pool.ts";
 
 /** Another thread needs some seconds to start, and then to reach the steady state. */
 const EXPERIMENTS_PER_THREAD = 12;
@@ -35,9 +37,7 @@ export async function runExperiments(
   try {
     const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
     // If a worker fails, what it has taken is done below.
-    const others = Array.from({ length: Math.max(0, otherThreads) }, () =>
-      pool!.run("experiments", task).catch(() => []),
-    );
+    const others = Array.from({ length: Math.max(0, otherThreads) }, () => runShare(pool!, task).catch(() => []));
     for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {
       results.set(i, result);
       // The pool can only hand out its tasks in between.
@@ -48,4 +48,10 @@ export async function runExperiments(
     await pool?.close();
   }
   return experiments.map((experiment, i) => results.get(i) ?? experiment.tryOut());
+}
+
+/** Lets a worker run experiments until none is left, and returns the results of those that it took. */
+export async function runShare(pool: WorkerPool, argument: ExperimentsTask): Promise<readonly NumberedResult[]> {
+  const module = moduleOf(`${pathToFileURL(PROJECT_ROOT).href}/src/kubernetes/check/experiment-tasks.ts`);
+  return (await pool.run("call", { module, name: "performExperimentsTask", argument })) as readonly NumberedResult[];
 }

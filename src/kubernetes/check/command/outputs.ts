@@ -2,18 +2,18 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { KUSTOMIZATION_FILES, kustomizationIn } from "../../cluster/manifests/rendering/kustomize.ts";
+import { printableLines } from "../../../engine/narration/text.ts";
 import { readDocument } from "../../../runner/loader/document.ts";
 import { VERSION } from "../../../runner/loader/project.ts";
 import { UsageError } from "../../../runner/loader/usage-error.ts";
 import { assertWritable, writeAtomically } from "../../../runner/loader/writing.ts";
-import { printableLines } from "../../../engine/narration/text.ts";
+import { KUSTOMIZATION_FILES, kustomizationIn } from "../../cluster/manifests/rendering/kustomize.ts";
 import { kustomizeComponent, type LaterChanges } from "../fix/patches.ts";
 import type { Incident } from "../incidents.ts";
 import { checkAsSarif } from "../report/sarif.ts";
 import { checkAsJunit, checkAsMarkdown } from "../reports.ts";
 import type { CheckResult, Fix } from "../result.ts";
-import { renderCheckPage } from "../../../runner/pages/html.ts";
+import { renderCheckPage } from "./page.ts";
 
 /** The files that `check` writes. */
 export interface CheckOutputs {

@@ -4,10 +4,10 @@ import type {
   HorizontalPodAutoscaler,
   KubeObject,
 } from "../../../../models/machinery/kinds/index.ts";
-import { displayNameOf } from "../../cluster/driver/names.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { didYouMean } from "../../../engine/narration/nearest.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
 import type { Finding } from "../result.ts";
 import { besides, type Context, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
 

@@ -1,10 +1,10 @@
 import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import type { RoleBinding } from "../../../../models/machinery/rbac.ts";
+import { nearestName } from "../../../engine/narration/nearest.ts";
 import { hasBackends, ingressFindings } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
-import { nearestName } from "../../../engine/narration/nearest.ts";
 import { wrongPortsIn } from "../application/dependencies.ts";
 import { containersOf } from "../application/selection.ts";
 import { settingsOf } from "../application/settings.ts";

@@ -1,11 +1,11 @@
 import type { Deployment, KubeObject, Service, StringMap } from "../../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
 import { APP_VERSION } from "../../../../models/machinery/well-known.ts";
+import { nearestName } from "../../../engine/narration/nearest.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
-import { nearestName } from "../../../engine/narration/nearest.ts";
 import { isForMetrics, selects } from "../application/selection.ts";
 import { roleRulesIn, rulesAllowing } from "../references.ts";
 import type { Finding } from "../result.ts";

@@ -1,9 +1,9 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { joinNames, printable, printableLines } from "../../../engine/narration/text.ts";
 import { markdownCell } from "../../../engine/reporters/markdown.ts";
 import { type Colors, NO_COLORS } from "../../../engine/reporters/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { isKeptApart } from "../deciding-fields.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import { hangingIndent, serviceMatrix } from "../render.ts";

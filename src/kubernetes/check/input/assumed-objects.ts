@@ -13,10 +13,10 @@ import type {
 import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { classOfClaim, hasClass } from "../../../../models/machinery/storage-class.ts";
 import { NO_PROVISIONER } from "../../../../models/machinery/well-known.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { podMetadataOf, podSpecFieldOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
 import type { Finding } from "../result.ts";
 
 /** What manifests expect of their cluster, and the simulated one lacks. A gap of ours must not keep a pod from starting. */

@@ -5,8 +5,8 @@ import { controllerOf } from "../../../../models/machinery/meta.ts";
 import { isPodActive, isPodTerminal } from "../../../../models/machinery/pods.ts";
 import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
 import { POD_TEMPLATE_HASH_LABEL } from "../../../../models/machinery/well-known.ts";
-import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { isRollout } from "./rollouts.ts";
 import type { LeftOut, Placement } from "./types.ts";
 

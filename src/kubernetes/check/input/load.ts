@@ -1,5 +1,6 @@
 import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
+import { UsageError } from "../../../runner/loader/usage-error.ts";
 import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
 import { fromAutoscalerV1 } from "../../cluster/http/autoscalers.ts";
 import { hasChart, listManifestFiles } from "../../cluster/manifests/files.ts";
@@ -14,9 +15,8 @@ import {
 import { NO_CONTROLLER } from "../../cluster/manifests/not-simulated.ts";
 import { withoutZeroValues } from "../../cluster/manifests/nulls.ts";
 import type { ChartOptions } from "../../cluster/manifests/rendering/helm.ts";
-import { loadManifestPath } from "../../../runner/loader/manifests.ts";
+import { loadManifestPath } from "../../input/manifests.ts";
 import { loadNodes, printManifestWarnings } from "../../input/nodes.ts";
-import { UsageError } from "../../../runner/loader/usage-error.ts";
 import { isBuiltIn } from "../findings/context.ts";
 import { hasPods } from "../findings/operators.ts";
 import { createsDependents, isFromCluster, placementsIn, whyNotRecreated, workloadOf } from "./dumps.ts";

@@ -1,9 +1,9 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../../models/machinery/pods.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { podsByWorkload } from "../../cluster/driver/workloads.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
 import type { Finding } from "../result.ts";
 import type { Trial } from "../trial.ts";
 import type { Placement } from "./types.ts";

@@ -1,5 +1,5 @@
-import { displayName } from "../../cluster/driver/names.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import { yamlOf } from "../fix/patches.ts";
 import type { Fix } from "../result.ts";
 

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { displayName } from "../../cluster/driver/names.ts";
-import type { IncidentResult } from "../result.ts";
 import { StatusHistoryView } from "../../page/status-history-view.tsx";
+import type { IncidentResult } from "../result.ts";
 
 interface Properties {
   /** The service or workload that the reader asks about. */

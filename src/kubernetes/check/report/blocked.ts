@@ -1,5 +1,5 @@
-import { displayNameOf } from "../../cluster/driver/names.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
 import { blockedIn, isDrain } from "../expectations.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
 import type { BlockedOperation, IncidentResult, Risk } from "../result.ts";

@@ -1,8 +1,8 @@
 import type { Service } from "../../../../models/machinery/kinds/index.ts";
 import { EXCLUDE_FROM_LOAD_BALANCERS } from "../../../../models/machinery/well-known.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
 import { SAYS_RECREATE } from "../application/replication.ts";
 import { isForMetrics, isForOnePod } from "../application/selection.ts";
 import { AND_A_PROBE } from "../deciding-fields.ts";

@@ -1,5 +1,5 @@
-import { displayName } from "../../cluster/driver/names.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import type { CheckResult, Gate } from "../result.ts";
 import { findingsOf, isOfEarlierRelease, noveltyOf } from "./findings.ts";
 

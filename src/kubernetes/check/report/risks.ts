@@ -1,5 +1,5 @@
-import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
+import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
 import type { CheckProblem, CheckResult, LoadedObject, Risk, Severity, SourceLocation } from "../result.ts";
 import { blockedRisks } from "./blocked.ts";

@@ -1,7 +1,7 @@
-import { displayName } from "../../cluster/driver/names.ts";
 import { printable, printableLines } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import type { CheckResult, Risk } from "../result.ts";
 import { detailsOf, gapsIn, headlineOf } from "./wording.ts";
 

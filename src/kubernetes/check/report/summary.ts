@@ -1,10 +1,10 @@
-import { displayName } from "../../cluster/driver/names.ts";
-import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames, printable, truncate, truncateMiddle } from "../../../engine/narration/text.ts";
 import { wrapText } from "../../../engine/reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../../engine/reporters/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
+import { displayName } from "../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import {
   ASSUMPTIONS,
   hangingIndent,

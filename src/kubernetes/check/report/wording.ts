@@ -1,6 +1,6 @@
-import { displayName } from "../../cluster/driver/names.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import type { CheckResult, Guess, Risk, SourceLocation } from "../result.ts";
 import { subjectName } from "../worst.ts";
 import { hasUnsimulatedPods, isSilentService } from "./findings.ts";

@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve, sep } from "node:path";
+import { readFileSync, statSync } from "node:fs";
+import { basename, dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { decodeFileText, describeFsError, displayPath, filesIn, isDirectory } from "../../../os/files.ts";
 import { readManifests } from "./read.ts";
 import { CHART_FILE, isChart, isLibraryChart } from "./rendering/charts.ts";
 import { type ChartOptions, renderChart } from "./rendering/helm.ts";
@@ -11,33 +12,14 @@ import {
   kustomizationIn,
   renderKustomization,
 } from "./rendering/kustomize.ts";
-import { displayPath } from "../../../os/files.ts";
 import type { ManifestFile } from "./types.ts";
-
-export { displayPath };
 
 export type RenderOptions = ChartOptions & KustomizeOptions;
 
 /** The user's own files: manifests, and how messages name them. */
 
 const MANIFEST = /\.(ya?ml|json)$/;
-const OTHERS = /(?:^|[\\/])(?:\.[^\\/]+|node_modules)[\\/]/;
 const OVERLAYS_SHOWN = 5;
-
-/** The error of the file system, in words. */
-export function describeFsError(error: unknown): string {
-  const { code, message } = error as NodeJS.ErrnoException;
-  const known: Record<string, string> = {
-    ENOENT: "there is no such file",
-    EISDIR: "it is a directory",
-    ENOTDIR: "part of its path is a file, not a directory",
-    EEXIST: "there is already a file with the name of the directory",
-    EACCES: "permission denied",
-    EROFS: "the file system is read-only",
-    ENOSPC: "the disk is full",
-  };
-  return known[code ?? ""] ?? message;
-}
 
 /**
  * The file at a path, or all manifests below a directory by name, without hidden folders and installed packages.
@@ -120,20 +102,8 @@ export function hasChart(path: string): boolean {
   );
 }
 
-function isDirectory(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory();
-}
-
 function isBelow(folder: string, path: string): boolean {
   return resolve(path).startsWith(resolve(folder) + sep);
-}
-
-/** Everything below a directory by name, without hidden folders and installed packages. */
-function filesIn(folder: string): readonly string[] {
-  return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((name) => !OTHERS.test(name))
-    .sort()
-    .map((name) => join(folder, name));
 }
 
 /** The folders of charts, without their subcharts. */
@@ -167,12 +137,4 @@ function whyNotBuilt(folder: string, kustomizations: readonly string[]): string 
   return overlays.length === 0
     ? `${shown}: has only components of kustomize: name a kustomization that uses them`
     : `${shown}: has kustomizations: name one of them, such as ${overlays.slice(0, OVERLAYS_SHOWN).join(", ")}`;
-}
-
-/** Windows PowerShell writes UTF-16, with a mark in front. */
-export function decodeFileText(bytes: Buffer): string {
-  const [first, second] = bytes;
-  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
-  if (first === 0xfe && second === 0xff) return new TextDecoder("utf-16be").decode(bytes);
-  return new TextDecoder().decode(bytes);
 }

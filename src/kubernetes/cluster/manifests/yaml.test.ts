@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parseDocument } from "yaml";
+import { readOctalsInObjects } from "../../../runner/loader/octals.ts";
 import { parseBody } from "../http/bodies.ts";
 import { TestApi } from "../http/testing.ts";
 import { parseValue } from "./documents.ts";
-import { readOctalsInObjects } from "./embedded.ts";
 import { stringifyYaml } from "./yaml.ts";
 
 /**

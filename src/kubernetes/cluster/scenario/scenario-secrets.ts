@@ -1,7 +1,11 @@
 import { base64Flaw } from "../../../../models/machinery/base64.ts";
 import { requestId } from "../../../engine/harness/run.ts";
+import type { Secrets } from "../../../engine/harness/suite.ts";
 import { bytesOf, HIDDEN, Redactor, textOf } from "../../../engine/narration/redactor.ts";
 import { bytesOfValue, isPlaceholder, replaceInPatch, replaceSecretValues, type SecretReplacer } from "./secrets.ts";
+
+/** Finds and hides the values of Secrets for all suites with a cluster. */
+export const CLUSTER_SECRETS: Secrets = { find: secretValuesIn, hide: withoutSecretValues };
 
 /** Any scenario, or a part of one. */
 interface Holder {
@@ -17,11 +21,6 @@ export function secretValuesIn(scenario: object): ReadonlySet<string> {
     return value;
   });
   return values;
-}
-
-/** Whether a scenario has a value of a Secret, and so must not be printed or passed on as it is. */
-export function holdsSecretValues(scenario: object): boolean {
-  return secretValuesIn(scenario).size > 0;
 }
 
 /** From this length on, a placeholder is as long as its value, because the server refuses oversized Secrets. */

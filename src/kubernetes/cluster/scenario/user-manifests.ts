@@ -2,10 +2,12 @@ import type { ApiRules } from "../../../../models/apiserver/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
 import type { InputFile, ManifestReader, ParsedInput } from "../../../engine/harness/suite.ts";
+import { readManifestPath } from "../manifests/files.ts";
 import {
   asDecoded,
   formatDiagnostics,
   ignoredFieldsIn,
+  JSON_CHARACTERS_MAX,
   prerequisitesOf,
   readManifests,
   refusalOf,
@@ -38,6 +40,7 @@ export function readUserManifests(
 }
 
 export const manifestReader: ManifestReader = {
+  load: (path) => readManifestPath(path, JSON_CHARACTERS_MAX * 2),
   read: (files) => readUserManifests(files),
   inline(scenario, read) {
     if (!isRecord(scenario)) return scenario;

@@ -1,7 +1,7 @@
 /** The errors and panics in what an operator prints. */
 import { truncate } from "../../../engine/narration/text.ts";
-import { describeEntry, describePanic, findPanic, readOutput } from "../../../programs/sandbox/go/output/index.ts";
 import { exitMessageOf } from "../../../programs/program-output.ts";
+import { describeEntry, describePanic, findPanic, readOutput } from "../../../programs/sandbox/go/output/index.ts";
 
 const LENGTH_MAX = 500;
 

@@ -1,12 +1,12 @@
 import { afterAll, expect, test } from "vitest";
 import { runBatch, scenarioOf } from "../../../engine/harness/campaign.ts";
 import { describeTried, describeUnreached, describeUntried } from "../../../engine/harness/fault-plan.ts";
+import { takeSimulations } from "../../../engine/harness/registry.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
-import type { ClusterSimulation } from "../cluster/suite.ts";
 import { simulate } from "../../../entries/api.ts";
-import { takeSimulations } from "../../../api/registry.ts";
+import type { ClusterSimulation } from "../cluster/suite.ts";
 
 afterAll(takeSimulations);
 

@@ -1,12 +1,12 @@
 /** Runs with several faults, around the last steps of a workload. */
 import type { ProcessId } from "../../../../models/kernel/index.ts";
-import { topologyOf } from "../../cluster/system/process-ids.ts";
+import { requestsAndFaults } from "../../../api/faults.ts";
+import { inTimeOrder } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
-import { inTimeOrder } from "../../../engine/generators/arbitrary.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { FAULT_POINTS } from "../cluster/generate.ts";
-import { requestsAndFaults } from "../../../api/faults.ts";
 import type { WriteFault } from "./faults.ts";
 import { NEEDED_KIND } from "./points.ts";
 import { CALM } from "./references.ts";

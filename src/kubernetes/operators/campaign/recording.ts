@@ -1,12 +1,12 @@
 /** A cluster's suite with a {@link Recorder} in each run, and with the faults that wait for a write. */
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
-import { commandApiServers } from "../../cluster/api-faults/inject.ts";
-import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { Suite } from "../../../engine/harness/suite.ts";
 import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
 import { formatMicros } from "../../../engine/narration/text.ts";
 import type { World } from "../../../engine/simulator/world.ts";
+import { commandApiServers } from "../../cluster/api-faults/inject.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { clusterParts, OperatorScenario } from "../cluster/suite.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import { describeWrite, isWriteFault, type Write, type WriteFault } from "./faults.ts";

@@ -5,14 +5,14 @@
 import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { requestId, runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../../../engine/simulator/profiles.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { unansweredIn } from "../cluster/pods/unanswered.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import type { Outcome } from "./comparison.ts";

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import { takeSimulations } from "../../../engine/harness/registry.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
 import { always, type Cluster, eventually, simulate } from "../../../entries/api.ts";
-import { takeSimulations } from "../../../api/registry.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-api-faults-"));
 afterAll(() => {

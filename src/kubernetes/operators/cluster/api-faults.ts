@@ -3,17 +3,17 @@ import type { ApiServerState } from "../../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { described } from "../../../engine/harness/schema.ts";
+import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import type { World } from "../../../engine/simulator/world.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import { progressOf } from "../../cluster/api-faults/machine.ts";
 import { API_FAULTS } from "../../cluster/api-faults/schema.ts";
 import { resolveResource } from "../../cluster/kubectl/resources.ts";
 import { CommandError } from "../../cluster/kubectl/types.ts";
 import { currentObjects } from "../../cluster/system/objects.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import { described } from "../../../engine/harness/schema.ts";
-import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
-import type { World } from "../../../engine/simulator/world.ts";
 
 function operation<const Kind extends keyof typeof API_FAULTS>(kind: Kind, description: string) {
   const fields = { kind: Schema.Literal(kind), atMs: startFields.atMs, ...durationFields, ...API_FAULTS[kind].fields };

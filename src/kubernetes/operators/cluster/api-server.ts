@@ -18,6 +18,7 @@ import {
 import type { ApiServerMessage, ReviewOutcome, UserName } from "../../../../models/machinery/api.ts";
 import { DEFINITIONS, RESOURCES } from "../../../../models/machinery/resources.ts";
 import { objectOf } from "../../../../models/machinery/status.ts";
+import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
 import { watchHeaders } from "../../cluster/http/answers.ts";
 import { bearerTokenOf } from "../../cluster/http/auth/filters.ts";
 import { cachedObjects } from "../../cluster/http/auth/readers.ts";
@@ -38,7 +39,6 @@ import {
   watchLines,
 } from "../../cluster/http/index.ts";
 import { bodyEncoding } from "../../cluster/http/protobuf-writer.ts";
-import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
 import { chunkText, closesConnection, parseRequest, responseText, streamHead } from "./connections.ts";
 import type { Line, RunAnswers, Stream } from "./pods/answers.ts";
 import { startInContainer } from "./pods/exec.ts";

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import { takeSimulations } from "../../../engine/harness/registry.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { decode, validate } from "../../../engine/harness/schema.ts";
 import { always, type Cluster, type ClusterSetup, eventually, simulate } from "../../../entries/api.ts";
-import { takeSimulations } from "../../../api/registry.ts";
 import type { OperatorSuite } from "./suite.ts";
 
 const top = fileURLToPath(new URL("../../../..", import.meta.url));

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { takeSimulations } from "../../../engine/harness/registry.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
 import { type Cluster, eventually, simulate } from "../../../entries/api.ts";
-import { takeSimulations } from "../../../api/registry.ts";
 import type { OperatorSuite } from "./suite.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-conversion-"));

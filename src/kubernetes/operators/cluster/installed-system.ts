@@ -1,8 +1,8 @@
-import type { ClusterSpec, ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { topologyOf } from "../../cluster/system/process-ids.ts";
+import type { System } from "../../../engine/simulator/system.ts";
 import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import type { ProgramConfig } from "../../../programs/sandbox/node/machine.ts";
-import type { System } from "../../../engine/simulator/system.ts";
+import type { ClusterSpec, ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { inClusterConfig } from "./container.ts";
 import type { Installation } from "./installation/index.ts";
 import type { PodAnswers } from "./pods/answers.ts";

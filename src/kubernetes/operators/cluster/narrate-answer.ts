@@ -1,7 +1,7 @@
 import type { WatchEvent } from "../../../../models/machinery/api.ts";
+import { type NarratedLine, WEIGHT } from "../../../engine/narration/narrator.ts";
 import { fromProtobufFrames } from "../../cluster/http/protobuf.ts";
 import { aliasesOfKey, objectLabel, relatedNames } from "../../cluster/narration/objects.ts";
-import { type NarratedLine, WEIGHT } from "../../../engine/narration/narrator.ts";
 
 type Line = Pick<NarratedLine, "what" | "weight" | "about">;
 type StreamedEvent = WatchEvent | { readonly type: "ERROR"; readonly object: object };

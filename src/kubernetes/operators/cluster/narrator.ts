@@ -1,9 +1,9 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
-import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import type { NarratedLine, Narrator } from "../../../engine/narration/narrator.ts";
-import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
 import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 import { ProgramNarrator } from "../../../programs/program-narrator.ts";
+import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
+import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import { narrateAnswer } from "./narrate-answer.ts";
 import { isPacket, isProgram, type OperatorTypes } from "./system.ts";
 

@@ -1,10 +1,10 @@
 import type { StoreMessage } from "../../../../models/store/types.ts";
+import type { TraceEntry, TraceSink } from "../../../engine/simulator/trace.ts";
+import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
 import { parseBody } from "../../cluster/http/bodies.ts";
 import type { HttpRequest } from "../../cluster/http/index.ts";
 import { secretValuesIn } from "../../cluster/scenario/scenario-secrets.ts";
 import { SECRET_KEY_PREFIX } from "../../cluster/scenario/secrets.ts";
-import type { ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
-import type { TraceEntry, TraceSink } from "../../../engine/simulator/trace.ts";
 import { parseRequest } from "./connections.ts";
 
 const FOR_SECRETS = /^(POST|PUT|PATCH) \/api\/v1\/(namespaces\/[^/ ]+\/)?secrets\b/;

@@ -2,8 +2,26 @@ import * as Schema from "effect/Schema";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
+import { type ClientRequest, requestSchema } from "../../../api/clients/requests.ts";
+import { toKebabCase } from "../../../api/names.ts";
+import { type ConditionContext, runningProcesses } from "../../../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
 import { combineMonitors } from "../../../engine/checkers/shared-monitor.ts";
+import { requestId } from "../../../engine/harness/run.ts";
+import type { Scenario } from "../../../engine/harness/scenario.ts";
+import { integer, renderPath, validate, withDefault } from "../../../engine/harness/schema.ts";
+import type { Profile, Suite } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import { assertionsIn, binariesOf, remarksOnBuilds } from "../../../programs/go-programs.ts";
+import { applySettings, type ProgramSettings } from "../../../programs/program-settings.ts";
+import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
+import { PROGRAM_SANDBOX } from "../../../programs/sandbox/for-runner.ts";
+import type { HttpRequest } from "../../../programs/sandbox/node/machine.ts";
+import { checkPlatform } from "../../../programs/sandbox/node/self-test.ts";
+import { languageOf, prepareProgram } from "../../../programs/sandbox/programs.ts";
+import { guardProperties } from "../../../programs/sandbox-limits.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, clusterFields } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, SystemSchema } from "../../cluster/scenario/schema.ts";
@@ -12,24 +30,7 @@ import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { performOperation } from "../../cluster/system/requests.ts";
 import type { ClusterOptions } from "../../cluster/system/system.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
-import { requestId } from "../../../engine/harness/run.ts";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
-import { integer, renderPath, validate, withDefault } from "../../../engine/harness/schema.ts";
-import type { Profile, Suite } from "../../../engine/harness/suite.ts";
-import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
-import type { HttpRequest } from "../../../programs/sandbox/node/machine.ts";
-import { checkPlatform } from "../../../programs/sandbox/node/self-test.ts";
-import { languageOf, prepareProgram } from "../../../programs/sandbox/programs.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
-import type { ProcessView } from "../../../engine/simulator/system.ts";
-import type { World } from "../../../engine/simulator/world.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../../suites/shared/suite-base.ts";
-import { type ClientRequest, requestSchema } from "../../../api/clients/requests.ts";
-import { assertionsIn, binariesOf, remarksOnBuilds } from "../../../programs/go-programs.ts";
-import { toKebabCase } from "../../../api/names.ts";
-import { applySettings, type ProgramSettings } from "../../../programs/program-settings.ts";
-import { type ConditionContext, runningProcesses } from "../../../api/properties.ts";
-import { guardProperties } from "../../../programs/sandbox-limits.ts";
 import { type ApiFaultOperation, ApiFaultOperationSchema, isApiFault, performApiFault } from "./api-faults.ts";
 import type { ContainerTypes } from "./container.ts";
 import { operatorScenario } from "./generate.ts";
@@ -40,6 +41,7 @@ import { ignoredBySimulation, remarksOnObjects, remarksOnWebhooks } from "./not-
 import type { PodAnswers } from "./pods/answers.ts";
 import { guardUnanswered } from "./pods/unanswered.ts";
 import type { ResourceStep } from "./resource-steps.ts";
+import { SecretCollector } from "./secret-collector.ts";
 import { permissionObjectsIn } from "./service-account.ts";
 import { isProgram, type OperatorTypes, PROGRAM_FIELD, type ServerWrapper } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
@@ -168,6 +170,10 @@ export function clusterParts(
   const suite: OperatorSuite = {
     ...base,
     ...binariesOf(bundles),
+    ...(bundle !== null && {
+      sandbox: PROGRAM_SANDBOX,
+      secrets: { ...CLUSTER_SUITE_BASE.secrets, collector: (found) => new SecretCollector(found) },
+    }),
     manifests: {
       ...CLUSTER_SUITE_BASE.manifests,
       read: (files) => readUserManifests(files, ignoredIn, RULES.strategyFor),

@@ -1,14 +1,14 @@
 import type { ApiServerTypes } from "../../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Machine, MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
+import { hashData } from "../../../engine/simulator/hash.ts";
+import type { System } from "../../../engine/simulator/system.ts";
+import type { ProgramConfig, ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
+import { connectionRefusal } from "../../../programs/sandbox/node/machine.ts";
 import { withApiFaults } from "../../cluster/api-faults/machine.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { apiServerWith } from "../../cluster/system/api-server-machine.ts";
 import { clusterWithGuests } from "../../cluster/system/guests.ts";
-import type { ProgramConfig, ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
-import { connectionRefusal } from "../../../programs/sandbox/node/machine.ts";
-import { hashData } from "../../../engine/simulator/hash.ts";
-import type { System } from "../../../engine/simulator/system.ts";
 import { withHttpApi } from "./api-server.ts";
 import { type ContainerState, containerMachine, digestContainer } from "./container.ts";
 import { RULES } from "./installation/index.ts";

@@ -1,7 +1,7 @@
 import { render } from "preact";
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
-import type { ConsoleOutput } from "../../cluster/driver/command-runner.ts";
 import type { PageData } from "../../../runner/web/data.ts";
+import type { ConsoleOutput } from "../../cluster/driver/command-runner.ts";
 import type { UserAction } from "../experiments.ts";
 import type { Incident } from "../incidents.ts";
 import type { ClusterSummary, FeedEvent, InitialScenario, PageRequest, PageUpdate } from "../protocol.ts";

@@ -30,7 +30,7 @@ export function pageListener(cluster: ServedCluster, control: FaultController): 
     const fail = (error: unknown) => send(500, "text/plain", String((error as Error)?.stack ?? error));
     if (request.method === "GET") {
       // It is made when somebody wants to see it.
-      page ??= import("../../../runner/pages/html.ts").then(({ renderServedPage }) => renderServedPage());
+      page ??= import("./documents.ts").then(({ renderServedPage }) => renderServedPage());
       page.then((html) => send(200, "text/html", html), fail);
       return;
     }

@@ -1,16 +1,16 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { displayPath } from "../../../os/files.ts";
+import { loadManifests } from "../../../runner/loader/manifests.ts";
+import { assertWritable, writeAtomically } from "../../../runner/loader/writing.ts";
+import { assertFewEnoughPods } from "../../check/index.ts";
 import { interactiveClusterSpec } from "../../cluster/driver/sizing.ts";
-import { displayPath } from "../../cluster/manifests/files.ts";
 import { readManifests } from "../../cluster/manifests/index.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
-import { loadManifests } from "../../../runner/loader/manifests.ts";
 import { loadNodes } from "../../input/nodes.ts";
-import { assertWritable, writeAtomically } from "../../../runner/loader/writing.ts";
 import { networkSuite } from "../../suites/network/suite.ts";
-import { assertFewEnoughPods } from "../../check/index.ts";
 import { EXAMPLES } from "../examples.ts";
-import { renderPlayPage } from "../../../runner/pages/html.ts";
+import { renderPlayPage } from "./documents.ts";
 
 /** The options of `play`. */
 export interface PlayCommandOptions {

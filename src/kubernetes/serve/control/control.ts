@@ -1,6 +1,8 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
 import { isConditionTrue } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { renderPath, type Validated, validate } from "../../../engine/harness/schema.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { InjectedFault } from "../../cluster/driver/cluster.ts";
 import {
   CLUSTER_FAULTS,
@@ -11,8 +13,6 @@ import {
 import type { ServedResource } from "../../cluster/http/index.ts";
 import { resolveResource } from "../../cluster/kubectl/resources.ts";
 import { CommandError } from "../../cluster/kubectl/types.ts";
-import { renderPath, type Validated, validate } from "../../../engine/harness/schema.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
 import { CONTROL_API_GROUP } from "../changes.ts";
 import type { ServedCluster } from "../cluster.ts";
 import {

@@ -1,9 +1,9 @@
+import { pluralize } from "../../../engine/narration/numbers.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
 import { type ApiFaultProgress, progressOf } from "../../cluster/api-faults/machine.ts";
 import type { ApiFault } from "../../cluster/api-faults/schema.ts";
 import { namedFaultsOf } from "../../cluster/driver/events.ts";
 import { UnknownTargetError } from "../../cluster/driver/faults.ts";
-import { pluralize } from "../../../engine/narration/numbers.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
 import type { RequestInterceptor } from "./interceptor.ts";

@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
-import { API_FAULTS } from "../../cluster/api-faults/schema.ts";
-import { CLUSTER_FAULTS } from "../../cluster/driver/faults.ts";
 import { described, integer, numberIn, withDefault } from "../../../engine/harness/schema.ts";
 import { FaultSchema } from "../../../engine/simulator/fault-kinds.ts";
+import { API_FAULTS } from "../../cluster/api-faults/schema.ts";
+import { CLUSTER_FAULTS } from "../../cluster/driver/faults.ts";
 
 const Seconds = numberIn(0, 1e9);
 const ANY = "Named as in kubectl. Left out: any.";

@@ -3,13 +3,13 @@ import { resolve } from "node:path";
 import { dnsLabel, dnsSubdomain } from "../../../../models/apiserver/kinds/names.ts";
 import type { TokenKey } from "../../../../models/machinery/tokens.ts";
 import { type AccountName, accountUserName, userNamed } from "../../../../models/machinery/users.ts";
+import { printable } from "../../../engine/narration/text.ts";
+import { UsageError } from "../../../runner/loader/usage-error.ts";
+import { assertWritable } from "../../../runner/loader/writing.ts";
 import type { AuthContext } from "../../cluster/http/auth/context.ts";
 import { storedObjects } from "../../cluster/http/auth/readers.ts";
 import { lastingToken } from "../../cluster/http/auth/tokens.ts";
 import { ADMINISTRATOR } from "../../cluster/http/requests.ts";
-import { UsageError } from "../../../runner/loader/usage-error.ts";
-import { assertWritable } from "../../../runner/loader/writing.ts";
-import { printable } from "../../../engine/narration/text.ts";
 import type { ServedCluster } from "../cluster.ts";
 import { assertOwnKubeconfig, writeKubeconfig } from "./kubeconfig.ts";
 

@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, readFileSync } from "node:fs";
-import { parseValue } from "../../cluster/manifests/documents.ts";
-import { stringifyYaml } from "../../cluster/manifests/yaml.ts";
 import { UsageError } from "../../../runner/loader/usage-error.ts";
 import { writeAtomically } from "../../../runner/loader/writing.ts";
+import { parseValue } from "../../cluster/manifests/documents.ts";
+import { stringifyYaml } from "../../cluster/manifests/yaml.ts";
 
 const NAME = "seatrial";
 

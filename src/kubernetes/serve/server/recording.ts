@@ -1,31 +1,20 @@
-import { closeSync, fchmodSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from "node:fs";
+import { closeSync, fchmodSync, fstatSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { describeFsError } from "../../cluster/manifests/files.ts";
+import { describeFsError } from "../../../os/files.ts";
 import { readDocument, SourceDocument } from "../../../runner/loader/document.ts";
 import { moduleOf, PROJECT_ROOT } from "../../../runner/loader/project.ts";
 import { UsageError } from "../../../runner/loader/usage-error.ts";
-import { makeDirectory } from "../../../runner/loader/writing.ts";
+import { makeDirectory, warn } from "../../../runner/loader/writing.ts";
+import type { ScenarioFormat } from "../../../runner/replay/subject.ts";
 import type { ServedEvent, ServedScenario } from "../suite.ts";
 
-/** The module whose suite runs recordings. */
-export const SERVED_SUITE_MODULE = fileURLToPath(
-  moduleOf(`${pathToFileURL(PROJECT_ROOT).href}/src/kubernetes/serve/suite.ts`),
-);
-
-/** Whether a file is a recording, to judge by its beginning. */
-export function isRecording(file: string): boolean {
-  const beginning = Buffer.alloc(100);
-  try {
-    const descriptor = openSync(file, "r");
-    readSync(descriptor, beginning);
-    closeSync(descriptor);
-  } catch {
-    // Whoever reads the whole file says what is wrong with it.
-    return false;
-  }
-  return /^\s*\{\s*"suite":\s*"served"/.test(beginning.toString("latin1"));
-}
+/** Tells `replay` how to read a recording, and which suite runs it. */
+export const RECORDING_FORMAT: ScenarioFormat = {
+  suite: "served",
+  module: fileURLToPath(moduleOf(`${pathToFileURL(PROJECT_ROOT).href}/src/kubernetes/serve/suite.ts`)),
+  read: (file) => readRecording(file, warn),
+};
 
 /** The end of the first line of a recording. */
 const BEGINNING = '"workload":[';

@@ -1,6 +1,9 @@
 import { performance } from "node:perf_hooks";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { UNIX_EPOCH_US } from "../../../../models/machinery/time.ts";
+import { printable } from "../../../engine/narration/text.ts";
+import { UsageError } from "../../../runner/loader/usage-error.ts";
+import { assertWritable } from "../../../runner/loader/writing.ts";
 import { interactiveClusterSpec } from "../../cluster/driver/sizing.ts";
 import {
   asDecoded,
@@ -10,11 +13,8 @@ import {
 } from "../../cluster/manifests/index.ts";
 import { withAllKinds } from "../../cluster/system/all-kinds.ts";
 import type { ClusterOptions } from "../../cluster/system/system.ts";
-import { loadManifestPath } from "../../../runner/loader/manifests.ts";
+import { loadManifestPath } from "../../input/manifests.ts";
 import { loadNodes } from "../../input/nodes.ts";
-import { UsageError } from "../../../runner/loader/usage-error.ts";
-import { assertWritable } from "../../../runner/loader/writing.ts";
-import { printable } from "../../../engine/narration/text.ts";
 import { withApiDefaults } from "../api-defaults.ts";
 import type { ServedCluster } from "../cluster.ts";
 import type { FaultController } from "../control/control.ts";

@@ -1,12 +1,12 @@
 import * as Schema from "effect/Schema";
 import { controlPlaneProperties } from "../../../../properties/control-plane.ts";
+import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { withApiRuns } from "../shared/api-runs.ts";
 import { withCronJobsInFaultPhase } from "../shared/features/batch/cron-phases.ts";
 import { clusterScenario } from "../shared/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
-import { standardProfiles } from "../../../engine/generators/profiles.ts";
 
 export const ControlPlaneScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("control-plane") });
 

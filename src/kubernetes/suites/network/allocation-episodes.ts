@@ -1,11 +1,11 @@
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { fc } from "../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
-import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
-import { heldRequests } from "../shared/features/batch/disturbances.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { outage } from "../../../engine/generators/episode.ts";
+import { fc } from "../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
+import { heldRequests } from "../shared/features/batch/disturbances.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
 /** Addresses and ports for these services, which no generated service chooses. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import { validate } from "../../../engine/harness/schema.ts";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { validate } from "../../../engine/harness/schema.ts";
 import { networkScenario, networkScenarioWith } from "./arbitrary.ts";
 import { simplerNetworks } from "./simplify.ts";
 import { networkSuite } from "./suite.ts";

@@ -1,3 +1,7 @@
+import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { decode } from "../../../engine/harness/schema.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
 import {
   CLUSTER_CIDR,
   type NetworkScenario,
@@ -8,16 +12,12 @@ import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import { decode } from "../../../engine/harness/schema.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
 import type { Area } from "../shared/areas.ts";
 import type { ClusterEpisode } from "../shared/episode.ts";
 import { SERVING_KINDS } from "../shared/features/feature.ts";
 import { SERVICE_FEATURES } from "../shared/features/services.ts";
 import { type ClusterShape, clusterScenario, type GeneratorConfig } from "../shared/scenario.ts";
 import { resourceOf } from "../shared/workloads.ts";
-import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type AddressRanges, addressRanges, firstPodAddresses } from "./address-ranges.ts";
 import { NETWORK_EPISODE_KINDS, networkEpisode, USER_SERVICE_EPISODES } from "./episodes.ts";
 import { manualSlices } from "./manual-slices.ts";

@@ -1,7 +1,8 @@
 import { ZONE_LABEL } from "../../../../models/machinery/well-known.ts";
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import { episodeGenerator, outage } from "../../../engine/generators/episode.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import {
   anyOf,
   drawEpisode,
@@ -12,7 +13,6 @@ import {
   objectRef,
   session,
 } from "../shared/episode.ts";
-import { episodeGenerator, outage } from "../../../engine/generators/episode.ts";
 import {
   blockPatchFails,
   competingServices,

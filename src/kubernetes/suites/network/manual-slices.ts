@@ -7,10 +7,10 @@ import {
   SERVICE_PROXY_NAME_LABEL,
   SLICE_MANAGED_BY_LABEL,
 } from "../../../../models/machinery/well-known.ts";
-import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
 /** The name of the service, and the addresses that its endpoints may have. */

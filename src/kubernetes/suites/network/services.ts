@@ -1,8 +1,8 @@
+import { weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { Topology } from "../../cluster/system/process-ids.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import { weighted } from "../../../engine/generators/arbitrary.ts";
 
 /** The parameters of a generated service. */
 export interface ServicePlan {

@@ -6,13 +6,13 @@ import { SERVICE_LB_NOTES } from "../../../../models/controllers/service-lb/inde
 import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../../models/network/index.ts";
 import { PROXY_NOTES } from "../../../../models/proxy/index.ts";
 import { networkProperties } from "../../../../properties/network/index.ts";
+import { standardProfiles } from "../../../engine/generators/profiles.ts";
+import type { SuiteOf } from "../../../engine/harness/suite.ts";
 import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from "../../cluster/scenario/network.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { networkSystem } from "../../cluster/system/network.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
-import type { SuiteOf } from "../../../engine/harness/suite.ts";
 import { CLUSTER_SUITE_BASE } from "../shared/suite-base.ts";
-import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { networkScenario } from "./arbitrary.ts";
 import { simplerNetworks } from "./simplify.ts";
 

@@ -1,6 +1,7 @@
 /** Chooses the requests of a run. Requests are a large part of its events, so only few plans go on until its end. */
-import type { NetworkSystem, TrafficPlanSpec } from "../../cluster/scenario/network.ts";
+
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { NetworkSystem, TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import { MANUAL_ADDRESSES, MANUAL_SERVICE } from "./manual-slices.ts";
 import {
   externalTrafficPlans,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
-import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import { validate } from "../../../engine/harness/schema.ts";
+import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS } from "./episodes.ts";
 import { schedulerSuite } from "./suite.ts";

@@ -1,5 +1,5 @@
-import type { EpisodeGenerator } from "../shared/episode.ts";
 import { episodeGenerator } from "../../../engine/generators/episode.ts";
+import type { EpisodeGenerator } from "../shared/episode.ts";
 import { podChurn } from "./episodes/churn.ts";
 import { allNodesUnschedulable, nodeReplaced, uncordonDuringAttempt } from "./episodes/nodes.ts";
 import {

@@ -1,7 +1,7 @@
 import { schedulingProperties } from "../../../../properties/scheduling.ts";
+import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
-import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 
 /** Tests the scheduler with small nodes and demanding workloads: its invariants, and that no pod waits needlessly. */

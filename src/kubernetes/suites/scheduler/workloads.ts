@@ -1,9 +1,10 @@
 /** The workloads of the scheduler suite, and the pods without an owner that its episodes create. */
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../../models/machinery/well-known.ts";
+import { weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { planOfManifest } from "../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ClusterEpisodeContext } from "../shared/episode.ts";
 import { DEDICATED, DISK, preferredNodes, requiredNodes } from "../shared/features/scheduling/nodes.ts";
 import {
@@ -18,7 +19,6 @@ import { appSelector, preferredPods, requiredPods, spreadPods } from "../shared/
 import { claimSpec, claimTemplates, STORAGE_CLASSES, zonalVolume } from "../shared/features/scheduling/volumes.ts";
 import { PLACEMENTS } from "../shared/features/scheduling.ts";
 import { IMAGES, manifestsOf } from "../shared/workloads.ts";
-import { weighted } from "../../../engine/generators/arbitrary.ts";
 
 export { PRIORITIES, type Priority } from "../shared/features/scheduling/resources.ts";
 export {

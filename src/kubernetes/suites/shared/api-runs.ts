@@ -2,10 +2,11 @@
  * The default admission plugins and policies change or refuse the objects of workloads. So they have runs of their own,
  * in which a small cluster without workloads gets requests under faults. These runs are cheaper than the others.
  */
-import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
+
+import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
-import { weighted } from "../../../engine/generators/arbitrary.ts";
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { API_FEATURES } from "./features/api/index.ts";
 import { clusterScenario, type GeneratorConfig } from "./scenario.ts";
 import { SHORT_TIMINGS } from "./timings.ts";

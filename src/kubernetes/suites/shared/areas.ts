@@ -2,9 +2,10 @@
  * Most bugs need two or three features of one area at once. If a run drew from all features alike, these would seldom
  * meet, and most would lack a workload of their kind. So most runs emphasise a few areas.
  */
-import { WORKLOAD_KINDS, type WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+
 import { weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { WORKLOAD_KINDS, type WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import type { EpisodeKind } from "./episodes.ts";
 import { WATCH_FEATURES } from "./features/admission/watches.ts";
 import { ADMISSION_FEATURES } from "./features/admission.ts";

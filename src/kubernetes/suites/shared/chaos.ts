@@ -1,13 +1,5 @@
 /** Generates the scenarios of all suites with a cluster, from operations, faults and episodes. */
 
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
-import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
-import { hostsOf, KUBECTL, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
 import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
 import {
   CLOCK_RATES_OF_LEASES,
@@ -15,6 +7,14 @@ import {
   type FaultContext,
   faultListArbitrary,
 } from "../../../engine/generators/fault-arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Scenario } from "../../../engine/harness/scenario.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import { hostsOf, KUBECTL, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
 import { type ClusterEpisode, type ClusterEpisodeContext, episodeStart } from "./episode.ts";
 import {
   PERTURBATION_KINDS,

@@ -1,9 +1,9 @@
+import type { Episode } from "../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import type { Topology } from "../../cluster/system/process-ids.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Episode } from "../../../engine/generators/episode.ts";
 import { resourceOf } from "./workloads.ts";
 
 export type ClusterEpisode = Episode<ClusterOperation>;

@@ -1,8 +1,8 @@
+import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import type { Topology } from "../../cluster/system/process-ids.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
 import { kubectl, objectRef, workloadRef } from "./episode.ts";
 import { IMAGES, manifestsOf, resourceOf } from "./workloads.ts";
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
+import { COMMON_FAULTS } from "../../../engine/generators/fault-arbitrary.ts";
+import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import { validate } from "../../../engine/harness/schema.ts";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
-import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { validate } from "../../../engine/harness/schema.ts";
 import { ControlPlaneScenarioSchema, controlPlaneSuite } from "../control-plane/suite.ts";
-import { COMMON_FAULTS } from "../../../engine/generators/fault-arbitrary.ts";
 import { EPISODE_KINDS } from "./episodes.ts";
 import { type ClusterShape, clusterScenario } from "./scenario.ts";
 

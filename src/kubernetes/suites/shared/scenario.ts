@@ -1,13 +1,13 @@
+import { chaosDuration, clockDriftMax, weighted } from "../../../engine/generators/arbitrary.ts";
+import { COMMON_FAULTS } from "../../../engine/generators/fault-arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith } from "../../cluster/scenario/schema.ts";
 import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
-import { chaosDuration, clockDriftMax, weighted } from "../../../engine/generators/arbitrary.ts";
-import { COMMON_FAULTS } from "../../../engine/generators/fault-arbitrary.ts";
 import { type Area, emphasisedAreas } from "./areas.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { clusterScenario } from "./scenario.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";

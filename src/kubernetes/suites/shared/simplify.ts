@@ -1,10 +1,16 @@
 import { deepEqual } from "../../../../models/machinery/equality.ts";
+import {
+  type Rename,
+  renameBy,
+  simplerConfigs,
+  withOneDefault,
+  withRenamed,
+} from "../../../engine/generators/simplify.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/scenario/schema.ts";
 import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
 import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
-import { type Rename, renameBy, simplerConfigs, withOneDefault, withRenamed } from "../../../engine/generators/simplify.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS } from "./timings.ts";
 
 /** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */

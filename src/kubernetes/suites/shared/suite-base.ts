@@ -7,8 +7,12 @@ import { CLIENT_NOTES } from "../../../../models/machinery/client/notes.ts";
 import { isDeleting } from "../../../../models/machinery/meta.ts";
 import { RUNTIME_NOTES } from "../../../../models/runtime/index.ts";
 import { SCHEDULER_NOTES } from "../../../../models/scheduler/index.ts";
+import type { Suite } from "../../../engine/harness/suite.ts";
+import type { World } from "../../../engine/simulator/world.ts";
+import { RAFT_TAB } from "../../../raft/etcd/page-tab.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import { CLUSTER_SECRETS } from "../../cluster/scenario/scenario-secrets.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { manifestReader, remarksOnRefusals } from "../../cluster/scenario/user-manifests.ts";
 import { currentObjects } from "../../cluster/system/objects.ts";
@@ -17,8 +21,6 @@ import { KUBECTL } from "../../cluster/system/process-ids.ts";
 import { performOperation } from "../../cluster/system/requests.ts";
 import { clusterSystem } from "../../cluster/system/system.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
-import type { Suite } from "../../../engine/harness/suite.ts";
-import type { World } from "../../../engine/simulator/world.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
 
 export type ClusterSuite = Suite<ClusterTypes, ClusterSpec, ClusterOperation>;
@@ -33,6 +35,9 @@ export const CLUSTER_RULES: readonly string[] = [
   ...KUBECTL_NOTES,
   ...CLIENT_NOTES,
 ];
+
+/** The tabs that the page of a run with a cluster adds: the cluster's objects, and the Raft members of its store. */
+export const CLUSTER_TABS = ["src/kubernetes/page/tab.tsx", RAFT_TAB];
 
 /** A late request of a lost kubelet may register its node again. So lost nodes are looked for at every so many polls. */
 const LOST_NODES_POLLS = 10;
@@ -50,6 +55,8 @@ export const CLUSTER_SUITE_BASE = {
     if (poll % LOST_NODES_POLLS === 0) deleteLostNodes(world, poll);
   },
   narrator: () => new ClusterNarrator(),
+  secrets: CLUSTER_SECRETS,
+  pageTabs: CLUSTER_TABS,
   simplify: simplerScenarios,
   simplifyOperation: simplerOperations,
 } as const satisfies Partial<ClusterSuite>;

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { HAS_GO } from "../../../../test/go.ts";
-import { type ProgramSimulation, programSuiteDefinition } from "../../program.ts";
 import { createSuite } from "../../../api/simulate.ts";
 import { FAULT_KINDS } from "../../../engine/simulator/faults.ts";
 import { EVEN_NETWORK } from "../../../engine/simulator/testing.ts";
 import { World } from "../../../engine/simulator/world.ts";
+import { type ProgramSimulation, programSuiteDefinition } from "../../program.ts";
 import { CALENDAR_START_MS } from "../calendar.ts";
 import {
   firstUnsupportedCallOrStall,

@@ -1,11 +1,11 @@
 import { existsSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, resolve, sep } from "node:path";
+import { dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { instrumentedSource } from "../../../instrumentation/counters.ts";
+import { packageRootOf } from "../../../os/packages.ts";
 import { cacheFor, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
 import { Program } from "./modules/program.ts";
-import { foldersUpFrom } from "./modules/withheld.ts";
 
 export { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
 
@@ -83,9 +83,4 @@ export function programOf(file: string, root: string): Program {
   const key = `${root}\0${file}`;
   if (!programs.has(key)) programs.set(key, new Program(file, root, instrumentedSource));
   return programs.get(key)!;
-}
-
-/** The nearest directory upwards that has a package.json, or the directory itself. */
-export function packageRootOf(directory: string): string {
-  return foldersUpFrom(directory).find((folder) => existsSync(join(folder, "package.json"))) ?? directory;
 }

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import vm from "node:vm";
 import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
 import { hashText } from "../../../engine/simulator/hash.ts";
+import { shareCounters } from "../../../instrumentation/counters.ts";
 import { callAddon } from "./addons.ts";
 import { compileScript, programOf } from "./bundle.ts";
-import { shareCounters } from "../../../instrumentation/counters.ts";
-import type { HttpAnswer, HttpRequest } from "./http.ts";
+import type { HttpAnswer, HttpRequest, HttpResponse } from "./http.ts";
 import { ModuleFunctions } from "./modules/program.ts";
 import { findShipped } from "./modules/project.ts";
 import { withheldGap } from "./modules/withheld.ts";
@@ -120,6 +120,8 @@ export interface ProgramTypes {
   readonly record: { readonly op: string; readonly dropped?: readonly number[] };
   readonly durable: readonly ProgramTypes["record"][];
   readonly config: ProgramConfig;
+  /** The requests and answers in the history of the clients, which has neither probes nor failed connections. */
+  readonly client: { readonly request: HttpRequest; readonly answer: HttpResponse };
 }
 
 type Kernel = ReturnType<typeof createKernel>;

@@ -46,7 +46,11 @@ test.each([
 function runOnChangedNode(change: string) {
   const preload = join(directory, "preload.cjs");
   writeFileSync(preload, `const { binding } = process; process.binding = (name) => { ${change} };`);
-  const args = [pathOf("../../../cli/seatrial.mjs"), "run", pathOf("../../../../examples/replicated-table/simulation.ts")];
+  const args = [
+    pathOf("../../../cli/seatrial.mjs"),
+    "run",
+    pathOf("../../../../examples/replicated-table/simulation.ts"),
+  ];
   // An empty directory has no mark of an earlier self-test.
   const env = { ...process.env, TMPDIR: directory };
   const options = { encoding: "utf8", cwd: directory, env } as const;

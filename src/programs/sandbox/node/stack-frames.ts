@@ -1,6 +1,4 @@
-import type { SourceMapPayload } from "node:module";
 import { programOf } from "./bundle.ts";
-import { splitAtSourceMap } from "../../../instrumentation/insertions.ts";
 
 /**
  * Where a line of a stack trace is in the user's files, or null if it is not the program's own. The same program then
@@ -18,11 +16,6 @@ export function locateStackLine(
 ): string | null {
   if (file === "node:lib") return `node:lib:${line}:${column}`;
   return programOf(program, root).locate(file, line, column);
-}
-
-/** The source map at the end of a script. */
-export function inlineSourceMapOf(script: string): SourceMapPayload | null {
-  return splitAtSourceMap(script)?.map ?? null;
 }
 
 const FRAMES_MAX = 200;

@@ -25,15 +25,7 @@ export interface PostgresOptions extends Pick<Service, "mayFail"> {
   readonly engine?: "postgres" | "pglite";
 }
 
-/**
- * A real Postgres for {@link simulate}, at port 5432 of its host:
- *
- *     services: { db: postgres({ schema: "./schema.sql" }) }
- *
- * It needs an installed Postgres, or the package `@electric-sql/pglite`.
- *
- * @throws Error that names file and line of a mistake in the schema
- */
+/** Creates the service. The public `postgres` in src/entries/services.ts describes it. */
 export function postgres({ schema, look, probe = look, mayFail = true, engine }: PostgresOptions = {}): Service {
   if (engine !== undefined && engine !== "postgres" && engine !== "pglite")
     throw new Error(`postgres: engine: expected "postgres" or "pglite", not ${printable(JSON.stringify(engine))}`);

@@ -11,13 +11,7 @@ export interface RedisOptions extends Pick<Service, "mayFail"> {
   readonly appendfsync?: "always" | "everysec";
 }
 
-/**
- * A Redis for {@link simulate}, at port 6379 of its host:
- *
- *     services: { cache: redis() }
- *
- * Scripts need the packages `fengari` and `@msgpack/msgpack`.
- */
+/** Creates the service. The public `redis` in src/entries/services.ts describes it. */
 export function redis({ appendfsync, mayFail = true }: RedisOptions = {}): Service {
   if (appendfsync !== undefined && !["always", "everysec"].includes(appendfsync))
     throw new Error(`redis(): appendfsync is "always" or "everysec", not ${JSON.stringify(appendfsync)}`);

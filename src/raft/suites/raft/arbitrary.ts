@@ -1,7 +1,10 @@
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
-import type { Fault } from "../../../engine/simulator/faults.ts";
-import { chaosDuration, clockDriftMax, inTimeOrder, raftConfig, weighted } from "../../../engine/generators/arbitrary.ts";
+import {
+  chaosDuration,
+  clockDriftMax,
+  inTimeOrder,
+  raftConfig,
+  weighted,
+} from "../../../engine/generators/arbitrary.ts";
 import {
   CLOCK_RATES,
   CLOCK_RATES_OF_LEASES,
@@ -9,6 +12,9 @@ import {
   type FaultContext,
   RAFT_POINTS,
 } from "../../../engine/generators/fault-arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
 import { operationTime, paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
 import { raftEpisodeArbitrary } from "./episodes.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec } from "./scenario.ts";

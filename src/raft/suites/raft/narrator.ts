@@ -1,13 +1,13 @@
 import type { MembershipChange, RaftMessage, RaftRequest, RaftResponse } from "../../../../models/raft/types.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "../../../engine/narration/narrator.ts";
+import { joinNames, quoteValue } from "../../../engine/narration/text.ts";
+import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 import {
   describeRaftMessage,
   narrateMemberExit,
   narrateRaftEffect,
   narrateRaftStep,
 } from "../../etcd/raft-narration.ts";
-import { type NarratedLine, type Narrator, WEIGHT } from "../../../engine/narration/narrator.ts";
-import { joinNames, quoteValue } from "../../../engine/narration/text.ts";
-import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 import type { RaftSuiteTypes } from "./system.ts";
 
 /** The names of those who put requests to members. */

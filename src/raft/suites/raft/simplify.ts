@@ -1,5 +1,11 @@
+import {
+  ELECTION_TIMINGS,
+  fewerVoters,
+  renameBy,
+  simplerConfigs,
+  withRenamed,
+} from "../../../engine/generators/simplify.ts";
 import { decode } from "../../../engine/harness/schema.ts";
-import { ELECTION_TIMINGS, fewerVoters, renameBy, simplerConfigs, withRenamed } from "../../../engine/generators/simplify.ts";
 import { memberIdsOf, type RaftScenario, type RaftSystemSpec, SystemSchema } from "./scenario.ts";
 
 /** Simpler clusters, the greatest simplification first: fewer members, then switches at their defaults. */

@@ -1,14 +1,15 @@
 import { RAFT_NOTES } from "../../../../models/raft/index.ts";
 import type { RaftRequest } from "../../../../models/raft/types.ts";
 import { raftProperties } from "../../../../properties/raft/index.ts";
-import { abstractRaftState } from "../../etcd/abstract-state.ts";
-import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
-import { raftConfigError } from "../../etcd/raft-config.ts";
-import { quorumExemption, ROLE_NAMES } from "../../etcd/raft-members.ts";
+import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { requestId } from "../../../engine/harness/run.ts";
 import type { SuiteOf } from "../../../engine/harness/suite.ts";
 import type { World } from "../../../engine/simulator/world.ts";
-import { standardProfiles } from "../../../engine/generators/profiles.ts";
+import { abstractRaftState } from "../../etcd/abstract-state.ts";
+import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
+import { RAFT_TAB } from "../../etcd/page-tab.ts";
+import { raftConfigError } from "../../etcd/raft-config.ts";
+import { quorumExemption, ROLE_NAMES } from "../../etcd/raft-members.ts";
 import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
@@ -54,6 +55,7 @@ export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   abstractState: (processes) =>
     abstractRaftState(processes.map(({ status, state }) => (status === "up" ? state : null))),
   narrator: () => new RaftNarrator(),
+  pageTabs: [RAFT_TAB],
   simplify: simplerSystems,
 };
 

@@ -13,6 +13,7 @@ import {
   voterIds,
 } from "../../../../models/raft/index.ts";
 import type { Configuration, RaftConfig, RaftTypes } from "../../../../models/raft/types.ts";
+import type { ProcessView, System } from "../../../engine/simulator/system.ts";
 import { raftConfigOf } from "../../etcd/raft-config.ts";
 import {
   changedRaftFields,
@@ -22,7 +23,6 @@ import {
   RAFT_FIELDS,
   resolveRole,
 } from "../../etcd/raft-members.ts";
-import type { ProcessView, System } from "../../../engine/simulator/system.ts";
 import { memberIdsOf, type RaftScenario } from "./scenario.ts";
 
 /** A Raft member whose application is a chain of hashes over the applied commands. */

@@ -1,7 +1,7 @@
+import { type Episode, onSend, outage } from "../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Operation } from "../../../engine/harness/scenario.ts";
 import type { Fault, FaultPointSpec } from "../../../engine/simulator/faults.ts";
-import { type Episode, onSend, outage } from "../../../engine/generators/episode.ts";
 
 /** Creates the operations that episodes need. Operations that a run does not use are null. */
 export interface OperationFactory<Op extends Operation> {

@@ -1,7 +1,3 @@
-import { hashPair } from "../../etcd/raft-members.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
-import { FAULT_KINDS, type Fault } from "../../../engine/simulator/faults.ts";
 import {
   chaosDuration,
   clockDriftMax,
@@ -11,7 +7,16 @@ import {
   raftConfig,
   weighted,
 } from "../../../engine/generators/arbitrary.ts";
-import { CLOCK_RATES_OF_LEASES, type EffectPoint, type FaultContext, RAFT_POINTS } from "../../../engine/generators/fault-arbitrary.ts";
+import {
+  CLOCK_RATES_OF_LEASES,
+  type EffectPoint,
+  type FaultContext,
+  RAFT_POINTS,
+} from "../../../engine/generators/fault-arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import { FAULT_KINDS, type Fault } from "../../../engine/simulator/faults.ts";
+import { hashPair } from "../../etcd/raft-members.ts";
 import { paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
 import { EPISODE_KINDS, type EpisodeKind, storeEpisodeArbitrary } from "./episodes.ts";
 import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation-arbitrary.ts";

@@ -1,6 +1,9 @@
 import type { ClientRequest, ClientResponse, StoreWorldTypes } from "../../../../models/client/types.ts";
 import type { Input } from "../../../../models/kernel/index.ts";
 import type { StoreDurable, StoreMessage, StoreRequest, StoreResponse } from "../../../../models/store/types.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "../../../engine/narration/narrator.ts";
+import { formatMicros, quoteValue } from "../../../engine/narration/text.ts";
+import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 import { type MessageText, narrateMemberExit, recordText } from "../../etcd/raft-narration.ts";
 import {
   isRaftMessage,
@@ -12,9 +15,6 @@ import {
   watchText,
   weightedForStore,
 } from "../../etcd/store-narration.ts";
-import { type NarratedLine, type Narrator, WEIGHT } from "../../../engine/narration/narrator.ts";
-import { formatMicros, quoteValue } from "../../../engine/narration/text.ts";
-import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 
 /** The names of those who put requests to processes. */
 const OPERATOR = "user";

@@ -1,5 +1,5 @@
-import { hashPair } from "../../etcd/raft-members.ts";
 import type { FaultPointSpec } from "../../../engine/simulator/faults.ts";
+import { hashPair } from "../../etcd/raft-members.ts";
 import type { OperationFactory } from "../shared/episodes.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";
 

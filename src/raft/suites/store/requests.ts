@@ -1,9 +1,9 @@
 import type { ClientRequest, StoreWorldTypes } from "../../../../models/client/types.ts";
 import { unreachable } from "../../../../models/kernel/index.ts";
 import type { KeyRange, Revision, StoreRequest, TxnOp } from "../../../../models/store/types.ts";
-import { msToUs } from "../../etcd/raft-config.ts";
 import { requestId } from "../../../engine/harness/run.ts";
 import type { World } from "../../../engine/simulator/world.ts";
+import { msToUs } from "../../etcd/raft-config.ts";
 import { isClientId, type RevisionSpec, type StoreOperation, type TxnOpSpec } from "./scenario.ts";
 
 /** All keys (etcd: `WithFromKey` on the first possible key). */

@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
 import { numberedIds } from "../../../../models/kernel/index.ts";
-import { raftConfigFields } from "../../etcd/raft-config.ts";
 import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engine/harness/scenario.ts";
 import { integer, Milliseconds, numberIn, withDefault } from "../../../engine/harness/schema.ts";
+import { raftConfigFields } from "../../etcd/raft-config.ts";
 
 /** The members' configuration beside Raft's. The fields are those of MemberConfig, with durations in milliseconds. */
 const memberConfigFields = {

@@ -1,4 +1,3 @@
-import { decode } from "../../../engine/harness/schema.ts";
 import {
   ELECTION_TIMINGS,
   fewerVoters,
@@ -8,6 +7,7 @@ import {
   withOneDefault,
   withRenamed,
 } from "../../../engine/generators/simplify.ts";
+import { decode } from "../../../engine/harness/schema.ts";
 import {
   clientIdsOf,
   isClientId,

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { StoreWorldTypes } from "../../../../models/client/types.ts";
+import { RAFT_POINTS } from "../../../engine/generators/fault-arbitrary.ts";
 import { type CampaignPlan, runBatch, runNumbersOf, scenarioOf } from "../../../engine/harness/campaign.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { renderPath, validate } from "../../../engine/harness/schema.ts";
 import { TraceRecorder } from "../../../engine/simulator/trace.ts";
-import { RAFT_POINTS } from "../../../engine/generators/fault-arbitrary.ts";
 import { STORE_POINTS } from "./arbitrary.ts";
 import { type StoreScenario, StoreScenarioSchema } from "./scenario.ts";
 import { storeSuite } from "./suite.ts";

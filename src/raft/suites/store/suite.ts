@@ -4,10 +4,11 @@ import { RAFT_NOTES } from "../../../../models/raft/index.ts";
 import { STORE_NOTES } from "../../../../models/store/index.ts";
 import type { StoreRequest } from "../../../../models/store/types.ts";
 import { storeProperties } from "../../../../properties/store/index.ts";
-import { quorumExemption } from "../../etcd/raft-members.ts";
+import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import type { SuiteOf } from "../../../engine/harness/suite.ts";
 import type { World } from "../../../engine/simulator/world.ts";
-import { standardProfiles } from "../../../engine/generators/profiles.ts";
+import { RAFT_TAB } from "../../etcd/page-tab.ts";
+import { quorumExemption } from "../../etcd/raft-members.ts";
 import { storeScenario } from "./arbitrary.ts";
 import { StoreNarrator } from "./narrator.ts";
 import { ALL_KEYS, performOperation } from "./requests.ts";
@@ -44,6 +45,7 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   },
   excuse: (world) => quorumExemption(membersOf(world.processes)),
   narrator: () => new StoreNarrator(),
+  pageTabs: [RAFT_TAB],
   simplify: simplerScenarios,
   simplifyOperation: simplerOperations,
 };

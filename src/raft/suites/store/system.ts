@@ -5,18 +5,12 @@ import { type Configuration, raftRules } from "../../../../models/raft/index.ts"
 import { storeMember } from "../../../../models/store/index.ts";
 import type { MemberConfig, MemberState } from "../../../../models/store/types.ts";
 import { COMMANDS } from "../../../../properties/store/commands.ts";
+import { fieldBits, type ProcessView, type System } from "../../../engine/simulator/system.ts";
 import { CONNECTION_RESET, storeRefusal } from "../../etcd/connections.ts";
 import { bypassesDisk } from "../../etcd/disk-bypass.ts";
 import { msToUs, raftConfigOf } from "../../etcd/raft-config.ts";
-import {
-  changedRaftFields,
-  quorumLost,
-  RAFT_FIELDS,
-  type RaftMember,
-  resolveRole,
-} from "../../etcd/raft-members.ts";
+import { changedRaftFields, quorumLost, RAFT_FIELDS, type RaftMember, resolveRole } from "../../etcd/raft-members.ts";
 import { digestMessage, digestState } from "../../etcd/store-digest.ts";
-import { fieldBits, type ProcessView, type System } from "../../../engine/simulator/system.ts";
 import { clientIdsOf, isClientId, memberIdsOf, type StoreScenario } from "./scenario.ts";
 
 /** Roles that a scenario may name instead of a client. `holder` is the first client that believes it holds a lock. */

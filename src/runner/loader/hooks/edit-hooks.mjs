@@ -2,6 +2,7 @@
 //
 // `suite.ts?edits=3` is the suite in edition 3. An edition has its own copies of the edited files and of all files that
 // import them, directly or not. Their URLs end with `?edits=3`. All other modules are shared with the original suite.
+import { readFileSync } from "node:fs";
 
 /** For each file that was loaded without edits, the files that import it. */
 const importers = new Map();
@@ -14,6 +15,11 @@ const editions = new Map();
 /** The top of seatrial's modules, which may itself be in a folder node_modules. */
 const TOP = new URL("../../../../", import.meta.url).href;
 
+/** The compiled modules of a package. Their imports are read from their text, because most are loaded without hooks. */
+const COMPILED = `${TOP}dist/`;
+const PRODUCTS = `${COMPILED}src/entries/products.js`;
+const scanned = new Set();
+
 /** @param {{ port: import("node:worker_threads").MessagePort }} data */
 export function initialize({ port }) {
   port.on("message", ({ question, edition, sources }) => {
@@ -25,25 +31,55 @@ export function initialize({ port }) {
 
 /** @type {(edition: string, sources: Record<string, string>) => void} */
 function prepare(edition, sources) {
-  const reloaded = new Set(Object.keys(sources));
+  for (const url of [...importers.keys()]) scan(url);
+  const files = Object.keys(sources);
+  editions.set(edition, { sources, reloaded: withImporters(files), unused: new Set(files) });
+}
+
+/** @param {Iterable<string>} urls Returns these modules and all that import them, directly or not. */
+function withImporters(urls) {
+  const found = new Set(urls);
   // The loop also visits the files that it adds.
-  for (const url of reloaded) for (const importer of importers.get(url) ?? []) reloaded.add(importer);
-  editions.set(edition, { sources, reloaded, unused: new Set(Object.keys(sources)) });
+  for (const url of found) for (const importer of importers.get(url) ?? []) found.add(importer);
+  return found;
+}
+
+/** @type {(url: string, importer?: string) => void} */
+function addImport(url, importer) {
+  if (!importers.has(url)) importers.set(url, new Set());
+  if (importer !== undefined) importers.get(url).add(importer);
+}
+
+/** @param {string} url Records the imports of a compiled module and of all that it imports. Returns whether any is new. */
+function scan(url) {
+  if (!url.startsWith(COMPILED) || scanned.has(url)) return false;
+  scanned.add(url);
+  addImport(url);
+  const imports = readFileSync(new URL(url), "utf8").matchAll(
+    /^(?:import|(?:import|export)\b[^;"]*from) "([.#][^"]+)";$/gm,
+  );
+  for (const [, specifier] of imports) {
+    const imported = specifier === "#products" ? PRODUCTS : new URL(specifier, url).href;
+    addImport(imported, url);
+    scan(imported);
+  }
+  return true;
 }
 
 /** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
-  const resolved = await nextResolve(specifier, context);
+  const number = editionOf(specifier) ?? editionOf(context.parentURL);
+  // Edits would not reach the modules that are loaded on demand, because `require` passes no query on.
+  const resolved = await nextResolve(number !== undefined && specifier === "#products" ? PRODUCTS : specifier, context);
   if (!resolved.url.startsWith("file:") || isOfPackage(resolved.url)) return resolved;
   const url = withoutQuery(resolved.url);
-  const edition = editionOf(specifier) ?? editionOf(context.parentURL);
-  if (edition === undefined) {
-    if (!importers.has(url)) importers.set(url, new Set());
-    if (context.parentURL !== undefined) importers.get(url).add(withoutQuery(context.parentURL));
+  if (number === undefined) {
+    addImport(url, context.parentURL && withoutQuery(context.parentURL));
     return resolved;
   }
-  const isShared = importers.has(url) && !editions.get(edition).reloaded.has(url);
-  return { ...resolved, url: isShared ? url : `${url}?edits=${edition}` };
+  if (scan(url)) for (const edition of editions.values()) edition.reloaded = withImporters(edition.reloaded);
+  const isShared = importers.has(url) && !editions.get(number).reloaded.has(url);
+  return { ...resolved, url: isShared ? url : `${url}?edits=${number}` };
 }
 
 /** @type {import("node:module").LoadHook} */

@@ -1,22 +1,35 @@
-// Registers the hooks that edit models, and sends them questions. Import this before the hooks that compile TypeScript:
-// Node.js calls the hooks that were registered first last, so that the compiler gets the edited source.
+// Registers the hooks that edit models, and sends them questions.
 import { MessageChannel } from "node:worker_threads";
 import { registerHooks } from "./typescript.mjs";
 
-const { port1: port, port2 } = new MessageChannel();
-registerHooks("./edit-hooks.mjs", { data: { port: port2 }, transferList: [port2] });
+/** @type {import("node:worker_threads").MessagePort | undefined} */
+let port;
 /** @type {((unusedFiles: readonly string[]) => void)[]} */
 const waiting = [];
-port.on("message", (answer) => {
-  waiting.shift()?.(answer);
-  if (waiting.length === 0) port.unref();
-});
-port.unref();
+
+/**
+ * Registers the hooks, unless that was done before. Call this before any other hooks are registered: Node.js calls the
+ * hooks that were registered first last, so that a compiler gets the edited source. Call it also before a module is
+ * loaded that is not compiled into the package, because the hooks have to see what such a module imports.
+ */
+export function acceptEdits() {
+  if (port !== undefined) return port;
+  const { port1, port2 } = new MessageChannel();
+  registerHooks("./edit-hooks.mjs", { data: { port: port2 }, transferList: [port2] });
+  port1.on("message", (answer) => {
+    waiting.shift()?.(answer);
+    if (waiting.length === 0) port1.unref();
+  });
+  port1.unref();
+  port = port1;
+  return port;
+}
 
 /** @type {(question: object) => Promise<readonly string[]>} */
 function ask(question) {
-  port.ref();
-  port.postMessage(question);
+  const hooks = acceptEdits();
+  hooks.ref();
+  hooks.postMessage(question);
   return new Promise((resolve) => waiting.push(resolve));
 }
 

@@ -42,6 +42,11 @@ export function acceptOwnSources() {
   registerHooks("./source-hooks.mjs");
 }
 
+/** Loads the package's main entry point, which nearly every module of a user imports. That is faster without hooks. */
+export async function preloadEntry() {
+  if (!isCheckout) await import(new URL("../../../../dist/src/index.js", import.meta.url).href);
+}
+
 /**
  * Lets Node.js load a user's project: TypeScript as its `tsconfig.json` says, and `seatrial` as this very copy.
  *
@@ -52,6 +57,7 @@ export async function acceptProjectOf(file) {
   if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
   const hasTypeScript = tsconfig !== undefined || /\.[cm]?tsx?$/.test(file);
   if (!hasTypeScript && !isCheckout) return;
+  await preloadEntry();
   // Hooks that are registered first are asked last: tsx gets the answers of these.
   if (!hasHooks) registerHooks("./project-hooks.mjs");
   hasHooks = true;

@@ -20,6 +20,7 @@ import {
   unpackRecording,
 } from "../recording.ts";
 import { Diagram } from "./diagram.tsx";
+import type { PageExtension } from "./extension.ts";
 import { Overview, type TimeWindow, windowAround } from "./overview.tsx";
 import { SidePanel } from "./side-panel.tsx";
 import { EarlyStory, Summary } from "./summary.tsx";
@@ -30,9 +31,15 @@ import { countRowsUntil, DETAILS, type Detail, type View, visibleRowsOf } from "
  * Shows a run of the scenario, and lets people change it.
  *
  * @param suites empty: the run needs more than a browser, and the page has its recording
+ * @param extensions the tabs that the suite adds
  * @param probes null: the script has none, and the page cannot show the code behind an event
  */
-export function startRunPage(suites: readonly AnySuite[], data: PageData, probes: Probes | null = null): void {
+export function startRunPage(
+  suites: readonly AnySuite[],
+  data: PageData,
+  extensions: readonly PageExtension[],
+  probes: Probes | null = null,
+): void {
   const root = document.getElementById("app")!;
   const suite = suiteIn(suites, data);
   const run = suite === null ? null : recordInSlices(suite, data.scenario, probes);
@@ -48,7 +55,7 @@ export function startRunPage(suites: readonly AnySuite[], data: PageData, probes
     try {
       const slice = run?.next() ?? { done: true as const, value: unpackRecording(data.recorded!) };
       if (slice.done === true) {
-        render(<App {...{ suite, data, probes }} first={slice.value} />, root);
+        render(<App {...{ suite, data, extensions, probes }} first={slice.value} />, root);
         return;
       }
       wait(slice.value);
@@ -92,11 +99,12 @@ const ADDRESS_DELAY_MS = 150;
 interface AppProperties {
   readonly suite: AnySuite | null;
   readonly data: PageData;
+  readonly extensions: readonly PageExtension[];
   readonly probes: Probes | null;
   readonly first: Recording;
 }
 
-function App({ suite, data, probes, first }: AppProperties) {
+function App({ suite, data, extensions, probes, first }: AppProperties) {
   const original: DisplayedRun = useMemo(() => ({ scenario: data.scenario, recording: first }), [data, first]);
   const [changed, setChanged] = useState<DisplayedRun | null>(null);
   const [showsChanged, setShowsChanged] = useState(false);
@@ -211,7 +219,7 @@ function App({ suite, data, probes, first }: AppProperties) {
         onSelect={(index) => setPlace(view.places[index]!)}
       />
       <SidePanel
-        {...{ suite, data, original, changed, recording, finder, tab, link }}
+        {...{ suite, data, extensions, original, changed, recording, finder, tab, link }}
         place={chosen}
         onTab={setTab}
         onGoTo={goTo}

@@ -1,16 +1,17 @@
 import { useState } from "preact/hooks";
-import { parseValue } from "../../../kubernetes/cluster/manifests/documents.ts";
-import { stringifyYaml } from "../../../kubernetes/cluster/manifests/yaml.ts";
+import { parse, stringify } from "yaml";
 import type { Scenario } from "../../../engine/harness/scenario.ts";
 import { editablePartsOf, type Path } from "../scenario-parts.ts";
+import type { YamlDialect } from "./extension.ts";
 
 interface Properties {
   readonly scenario: Scenario;
+  readonly yaml: YamlDialect | undefined;
   readonly onEdit: (path: Path, value: unknown) => void;
 }
 
 /** Shows any manifest or setting of a scenario as YAML, to be edited. */
-export function Settings({ scenario, onEdit }: Properties) {
+export function Settings({ scenario, yaml = { parse, stringify }, onEdit }: Properties) {
   const parts = editablePartsOf(scenario);
   const [chosen, setChosen] = useState(0);
   const [texts, setTexts] = useState<Readonly<Record<number, string>>>({});
@@ -19,7 +20,7 @@ export function Settings({ scenario, onEdit }: Properties) {
   const onInput = (text: string) => {
     setTexts({ ...texts, [chosen]: text });
     try {
-      onEdit(part.path, parseValue(text));
+      onEdit(part.path, yaml.parse(text));
       setParseError(null);
     } catch (error) {
       setParseError((error as Error).message);
@@ -44,7 +45,7 @@ export function Settings({ scenario, onEdit }: Properties) {
         aria-label={part.title}
         spellcheck={false}
         rows={12}
-        value={texts[chosen] ?? stringifyYaml(part.value)}
+        value={texts[chosen] ?? yaml.stringify(part.value)}
         onInput={({ currentTarget }) => onInput(currentTarget.value)}
       />
       {parseError !== null && <pre class="violated">{parseError}</pre>}

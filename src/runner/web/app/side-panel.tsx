@@ -3,26 +3,21 @@ import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
 import type { Scenario } from "../../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
-import { clusterAt, statusHistoryOf } from "../../../kubernetes/page/cluster.ts";
 import type { Site } from "../code/calls.ts";
 import type { CodeFinder } from "../code/rules.ts";
 import type { Location } from "../code/sources.ts";
 import type { PageData } from "../data.ts";
-import { objectsNamedIn } from "../../../kubernetes/page/objects.ts";
-import { membersAt } from "../../../raft/page/members.ts";
 import { type DisplayedRun, isViolationRow, type Recording, type Row } from "../recording.ts";
-import { ClusterView } from "../../../kubernetes/page/cluster-view.tsx";
 import { locationOf, locationText, PropertyPanel, StepPanel } from "./code.tsx";
-import { ObjectsView } from "../../../kubernetes/page/objects-view.tsx";
-import { RaftPanel } from "../../../raft/page/panel.tsx";
+import type { PageExtension } from "./extension.ts";
 import { StatePanel } from "./state.tsx";
-import { StatusHistoryView } from "../../../kubernetes/page/status-history-view.tsx";
 import { actorsText } from "./view.ts";
 import { WhatIf } from "./what-if.tsx";
 
 interface Properties {
   readonly suite: AnySuite | null;
   readonly data: PageData;
+  readonly extensions: readonly PageExtension[];
   readonly original: DisplayedRun;
   readonly changed: DisplayedRun | null;
   /** The run that is shown. */
@@ -41,33 +36,34 @@ interface Properties {
   readonly onRun: (scenario: Scenario) => string | null;
 }
 
-const TABS = { cluster: "Cluster", raft: "Raft", state: "Processes", code: "Code", whatIf: "What if …" } as const;
-type Tab = keyof typeof TABS;
+const COMMON_TABS = [
+  { id: "state", title: "Processes" },
+  { id: "code", title: "Code" },
+  { id: "whatIf", title: "What if …" },
+];
 
-/** Everything about the chosen event: the cluster, the processes, the code, and what would happen otherwise. */
+/** Everything about the chosen event: the suite's own tabs, the processes, the code, and what would happen otherwise. */
 export function SidePanel(properties: Properties) {
   const { suite, data, original, changed, recording, place, finder, link, onTab, onGoTo, onMove, onRun } = properties;
   const row = recording.rows[place] ?? null;
   const event = row?.event ?? 0;
   const { verdict } = recording.result;
   const violation = verdict.kind === "violated" ? verdict.violation : null;
-  const cluster = useMemo(() => clusterAt(recording, event), [recording, event]);
-  const members = useMemo(() => membersAt(recording, event), [recording, event]);
   const [process, setProcess] = useState<ProcessId | null>(null);
   const redact = useMemo(
     () => suite?.system(original.scenario).concealed ?? ((_key: string, value: unknown) => value),
     [suite, original],
   );
   const topic = useMemo(() => topicOf(data, recording), [data, recording]);
-  const has = { cluster: cluster !== null, raft: members.length > 0, code: data.sources !== undefined };
-  const tabs = (Object.keys(TABS) as Tab[]).filter((tab) => tab === "state" || tab === "whatIf" || has[tab]);
-  const tab = tabs.find((one) => one === properties.tab) ?? tabs[0]!;
-  const isCluster = tab === "cluster";
-  const history = useMemo(() => (isCluster ? statusHistoryOf(recording) : null), [recording, isCluster]);
-  const objects = useMemo(
-    () => (isCluster ? objectsNamedIn(`${violation?.explanation ?? ""} ${row?.what ?? ""}`, recording, event) : []),
-    [isCluster, violation, row, recording, event],
+  const { extensions } = properties;
+  const added = useMemo(
+    () => extensions.filter((one) => one.isShown(recording, event)),
+    [extensions, recording, event],
   );
+  const tabs = [...added, ...COMMON_TABS.filter(({ id }) => id !== "code" || data.sources !== undefined)];
+  const tab = (tabs.find(({ id }) => id === properties.tab) ?? tabs[0]!).id;
+  const Panel = added.find(({ id }) => id === tab)?.Panel;
+  const yaml = extensions.find((one) => one.yaml !== undefined)?.yaml;
 
   const isViolation = row !== null && isViolationRow(row);
   // The rule behind a violation is that of the step at which it showed.
@@ -106,35 +102,13 @@ export function SidePanel(properties: Properties) {
         </>
       )}
       <div role="tablist" class="tabs">
-        {tabs.map((one) => (
-          <button type="button" role="tab" key={one} aria-selected={tab === one} onClick={() => onTab(one)}>
-            {TABS[one]}
+        {tabs.map(({ id, title }) => (
+          <button type="button" role="tab" key={id} aria-selected={tab === id} onClick={() => onTab(id)}>
+            {title}
           </button>
         ))}
       </div>
-      {isCluster && cluster !== null && (
-        <section role="tabpanel" aria-label="Cluster">
-          {objects.length > 0 && <ObjectsView lines={objects} />}
-          <ClusterView cluster={cluster} />
-          {history !== null && (
-            <>
-              <h2>Status history</h2>
-              <StatusHistoryView
-                history={history}
-                atSeconds={(row?.atUs ?? 0) / 1e6}
-                onMove={(seconds) => onMove(seconds * 1e6)}
-              />
-            </>
-          )}
-        </section>
-      )}
-      {tab === "raft" && row !== null && (
-        <RaftPanel
-          {...{ members, redact }}
-          text={row.what}
-          actors={isViolation ? row.what.split(/[^\w-]+/) : [row.who, row.whom ?? ""]}
-        />
-      )}
+      {Panel !== undefined && <Panel {...{ recording, row, redact, onMove }} />}
       {tab === "state" && row !== null && (
         <StatePanel {...{ recording, row, onGoTo, topic, redact }} chosen={process} onChoose={setProcess} />
       )}
@@ -161,7 +135,7 @@ export function SidePanel(properties: Properties) {
             scenario to a file with <code>npx seatrial replay --save</code>, edit the file, and replay it.
           </p>
         ) : (
-          <WhatIf {...{ suite, data, original, changed, onGoTo, onRun }} event={event} />
+          <WhatIf {...{ suite, data, original, changed, redact, yaml, onGoTo, onRun }} event={event} />
         )}
       </div>
     </aside>

@@ -3,9 +3,11 @@ import type { Scenario } from "../../../engine/harness/scenario.ts";
 import { renderPath } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
 import { type DescribedAction, describeFaults, describeOperations } from "../actions.ts";
+import type { RedactingReplacer } from "../changes.ts";
 import type { PageData } from "../data.ts";
 import type { DisplayedRun, Row } from "../recording.ts";
 import { type Path, withPart } from "../scenario-parts.ts";
+import type { YamlDialect } from "./extension.ts";
 import { WhatIfOutcome } from "./outcome.tsx";
 import { Settings } from "./settings.tsx";
 import { secondsText } from "./view.ts";
@@ -19,6 +21,8 @@ interface Properties {
   readonly changed: DisplayedRun | null;
   /** The chosen event. */
   readonly event: number;
+  readonly redact: RedactingReplacer;
+  readonly yaml: YamlDialect | undefined;
   readonly onGoTo: (row: Row) => void;
   /** Runs a scenario. Returns what is wrong with it, or null. */
   readonly onRun: (scenario: Scenario) => string | null;
@@ -33,7 +37,7 @@ interface Edit {
 }
 
 /** Faults and operations can be left out and moved in time, settings and manifests edited. The page then runs again. */
-export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }: Properties) {
+export function WhatIf({ suite, data, original, changed, event, redact, yaml, onGoTo, onRun }: Properties) {
   const [omitted, setOmitted] = useState<ReadonlySet<string>>(new Set());
   const [times, setTimes] = useState<Readonly<Record<string, number>>>({});
   const [edits, setEdits] = useState<Readonly<Record<string, Edit>>>({});
@@ -43,7 +47,7 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
   const edited = Object.values(edits).reduce((all, { path, value }) => withPart(all, path, value), data.scenario);
 
   const described = useMemo(
-    () => ({ faults: describeFaults(original), workload: describeOperations(original) }),
+    () => ({ faults: describeFaults(original), workload: describeOperations(original, redact) }),
     [original],
   );
 
@@ -129,6 +133,7 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
       {list("faults", "Faults")}
       {list("workload", "Operations")}
       <Settings
+        yaml={yaml}
         scenario={data.scenario}
         onEdit={(path, value) => change(setEdits, { ...edits, [renderPath(path)]: { path, value } })}
       />

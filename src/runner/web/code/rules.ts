@@ -1,5 +1,5 @@
+import { deepEqual } from "../../../../models/kernel/equality.ts";
 import type { Effect, MachineTypes } from "../../../../models/kernel/index.ts";
-import { deepEqual } from "../../../../models/machinery/equality.ts";
 import type { ProcessSpec } from "../../../engine/simulator/system.ts";
 import { allCalls, type Call, callTreeOf, lastSiteOf, type Probes, probesSince, type Site } from "./calls.ts";
 import { matchingLines, type RuleTaken, rulesTakenIn, siteOfEffect, siteOfStep, type TextSite } from "./sites.ts";

@@ -1,8 +1,7 @@
 /** A step runs hundreds of statements. These functions choose the one that a reader should see first. */
 
+import { deepEqual } from "../../../../models/kernel/equality.ts";
 import type { Effect, MachineTypes } from "../../../../models/kernel/index.ts";
-import type { ApiRequest } from "../../../../models/machinery/api.ts";
-import { deepEqual } from "../../../../models/machinery/equality.ts";
 import { allCalls, type Call, lastSiteOf, type Site, stackOf } from "./calls.ts";
 import type { LineHint, RecordedStep } from "./steps.ts";
 
@@ -82,9 +81,9 @@ function notedIn({ rules }: ProbedStep, names: readonly string[]): readonly Site
   return names.flatMap((name) => rules.find((rule) => rule.name === name)?.site ?? []).filter(isInModel);
 }
 
-function requestIn(effect: AnyEffect): ApiRequest | null {
+function requestIn(effect: AnyEffect): { readonly verb: string } | null {
   const isCall = effect.kind === "send" && kindOf(effect.message) === "apiCall";
-  return isCall ? (effect.message as { readonly request: ApiRequest }).request : null;
+  return isCall ? (effect.message as { readonly request: { readonly verb: string } }).request : null;
 }
 
 /** The statement that builds a request to the API of Kubernetes. */

@@ -1,5 +1,10 @@
 /** IP addresses, CIDR blocks and URLs (apiserver cel/library: ip.go, cidr.go, urls.go). */
-import { type Address, formatAddress, isIPv4Mapped, parseAddress } from "../../../../../models/machinery/net/address.ts";
+import {
+  type Address,
+  formatAddress,
+  isIPv4Mapped,
+  parseAddress,
+} from "../../../../../models/machinery/net/address.ts";
 import {
   cidrContains,
   cidrOf,

@@ -1,5 +1,10 @@
 import { findCondition, isConditionTrue } from "../../../../../models/machinery/conditions.ts";
-import type { ContainerStateTerminated, ContainerStatus, Pod, Time } from "../../../../../models/machinery/kinds/index.ts";
+import type {
+  ContainerStateTerminated,
+  ContainerStatus,
+  Pod,
+  Time,
+} from "../../../../../models/machinery/kinds/index.ts";
 import { isPodTerminal, isSidecar } from "../../../../../models/machinery/pods.ts";
 import type { Age, Cell, TableRow } from "./table.ts";
 

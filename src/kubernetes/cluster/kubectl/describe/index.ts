@@ -1,4 +1,11 @@
-import type { EndpointSlice, Event, KubeObject, Node, Pod, Service } from "../../../../../models/machinery/kinds/index.ts";
+import type {
+  EndpointSlice,
+  Event,
+  KubeObject,
+  Node,
+  Pod,
+  Service,
+} from "../../../../../models/machinery/kinds/index.ts";
 import { SERVICE_NAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { agesAt, labelsText } from "../../http/tables/index.ts";
 import { flagsNamed } from "../flags.ts";

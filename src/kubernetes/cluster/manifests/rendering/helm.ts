@@ -2,11 +2,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { STORED_RESOURCES } from "../../../../../models/machinery/resources.ts";
+import { displayPath } from "../../../../os/files.ts";
 import type { FieldPath } from "../documents.ts";
 import { KUBERNETES_VERSION } from "../kinds.ts";
 import type { ManifestFile, SourceLine, SourceOf } from "../types.ts";
 import { CHART_FILE, copyWithDependencies, folderOfSubchart, MISSING_DEPENDENCY, nameOfChart } from "./charts.ts";
-import { displayPath } from "../../../../os/files.ts";
 import { lineInTemplate } from "./template-lines.ts";
 import { runTool, type ToolResult } from "./tool.ts";
 

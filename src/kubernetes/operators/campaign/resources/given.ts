@@ -1,8 +1,8 @@
 /** The workloads that the user lists. */
 import type { Json, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { mergePatch } from "../../../../../models/machinery/patch.ts";
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { joinNames, printable } from "../../../../engine/narration/text.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { creation, deletion, statusUpdate, update } from "./steps.ts";
 import { identityOf, labelOf, refusalOf, type Subject, subjectOf } from "./subjects.ts";

@@ -1,8 +1,8 @@
 /** What users do with custom resources: they create, edit, delete and re-create them. */
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { describeEdit, EDIT_KINDS, type Edit, editsOf } from "./edits.ts";
 import { operationsOf } from "./given.ts";

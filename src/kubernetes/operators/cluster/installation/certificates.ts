@@ -4,8 +4,8 @@ import type { ClientConfig } from "../../../../../models/apiserver/kinds/custom/
 import type { KubeObject, StringMap } from "../../../../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../../../../models/machinery/meta.ts";
 import { TLS_SECRET_TYPE } from "../../../../../models/machinery/well-known.ts";
-import { withoutSecrets } from "../../../cluster/scenario/secrets.ts";
 import { simulatedCertificate } from "../../../../programs/sandbox/certificates.ts";
+import { withoutSecrets } from "../../../cluster/scenario/secrets.ts";
 
 /** Where controller-runtime looks for certificates. Without one for metrics, it spends seconds on an RSA key. */
 export const DEFAULT_CERTIFICATE_FOLDERS = ["webhook", "metrics"].map(

@@ -6,8 +6,8 @@ import { annotationOf, keyOf, valueAt, withMeta } from "../../../../../models/ma
 import { parseApiVersion } from "../../../../../models/machinery/resources.ts";
 import type { AccountName } from "../../../../../models/machinery/users.ts";
 import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
-import { storageClass } from "../../../cluster/manifests/index.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
+import { storageClass } from "../../../cluster/manifests/index.ts";
 import { parseServiceAccount } from "../service-account.ts";
 import { certificateFiles, DEFAULT_CERTIFICATE_FOLDERS, issuedSecrets, withAuthority } from "./certificates.ts";
 import { type ContainerSettings, containerSettings } from "./container-settings.ts";

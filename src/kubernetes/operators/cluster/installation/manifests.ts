@@ -1,7 +1,8 @@
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { withoutMeta } from "../../../../../models/machinery/meta.ts";
+import { displayPath } from "../../../../os/files.ts";
 import { rulesWithCel } from "../../../cluster/http/admission-rules.ts";
-import { displayPath, readManifestPaths } from "../../../cluster/manifests/files.ts";
+import { readManifestPaths } from "../../../cluster/manifests/files.ts";
 import { JSON_CHARACTERS_MAX, type ManifestFile } from "../../../cluster/manifests/index.ts";
 import {
   type KubebuilderConfig,

@@ -1,6 +1,7 @@
 /** The two protocols of `exec` (apimachinery pkg/util/remotecommand). One character stands for one byte. */
-import { type HttpRequest, headerOf } from "../../../cluster/http/http.ts";
+
 import { acceptanceOf, frameText, OPCODE, parseFrame } from "../../../../programs/sandbox/websocket.ts";
+import { type HttpRequest, headerOf } from "../../../cluster/http/http.ts";
 import type { Line, Stream } from "./answers.ts";
 
 /** The channels in the order of their numbers in a WebSocket. */

@@ -1,9 +1,9 @@
 import type { Status } from "../../../../../models/machinery/api.ts";
 import type { Pod } from "../../../../../models/machinery/kinds/index.ts";
 import { badRequest, internalError, notFound } from "../../../../../models/machinery/status.ts";
+import { truncate } from "../../../../engine/narration/text.ts";
 import type { HttpRequest } from "../../../cluster/http/index.ts";
 import { isTrue } from "../../../cluster/http/status-errors.ts";
-import { truncate } from "../../../../engine/narration/text.ts";
 import { askUser, bytesOf, type ExecAnswer, type Line, type Stream, textOf } from "./answers.ts";
 import { type Channel, upgrade } from "./exec-protocols.ts";
 

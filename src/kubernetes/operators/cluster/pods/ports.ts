@@ -1,7 +1,7 @@
 import type { Pod } from "../../../../../models/machinery/kinds/index.ts";
-import type { HttpRequest } from "../../../cluster/http/index.ts";
 import { truncate } from "../../../../engine/narration/text.ts";
 import { hashText } from "../../../../engine/simulator/hash.ts";
+import type { HttpRequest } from "../../../cluster/http/index.ts";
 import { closesConnection, parseRequest, responseText } from "../connections.ts";
 import { endpointsAt } from "./addresses.ts";
 import { askUser, bytesOf, type Line, type PortAnswer, type PortResponse, type Stream, textOf } from "./answers.ts";

@@ -1,9 +1,9 @@
 /** `serve --bare` behind the flags of kube-apiserver. */
 import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { storedObjects } from "../../../cluster/http/auth/readers.ts";
-import { describeFsError } from "../../../cluster/manifests/files.ts";
+import { describeFsError } from "../../../../os/files.ts";
 import { UsageError } from "../../../../runner/loader/usage-error.ts";
+import { storedObjects } from "../../../cluster/http/auth/readers.ts";
 import type { ServedCluster } from "../../cluster.ts";
 import { hmacKey } from "../authentication.ts";
 import { apiListener, type Listener } from "../server.ts";

@@ -4,7 +4,7 @@ import { lstatSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { isAbsolute, join, resolve } from "node:path";
 import process from "node:process";
-import { describeFsError } from "../../../cluster/manifests/files.ts";
+import { describeFsError } from "../../../../os/files.ts";
 import { PROJECT_ROOT, VERSION } from "../../../../runner/loader/project.ts";
 import { UsageError } from "../../../../runner/loader/usage-error.ts";
 import { writeAtomically } from "../../../../runner/loader/writing.ts";

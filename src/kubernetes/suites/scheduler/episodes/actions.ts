@@ -1,12 +1,12 @@
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterEpisodeContext } from "../../shared/episode.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { onSend, outage } from "../../../../engine/generators/episode.ts";
 
 export const LEADER = "schedulerLeader";
 

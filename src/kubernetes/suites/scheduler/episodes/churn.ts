@@ -1,8 +1,9 @@
 import { ZONE_LABEL } from "../../../../../models/machinery/well-known.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import {
   anyNode,
   type ClusterEpisode,
@@ -14,7 +15,6 @@ import {
 } from "../../shared/episode.ts";
 import { nodeChange, nodePlans, toleration } from "../../shared/features/scheduling/nodes.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { bareNode, created, inPool, taintsReplaced } from "../bare-nodes.ts";
 import { placedPodPlan, pod } from "../workloads.ts";
 import { podDeleted, schedulerFault, schedulerFaults, schedulerPoint } from "./actions.ts";

@@ -1,6 +1,6 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import {
   anyWorkload,
   drawEpisode,

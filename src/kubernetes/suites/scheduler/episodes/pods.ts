@@ -1,13 +1,13 @@
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { onSend, type Trigger } from "../../../../engine/generators/episode.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../../shared/episode.ts";
 import { appSelector } from "../../shared/features/scheduling/topology.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { onSend, type Trigger } from "../../../../engine/generators/episode.ts";
 import { manifestOf, type Priority, placedPodPlan, pod, podPlan } from "../workloads.ts";
 import {
   AT_ATTEMPT,

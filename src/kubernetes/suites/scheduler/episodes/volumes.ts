@@ -1,10 +1,10 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl } from "../../shared/episode.ts";
-import { CONFINED_CLASS, claimDemand, claimSpec, variedVolumes } from "../../shared/features/scheduling/volumes.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend } from "../../../../engine/generators/episode.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl } from "../../shared/episode.ts";
+import { CONFINED_CLASS, claimDemand, claimSpec, variedVolumes } from "../../shared/features/scheduling/volumes.ts";
 import {
   claim,
   claimMountFields,

@@ -2,11 +2,12 @@
  * The pods of a workload are alike, so it seldom matters which of them a scheduler preempts. Here full nodes have pods
  * that differ in all that decides on victims: size, priority, start time, namespace and disruption budget.
  */
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { bareNode, created, inPool } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import { type PodPlan, type Priority, pod } from "../workloads.ts";

@@ -2,14 +2,15 @@
  * Random placements seldom reach a queueing hint: a pod must be rejected by its plugin, and then see the right event.
  * Here each pod meets one obstacle, and then one of the events that remove it.
  */
+
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import { DEDICATED, GPU } from "../../shared/features/scheduling/nodes.ts";
 import { csiNode } from "../../shared/features/scheduling/volumes.ts";
 import { overlay } from "../../shared/overlay.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { bareNode, created } from "../bare-nodes.ts";
 import { AT_ATTEMPT, podDeleted } from "../episodes/actions.ts";
 import { contestOf } from "./contest.ts";

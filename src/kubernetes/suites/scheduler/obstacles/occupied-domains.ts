@@ -3,13 +3,13 @@
  * same label, in two namespaces. More pods then arrive that spread among them, join them or avoid them, and may preempt.
  */
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../../../models/machinery/well-known.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import { DISK, oneOrTwo, RACK, termWeight } from "../../shared/features/scheduling/nodes.ts";
 import { appSelector, preferredPods, requiredPods, spreadPods } from "../../shared/features/scheduling/topology.ts";
 import { overlay } from "../../shared/overlay.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { bareNode, created } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import type { Priority } from "../workloads.ts";

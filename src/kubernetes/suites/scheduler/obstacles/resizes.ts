@@ -1,7 +1,8 @@
 /** Obstacles that end with an in-place resize. Their nodes have no kubelet, so a person writes what one would report. */
+
+import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
 import { objectRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";
 import { bareNode } from "../bare-nodes.ts";

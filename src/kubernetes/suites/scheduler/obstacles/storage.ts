@@ -1,8 +1,9 @@
 /** Obstacles that claims and volumes make. */
 import { ATTACHMENTS } from "../../../../../models/machinery/attachments.ts";
 import { REGION_LABEL } from "../../../../../models/machinery/well-known.ts";
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import {
   claim,
@@ -15,7 +16,6 @@ import {
   zonalVolume,
 } from "../../shared/features/scheduling/volumes.ts";
 import { overlay } from "../../shared/overlay.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { bareNode } from "../bare-nodes.ts";
 import { claimMountFields } from "../workloads.ts";
 import {

@@ -1,7 +1,7 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { onSend } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { onSend } from "../../../../engine/generators/episode.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { anyNode, anyOf, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
 
 /** The masters hear none of the nodes, for longer than a node may be silent. */

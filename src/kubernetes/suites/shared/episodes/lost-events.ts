@@ -1,7 +1,7 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { onSend } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { onSend } from "../../../../engine/generators/episode.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import {
   anyOf,
   anyWorkload,

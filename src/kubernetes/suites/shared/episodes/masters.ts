@@ -1,8 +1,8 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import {
   anyApiServer,
   anyWorkload,

@@ -1,8 +1,9 @@
 /** A kubelet writes nothing to disk, so each restart makes it derive the state of all its pods again. */
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
+
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
 import type { ClusterEpisodeContext } from "../episode.ts";
 import { laggingServer } from "./watch-delays.ts";
 

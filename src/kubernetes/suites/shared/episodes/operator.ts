@@ -1,9 +1,9 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type ClusterEpisodeContext, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
 import { perturbationOf } from "./perturbed-changes.ts";

@@ -1,9 +1,9 @@
+import { onSend } from "../../../../engine/generators/episode.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../cluster/scenario/workload-plan.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { onSend } from "../../../../engine/generators/episode.ts";
 import {
   anyWorkload,
   type ClusterEpisodeContext,

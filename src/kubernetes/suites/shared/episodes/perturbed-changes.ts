@@ -2,13 +2,14 @@
  * Most bugs of controllers need a fault while they work on a change (Sieve, OSDI 2022: intermediate, stale and unobserved
  * states). At a random time, a fault nearly always finds them idle. So these faults start together with a change.
  */
+
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { onSend, outage, type Trigger } from "../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import { API_WRITE } from "../../../cluster/system/digest.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { onSend, outage, type Trigger } from "../../../../engine/generators/episode.ts";
 import { type ClusterEpisode, type ClusterEpisodeContext, EMPTY_EPISODE, episodeStart } from "../episode.ts";
 import { changeArbitrary, type OperationKind } from "../operations.ts";
 import { resourceOf } from "../workloads.ts";

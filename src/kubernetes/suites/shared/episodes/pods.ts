@@ -1,8 +1,8 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import {
   anyWorkload,
   type ClusterEpisode,

@@ -1,5 +1,5 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import {
   anyWorkload,
   drawEpisode,

@@ -1,9 +1,9 @@
+import type { Trigger } from "../../../../engine/generators/episode.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
-import type { Trigger } from "../../../../engine/generators/episode.ts";
 import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 

@@ -1,9 +1,9 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend } from "../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
 import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import { boundaryValues } from "./admission/bounds.ts";

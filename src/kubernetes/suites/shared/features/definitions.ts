@@ -1,6 +1,7 @@
 /** Features of CustomResourceDefinitions, whose controllers run in the API servers. */
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { episodeStart, kubectl, objectRef } from "../episode.ts";
 import type { ClusterPart, FeatureContext } from "./feature.ts";
 import { type Action, sequence } from "./lifecycle/actions.ts";

@@ -1,6 +1,6 @@
+import type { Arbitrary } from "../../../../engine/harness/fast-check.ts";
 import type { ClusterSpec, ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
-import type { Arbitrary } from "../../../../engine/harness/fast-check.ts";
 import type { ClusterEpisode, ClusterEpisodeContext } from "../episode.ts";
 
 /** The run for which a feature is drawn. Its cluster has no objects of workloads yet. */

@@ -1,6 +1,7 @@
 /** Features of clusters that serve all kinds, as those of `serve` and of simulated operators do. */
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { episodeStart, kubectl, objectRef } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
 import { competingDefinitions } from "./definitions.ts";

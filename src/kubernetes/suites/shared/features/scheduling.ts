@@ -1,7 +1,7 @@
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../cluster/scenario/workload-plan.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
 import { IMAGES, namespaceManifest } from "../workloads.ts";

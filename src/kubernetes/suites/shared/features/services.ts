@@ -1,8 +1,8 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import { episodeStart, kubectl, objectRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
 import { IMAGES } from "../workloads.ts";

@@ -1,7 +1,8 @@
 /** Probes, hooks and images from which pods are generated, with or without a workload. */
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 
 /** A record that has each of these fields in half of the cases. */
 export function someOf(fields: Readonly<Record<string, Arbitrary<unknown>>>): Arbitrary<ManifestSpec> {

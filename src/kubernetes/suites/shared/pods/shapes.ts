@@ -1,9 +1,9 @@
 /** Pods without a workload. They may never get ready, and so have what the pods of workloads cannot have. */
 import type { PodSpec } from "../../../../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../../../../models/machinery/well-known.ts";
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { IMAGES } from "../workloads.ts";
 import { commandHook, HTTP_GET, hooks, killingProbe, probeFailures, probes, readinessProbe, someOf } from "./parts.ts";
 

@@ -1,7 +1,7 @@
 // A worker of a queue gets the modules that the command has built. So it needs no Go, and runs the same binaries.
 import { existsSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { foldersUpFrom } from "../../node/modules/withheld.ts";
+import { foldersUpFrom } from "../../../../os/packages.ts";
 import type { GoOptions } from "./toolchain.ts";
 
 /** The folder with the modules and their list, at the top of the worker's copy of the project. */

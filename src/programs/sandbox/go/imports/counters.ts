@@ -1,4 +1,5 @@
-import { addGoHits, isCountingGo } from "../build/hits.ts";
+import { isCounting } from "../../../../instrumentation/counters.ts";
+import { addGoHits } from "../coverage.ts";
 import type { Calls } from "../wasm/instance.ts";
 import type { Memory } from "../wasm/memory.ts";
 
@@ -11,7 +12,7 @@ export class Counters {
 
   /** Moves the hits out of the program, which may be killed after any step. */
   collect(program: string, memory: Memory): void {
-    if (!isCountingGo()) return;
+    if (!isCounting()) return;
     for (const { file, at, length } of this.#files) {
       const { buffer, byteOffset } = memory.bytes(at, 4 * length);
       addGoHits(program, file, new Uint32Array(buffer, byteOffset, length));

@@ -3,8 +3,8 @@
 // An exported variable is a function that reads it. The importer gets that function, and calls it where its source has
 // the name. So bindings are live, and a variable that is not initialized yet throws. `realm/es-modules.ts` runs the result.
 import type { Insertion } from "../../../../instrumentation/insertions.ts";
-import { findReferences, namesIn } from "./references.ts";
 import { childrenOf, FUNCTIONS, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
+import { findReferences, namesIn } from "./references.ts";
 
 /** What an ES module imports and exports. A number is an index of `requests`, and the name null is the namespace. */
 export interface ModuleShape {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { type ModuleShape, rewriteEsModule } from "./es-module.ts";
 import type { Insertion } from "../../../../instrumentation/insertions.ts";
 import { childrenOf, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
+import { type ModuleShape, rewriteEsModule } from "./es-module.ts";
 import { findTicks } from "./ticks.ts";
 
 /** Every script begins with this. `return ` may take its place, which makes the body of a function of it. */

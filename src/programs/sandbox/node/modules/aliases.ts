@@ -1,7 +1,7 @@
 // The aliases of babel-plugin-module-resolver and module-alias. Their settings are read as text, and never run.
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { foldersUpFrom } from "./withheld.ts";
+import { foldersUpFrom } from "../../../../os/packages.ts";
 
 const SETTINGS = [
   ...[".json", ".js", ".cjs", ".mjs"].flatMap((extension) => [`.babelrc${extension}`, `babel.config${extension}`]),

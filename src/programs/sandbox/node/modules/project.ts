@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, posix, relative, sep } from "node:path";
-import { foldersUpFrom, packageNameOf, readWithheld, WITHHELD_FILE, type Withheld, withheldGap } from "./withheld.ts";
+import { foldersUpFrom, packageNameOf } from "../../../../os/packages.ts";
+import { readWithheld, WITHHELD_FILE, type Withheld, withheldGap } from "./withheld.ts";
 
 /** A file or folder that is on a host from its start. Its content is read when somebody asks for it. */
 export type ShippedFile =

@@ -3,8 +3,8 @@ import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import type { PathsMatcher, TsConfigJson } from "get-tsconfig";
 import type { ResolverFactory } from "oxc-resolver";
+import { packageNameOf } from "../../../../os/packages.ts";
 import { aliasedPaths } from "./aliases.ts";
-import { packageNameOf } from "./withheld.ts";
 
 // Suites without programs do not pay for loading these libraries.
 const require = createRequire(import.meta.url);

@@ -1,6 +1,8 @@
 // A worker of a queue has a copy of the project, which lacks some files. They must not seem to be missing.
+
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { foldersUpFrom } from "../../../../os/packages.ts";
 
 /** The file at the top of the copy that lists them. */
 export const WITHHELD_FILE = ".seatrial-withheld.json";
@@ -19,16 +21,6 @@ export interface Withheld {
   readonly paths: ReadonlySet<string>;
   readonly packages: ReadonlySet<string>;
   readonly above: ReadonlySet<string>;
-}
-
-/** A folder and all folders above it, the nearest first. */
-export function foldersUpFrom(folder: string): readonly string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...foldersUpFrom(dirname(folder))];
-}
-
-/** The package that an import names; undefined for a path. */
-export function packageNameOf(request: string): string | undefined {
-  return /^(@[^/]+\/)?(?!\.\.?(\/|$))[^/#:]+(?=\/|$)/.exec(request)?.[0];
 }
 
 /** Null unless the project is such a copy. */

@@ -1,7 +1,7 @@
 import { unreachable } from "../../../../../models/kernel/index.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { ON_ELECTED } from "../../shared/episodes.ts";
 import { ACCOUNTS, type ClientSession, PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";

@@ -1,6 +1,6 @@
+import { outage } from "../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
-import { outage } from "../../../../engine/generators/episode.ts";
 import type { RevisionSpec, StoreOperation } from "../scenario.ts";
 import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./context.ts";
 

@@ -1,6 +1,6 @@
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
-import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
 import { anySession, earlyEpisodeStart, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./context.ts";

@@ -1,6 +1,7 @@
 /** Boundary values for limit ranges. The namespace has no other policy, because any other refusal hides a missing one. */
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { type ClusterEpisodeContext, episodeStart, session } from "../../episode.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";

@@ -7,9 +7,9 @@ import {
   subjectOf,
 } from "../../../../../../properties/apiserver/kinds/index.ts";
 import type { KindRules } from "../../../../../../properties/apiserver/kinds/shape.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";

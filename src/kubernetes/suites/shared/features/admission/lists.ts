@@ -1,6 +1,7 @@
 /** A list is wrong only if an object changes between two of its reads, which are a millisecond apart. */
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";

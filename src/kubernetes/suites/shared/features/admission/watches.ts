@@ -1,8 +1,9 @@
 /** Watches that end at the edges of what an API server knows: just before its list or its ring, and beyond its cache. */
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+
+import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
-import { onSend, outage } from "../../../../../engine/generators/episode.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { anyNode, episodeStart, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";

@@ -1,8 +1,9 @@
 /** People who write and read the same objects at the same moment. Nothing runs for these objects, so they cost little. */
+
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { anyApiServer, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";

@@ -5,8 +5,8 @@ import {
   INGRESS_CLASS_ANNOTATION,
   NO_PROVISIONER,
 } from "../../../../../../models/machinery/well-known.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { type Action, timeline } from "../lifecycle/actions.ts";
 import { type Command, changeOf, command, inRounds, manifest } from "./rounds.ts";

@@ -1,6 +1,7 @@
 /** The content of ConfigMaps, and patches of it. Few keys and values make it likely that two requests meet. */
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { some } from "./rounds.ts";
 
 export const LABEL_KEYS = ["tier", "rank", "example.com/team"];

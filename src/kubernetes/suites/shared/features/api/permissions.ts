@@ -3,9 +3,9 @@
 import { type PolicyRule, RBAC_GROUP } from "../../../../../../models/machinery/rbac.ts";
 import { API_CLIENT_SIGNER } from "../../../../../../models/machinery/well-known.ts";
 import { CERTIFICATE_REQUESTS } from "../../../../../../properties/apiserver/kinds/certificates.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { bindingOf, policyOf } from "./policies.ts";

@@ -6,9 +6,9 @@ import {
   POD_SECURITY_LABEL_PREFIX,
 } from "../../../../../../models/machinery/well-known.ts";
 import { DEFAULT_CAPABILITIES, SAFE_SYSCTLS } from "../../../../../../properties/apiserver/pod-security-standards.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { overlay } from "../../overlay.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";

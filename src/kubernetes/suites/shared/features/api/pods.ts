@@ -5,9 +5,9 @@ import {
   REGION_LABEL,
   ZONE_LABEL,
 } from "../../../../../../models/machinery/well-known.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { anyNode } from "../../episode.ts";
 import { overlay } from "../../overlay.ts";
 import { IMAGES } from "../../workloads.ts";

@@ -8,9 +8,9 @@ import {
   VALIDATIONS,
   WITHIN_PARAMETER,
 } from "../../../../../../properties/apiserver/admission/expressions.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { definitionOf } from "../lifecycle/definitions.ts";

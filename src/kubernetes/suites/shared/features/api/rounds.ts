@@ -1,12 +1,12 @@
 /** The form of most features of the API: objects that decide about requests change while such requests are made. */
 
 import { resourceOfKind } from "../../../../../../models/machinery/resources.ts";
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";

@@ -1,7 +1,7 @@
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { kubectl, objectRef } from "../../episode.ts";
 import { IMAGES, resourceOf } from "../../workloads.ts";
 import { withTimeouts } from "../batch/disturbances.ts";

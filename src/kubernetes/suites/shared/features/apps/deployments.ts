@@ -1,5 +1,5 @@
-import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { fc } from "../../../../../engine/harness/fast-check.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { workloadRef } from "../../episode.ts";
 import type { FeatureTable } from "../feature.ts";
 import {

@@ -1,9 +1,10 @@
 /** The operations that features of workloads bring. */
+
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { goodImage } from "../../operations.ts";
 import { IMAGES } from "../../workloads.ts";

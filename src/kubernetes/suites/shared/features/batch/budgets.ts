@@ -1,9 +1,9 @@
 import { timeOf } from "../../../../../../models/machinery/time.ts";
+import { onSend } from "../../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import { onSend } from "../../../../../engine/generators/episode.ts";
 import { anyNode, anyOf, type ClusterEpisode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";

@@ -1,7 +1,7 @@
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { kubectl, objectRef, session } from "../../episode.ts";
 import type { FeatureContext } from "../feature.ts";
 

@@ -1,10 +1,10 @@
 /** Faults that wait for a rule of a controller. Jobs work for a few seconds only, so a random time seldom meets them. */
 import type { Note } from "../../../../../../models/kernel/index.ts";
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { outage, type Trigger } from "../../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { delayedWatchEvents, laggingServer } from "../../episodes/watch-delays.ts";
 import type { FeatureContext } from "../feature.ts";
 

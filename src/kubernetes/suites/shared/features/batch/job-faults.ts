@@ -1,7 +1,7 @@
 import { note } from "../../../../../../models/controllers/job/notes.ts";
-import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { kubectl, session } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import type { FeatureContext, FeatureTable } from "../feature.ts";

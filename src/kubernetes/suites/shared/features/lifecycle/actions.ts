@@ -1,7 +1,8 @@
 /** Builds the random sequences of operations that features bring. */
+
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { PERTURBATION_KINDS, perturbationOf } from "../../episodes/perturbed-changes.ts";
 import { IMAGES } from "../../workloads.ts";

@@ -1,6 +1,6 @@
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { fc } from "../../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import { heldRequests } from "../batch/disturbances.ts";

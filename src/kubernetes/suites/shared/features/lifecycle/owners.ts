@@ -1,10 +1,10 @@
+import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { onSend, outage } from "../../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import type { Fault } from "../../../../../engine/simulator/faults.ts";
-import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { episodeStart, kubectl, objectRef, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { overlay } from "../../overlay.ts";

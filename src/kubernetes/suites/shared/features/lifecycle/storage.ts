@@ -4,10 +4,10 @@ import {
   PROVISIONED_BY_ANNOTATION,
   VOLUME_PROTECTION_FINALIZER,
 } from "../../../../../../models/machinery/well-known.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { outage } from "../../../../../engine/generators/episode.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";

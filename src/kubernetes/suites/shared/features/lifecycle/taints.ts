@@ -1,7 +1,7 @@
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../../../../models/machinery/well-known.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import type { FeatureContext, FeatureTable } from "../feature.ts";
 import { type Action, barePod, deletePod, timeline } from "./actions.ts";

@@ -1,7 +1,7 @@
 import { milliValue } from "../../../../../../models/machinery/quantity.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { commandHook, hooks, probeFailures, probes, RARE_IMAGES, readinessProbe, someOf } from "../../pods/parts.ts";
 import { IMAGES } from "../../workloads.ts";
 import { type FeatureTable, SERVING_KINDS } from "../feature.ts";

@@ -1,7 +1,7 @@
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
-import { fc } from "../../../../../engine/harness/fast-check.ts";
-import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import type { FeatureTable } from "../feature.ts";

@@ -1,5 +1,5 @@
-import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
 import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
 import { episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { type FeatureTable, SERVING_KINDS } from "../feature.ts";
 

@@ -1,5 +1,5 @@
-import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import type { Arbitrary } from "../../../../../engine/harness/fast-check.ts";
+import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 
 /** The pods for which a placement is drawn, and what they can refer to. */

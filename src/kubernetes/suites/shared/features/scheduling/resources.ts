@@ -1,8 +1,9 @@
 /** What pods take on their node: resources and host ports. Priorities decide who gets them. */
+
+import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
-import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { IMAGES } from "../../workloads.ts";
 import { equippedNodes, GPU, oneOrTwo } from "./nodes.ts";
 import type { PlacementTable } from "./placement.ts";

@@ -1,4 +1,4 @@
-import type { AnySuite } from "../engine/harness/suite.ts";
+import type { AnySuite } from "./suite.ts";
 
 /** Shared by all copies of this module that a process may have loaded. */
 const KEY = Symbol.for("seatrial.simulations");

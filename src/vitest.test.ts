@@ -1,14 +1,14 @@
 import assert from "node:assert";
 import { existsSync, readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/machine.ts";
-import { Reports } from "../../test/cli.ts";
-import { simulate as define, type Simulation } from "./api.ts";
-import type { MonitorContext } from "../engine/checkers/property.ts";
-import { scenarioOf } from "../engine/harness/campaign.ts";
-import type { Failure } from "../engine/harness/failure.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
-import { assertHolds, runTest, type TestRun } from "../runner/test-run.ts";
+import { machine, type TwoPhaseCommit } from "../examples/two-phase-commit/machine.ts";
+import { Reports } from "../test/cli.ts";
+import type { MonitorContext } from "./engine/checkers/property.ts";
+import { scenarioOf } from "./engine/harness/campaign.ts";
+import type { Failure } from "./engine/harness/failure.ts";
+import type { AnySuite } from "./engine/harness/suite.ts";
+import { simulate as define, type Simulation } from "./entries/api.ts";
+import { assertHolds, runTest, type TestRun } from "./runner/test-run.ts";
 import * as entry from "./vitest.ts";
 import { always, eventually, mustHold, type RunningProcess, simulate, sometimes } from "./vitest.ts";
 

@@ -1,12 +1,13 @@
 /** `seatrial/vitest`: a simulation that is also a test. */
 import { relative } from "node:path";
 import process from "node:process";
-import type { MachineTypes } from "../../models/kernel/index.ts";
-import type { ProgramSimulation } from "../programs/program.ts";
-import { simulate as define, type Simulation, type SimulationSuite } from "../api/simulate.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
-import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
-import { assertHolds, runTest, TEST_RUNS } from "../runner/test-run.ts";
+import type { MachineTypes } from "../models/kernel/index.ts";
+import type { Simulation, SimulationSuite } from "./api/simulate.ts";
+import type { AnySuite } from "./engine/harness/suite.ts";
+import { simulate as define } from "./entries/simulate.ts";
+import type { ProgramSimulation } from "./programs/program.ts";
+import type { ProgramTypes } from "./programs/sandbox/node/machine.ts";
+import { assertHolds, runTest, TEST_RUNS } from "./runner/test-run.ts";
 
 export {
   always,
@@ -17,7 +18,7 @@ export {
   type RunningProcess,
   type RunningProcess as Running,
   sometimes,
-} from "../api/properties.ts";
+} from "./api/properties.ts";
 export {
   atMostOnce,
   type Client,
@@ -35,8 +36,8 @@ export {
   replicasConverge,
   watchHistory,
   withInput,
-} from "../index.ts";
-export { mustHold } from "../runner/must-hold.ts";
+} from "./index.ts";
+export { mustHold } from "./runner/must-hold.ts";
 
 /** Vitest, if it runs this file; null if the command line does. */
 const vitest = process.env["VITEST"] === undefined ? null : await import("vitest");

@@ -1,5 +1,4 @@
 import { type Document, isPair, visit } from "yaml";
-import { resolveScalar } from "./yaml-scalars.ts";
 
 /** The fields of a scenario that hold Kubernetes objects, or parts of them. */
 const OBJECT_FIELDS = ["objects", "object", "patch", "body"];
@@ -11,9 +10,9 @@ const OBJECT_FIELDS = ["objects", "object", "patch", "body"];
 export function readOctalsInObjects(document: Document): void {
   visit(document, {
     Scalar(_key, node, ancestors) {
-      if (typeof node.value !== "number" || !/^[-+]?0\d/.test(node.source ?? "")) return;
+      if (typeof node.value !== "number" || !/^[-+]?0[0-7]+$/.test(node.source ?? "")) return;
       const isInObject = ancestors.some((one) => isPair(one) && OBJECT_FIELDS.includes(String(one.key)));
-      if (isInObject) node.value = resolveScalar(node.source!)?.value ?? node.value;
+      if (isInObject) node.value = Number.parseInt(node.source!, 8);
     },
   });
 }

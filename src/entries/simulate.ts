@@ -1,0 +1,85 @@
+/** `simulate`, which chooses the product that a simulation needs, and loads no other. */
+import * as Schema from "effect/Schema";
+import type { MachineTypes } from "../../models/kernel/index.ts";
+import { check, MACHINE_FIELDS } from "../api/options.ts";
+import { machineSuite, type Simulation, type SimulationSuite } from "../api/simulate.ts";
+import { registerSimulation } from "../engine/harness/registry.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import type { ClusterSimulation, OperatorSuite } from "../kubernetes/operators/cluster/suite.ts";
+import type { OperatorTypes } from "../kubernetes/operators/cluster/system.ts";
+import type { ProgramSimulation } from "../programs/program.ts";
+import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
+import { loadOperators, loadPrograms } from "./products.ts";
+
+/**
+ * Runs an ordinary Node program, unchanged, on several hosts.
+ *
+ *     simulate("replicas agree", {
+ *       program: "./server.ts",
+ *       nodes: 3,
+ *       request: (n) => ({ method: "PUT", path: `/k${n % 2}`, body: `v${n}` }),
+ *       properties: [eventually("agree", (nodes) => differenceBetween(nodes))],
+ *     });
+ */
+export function simulate(name: string, simulation: ProgramSimulation): SimulationSuite<ProgramTypes>;
+/**
+ * Runs a Kubernetes cluster, with people who use it, and an operator or another program that uses its API, unchanged.
+ *
+ *     simulate<Cluster>("every deployment has a config map", {
+ *       cluster: { manifests: "k8s/" },
+ *       program: "./operator.ts",
+ *       properties: [
+ *         eventually("each has one", (cluster) =>
+ *           cluster.list("deployments").every(({ metadata }) => cluster.get("configmaps", metadata.name)),
+ *         ),
+ *       ],
+ *     });
+ *
+ * Without `properties`, it injects a fault at each write of the operator, and checks the built-in properties.
+ *
+ * @typeParam T always `Cluster`; with it, TypeScript knows what conditions see
+ */
+export function simulate<T extends OperatorTypes>(name: string, simulation: ClusterSimulation<T>): OperatorSuite;
+/**
+ * Runs processes through crashes, partitions and lost messages, and checks their properties. `npx seatrial run FILE`
+ * runs all simulations that a file defines.
+ *
+ *     simulate<TwoPhaseCommit>("two-phase commit", {
+ *       machine,
+ *       processes: { coordinator: { participants }, a: {}, b: {} },
+ *       request: (n) => ({ kind: "begin", transaction: `t${n}` }),
+ *       requestTo: ["coordinator"],
+ *       properties: [always("atomic", (nodes) => splitOutcome(nodes))],
+ *     });
+ *
+ * @typeParam T the types of the machine; name them, so that requests and properties are checked
+ * @param name what is simulated, in a few words
+ * @returns the suite, for whoever wants to run it from code
+ */
+export function simulate<T extends MachineTypes>(name: string, simulation: Simulation<T>): SimulationSuite<T>;
+export function simulate(
+  name: string,
+  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
+): AnySuite {
+  const suite = suiteFor(name, simulation);
+  registerSimulation(suite);
+  return suite;
+}
+
+function suiteFor(
+  name: string,
+  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
+): AnySuite {
+  const options = { ...simulation };
+  if ("cluster" in options) return loadOperators().clusterSimulationSuite(name, simulation as ClusterSimulation);
+  if ("program" in options) return loadPrograms().programSuite(name, simulation as ProgramSimulation);
+  if ("machine" in options) return machineSuite(name, simulation as Simulation<MachineTypes>);
+  return rejectUnknownKind(options);
+}
+
+/** Throws the error for options without `program`, `machine` or `cluster`. It names the one that is misspelt. */
+export function rejectUnknownKind(options: object): never {
+  const all = Object.keys({ ...loadPrograms().PROGRAM_FIELDS, ...MACHINE_FIELDS, ...loadOperators().CLUSTER_FIELDS });
+  check(Schema.Struct(Object.fromEntries(all.map((option) => [option, Schema.optional(Schema.Unknown)]))), options);
+  throw new Error("program: missing; expected the main file of a program, or else a machine or a cluster");
+}

@@ -1,0 +1,22 @@
+/** The part of `seatrial` that simulates a cluster with an operator. A package loads it when a simulation needs it. */
+import { withInvariants } from "../../api/invariants/options.ts";
+import type { ProcessSample } from "../../engine/checkers/state-format.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { suiteWithCluster } from "./campaign/suite.ts";
+import type { ClusterSimulation } from "./cluster/suite.ts";
+import { checkClusterOptions } from "./options.ts";
+
+export { CLUSTER_FIELDS } from "./options.ts";
+
+/** Every cluster has a store and an API server. */
+const CLUSTER_PROCESSES: readonly ProcessSample[] = [
+  { config: { kind: "member", raft: {} }, state: null },
+  { config: { kind: "apiServer" }, state: null },
+];
+
+/** Checks the options of a simulation with a cluster, and creates its suite. */
+export function clusterSimulationSuite(name: string, given: ClusterSimulation): AnySuite {
+  checkClusterOptions({ ...given });
+  const simulation = given.properties === undefined ? given : withInvariants(given, CLUSTER_PROCESSES);
+  return suiteWithCluster(name, { ...simulation, ...(simulation.probe && { look: simulation.probe }) });
+}

@@ -1,0 +1,70 @@
+import { isArbitrary, ValueSource } from "../../api/clients/generated.ts";
+import type { Workload } from "../../api/clients/operations.ts";
+import {
+  type ClientStart,
+  generatedStarts,
+  generatedValueOf,
+  type Requests,
+  requestOf,
+  type Sources,
+  type Targets,
+} from "../../api/clients/workload.ts";
+import { mistake } from "../../api/conditions.ts";
+import { requestId } from "../../engine/harness/run.ts";
+import type { HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
+import type { ClientBehaviour } from "./client.ts";
+import { HttpCallTracker } from "./http-calls.ts";
+import { requestFlawOf } from "./request-check.ts";
+import { ClientRunner } from "./runner.ts";
+
+/** The requests and the client functions of a program. */
+export function programWorkload(
+  targets: Targets,
+  request: Requests<HttpRequest> | undefined,
+  client: ClientBehaviour | undefined,
+): Workload<ProgramTypes, ClientStart> {
+  const sources: Sources = {
+    ...(isArbitrary(request) && { request: new ValueSource("request", request, true) }),
+    ...(typeof client === "object" && { client: new ValueSource("client", client.input, false) }),
+  };
+  const kinds = (["request", "client"] as const).filter((kind) => ({ request, client })[kind] !== undefined);
+  const runs = new WeakMap<object, { readonly calls: HttpCallTracker; readonly runner: ClientRunner }>();
+  return {
+    ...generatedStarts(targets, kinds, sources, { smoke: 60, quick: 150, ci: 150, long: 250 }),
+    isAsync: client !== undefined,
+    clients(world, scenario) {
+      const calls = new HttpCallTracker(world);
+      const runner = new ClientRunner(world, scenario, calls, targets.asked.length > 0 ? targets.asked : targets.ids);
+      runs.set(world, { calls, runner });
+      const isPlanned = kinds.length > 0 && targets.asked.length > 0;
+      return {
+        onBoot: calls.onBoot.bind(calls),
+        onStep: calls.onStep.bind(calls),
+        onReply: calls.onReply.bind(calls),
+        onCrash: calls.onCrash.bind(calls),
+        isBusy: () => runner.isBusy(),
+        tally: () =>
+          calls.tally(
+            isPlanned,
+            client && runner.counts(),
+            scenario.faults.map(({ atMs }) => world.originUs / 1000 + atMs),
+          ),
+      };
+    },
+    perform(world, start, index) {
+      const { calls, runner } = runs.get(world)!;
+      if (start.kind === "client") {
+        const input = structuredClone(generatedValueOf(start, sources));
+        runner.start(start.n, start.to, index, (own) =>
+          typeof client === "object" ? client.run(own, input) : client!(own),
+        );
+        return;
+      }
+      const asked = requestOf(start, request, sources);
+      const flaw = sources.request === undefined ? null : requestFlawOf(asked);
+      if (flaw !== null) throw mistake(`request: ${flaw}`);
+      const id = requestId(index, 0);
+      calls.send(id, id, start.to, asked as HttpRequest);
+    },
+  };
+}

@@ -1,0 +1,150 @@
+/** Checks the options of a simulation of a program. */
+import * as Schema from "effect/Schema";
+import { isArbitrary } from "../api/clients/generated.ts";
+import {
+  Callback,
+  COMMON_FIELDS,
+  check,
+  checkRequestTo,
+  expecting,
+  type FieldsOf,
+  Flag,
+  isFunction,
+  isPlainObject,
+  listOf,
+  matching,
+  type Options,
+  objectOf,
+  RaftReader,
+  recordOf,
+} from "../api/options.ts";
+import { Milliseconds } from "../engine/harness/schema.ts";
+import type { SetupProgram } from "./deployment/options.ts";
+import type { ProgramSimulation } from "./program.ts";
+import type { GoOptions } from "./sandbox/go/build/index.ts";
+import type { Service } from "./sandbox/service.ts";
+
+const { optional } = Schema;
+
+const isClient = (value: unknown) =>
+  isPlainObject(value)
+    ? isArbitrary(value["input"]) && isFunction(value["run"])
+    : isFunction(value) && !/Generator/.test(value.constructor.name);
+const isBuildTag = (value: unknown) => typeof value === "string" && /^[\p{L}\p{N}_.]+$/u.test(value);
+
+const ABOVE_ZERO = Schema.isGreaterThan(0);
+const Scalar = matching("a string", (value) => ["string", "number", "boolean", "undefined"].includes(typeof value));
+const Variables = recordOf('variables, such as { MODE: "test" }', Scalar);
+const HostCount = matching("the number of hosts that run the program", Schema.is(Schema.Int.check(ABOVE_ZERO)));
+const MainFile = matching(
+  "the path or the URL of a main file",
+  (value) => (typeof value === "string" && value !== "") || (value instanceof URL && value.protocol === "file:"),
+);
+
+const ProbeSchema = objectOf(
+  'a request, such as { path: "/state" }',
+  Schema.Struct({
+    method: optional(expecting('a method, such as "GET"', Schema.String)),
+    path: optional(expecting('a path, such as "/state"', Schema.String)),
+    headers: optional(
+      recordOf(
+        "headers by name",
+        matching("a string or a list of strings", (value) => [value].flat().every(Schema.is(Scalar))),
+      ),
+    ),
+    body: optional(Schema.Unknown),
+  }),
+);
+
+const ServicesSchema = recordOf(
+  "services by name, such as { cache: redis() }",
+  objectOf(
+    'a service, such as redis() or { program: "./mailer.js" }',
+    Schema.Struct({
+      program: MainFile,
+      env: optional(Variables),
+      mayFail: optional(Flag),
+      port: optional(matching("a port", Schema.is(Schema.Int.check(ABOVE_ZERO)))),
+      engine: optional(expecting("the name of an implementation", Schema.String)),
+      remark: optional(expecting("a sentence", Schema.String)),
+      remarkWithoutEngine: optional(expecting("a sentence", Schema.String)),
+      wording: optional(Callback),
+      resident: optional(Callback),
+    } satisfies FieldsOf<Service>),
+  ),
+);
+
+const Arguments = listOf("a list of arguments", expecting("a string", Schema.String));
+
+const SetupSchema = objectOf(
+  'a program, such as { program: "./migrate.js", args: ["up"] }',
+  Schema.Struct({
+    program: MainFile,
+    args: optional(Arguments),
+    env: optional(Variables),
+  } satisfies FieldsOf<SetupProgram>),
+);
+
+export const HOST_FIELDS = {
+  program: optional(MainFile),
+  nodes: optional(HostCount),
+  probe: optional(ProbeSchema),
+  look: optional(ProbeSchema),
+  // Checked once the hosts are known, because it may be a function of the host.
+  env: optional(Schema.Unknown),
+  args: optional(Arguments),
+  go: optional(
+    objectOf(
+      'options of the build, such as { tags: ["netgo"] }',
+      Schema.Struct({
+        tags: optional(listOf("a list of build tags", matching("a build tag", isBuildTag))),
+        ldflags: optional(expecting('flags of the linker, such as "-X main.version=1.2.3"', Schema.String)),
+      } satisfies FieldsOf<GoOptions>),
+    ),
+  ),
+  port: optional(
+    matching("a port from 1 to 65535", Schema.is(Schema.Int.check(ABOVE_ZERO, Schema.isLessThan(65_536)))),
+  ),
+  stepLimitMs: optional(matching("a number of milliseconds above 0", Schema.is(Schema.Number.check(ABOVE_ZERO)))),
+  allowUnsupported: optional(
+    listOf("a list of calls", expecting('the name of a call, such as "child_process.execSync"', Schema.String)),
+  ),
+};
+
+export const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
+  ...HOST_FIELDS,
+  ...COMMON_FIELDS,
+  program: MainFile,
+  nodes: HostCount,
+  client: optional(matching("an async function, or the result of withInput or commands", isClient)),
+  services: optional(ServicesSchema),
+  neighbours: optional(ServicesSchema),
+  localhost: optional(listOf('a list of services, such as ["db"]', expecting("a name", Schema.String))),
+  mayExit: optional(Flag),
+  restart: optional(Schema.Literals(["on-failure", "always", "never"])),
+  graceMs: optional(matching("milliseconds, up to a week", Schema.is(Milliseconds))),
+  setup: optional(listOf('a list of programs, such as ["./migrate.js"]', Schema.Union([MainFile, SetupSchema]))),
+  raft: optional(RaftReader),
+};
+
+/** @throws Error that names each wrong option and what was expected */
+export function checkProgramOptions(simulation: Options): void {
+  check(Schema.Struct(PROGRAM_FIELDS), simulation);
+  checkHosts(simulation, "n");
+}
+
+/**
+ * Checks the options that depend on the names of the hosts.
+ *
+ * @param prefix the part of each host's name before its number
+ */
+export function checkHosts(simulation: Options, prefix: string): void {
+  for (const [old, name] of Object.entries({ neighbours: "services", look: "probe" }))
+    if (simulation[old] !== undefined && simulation[name] !== undefined)
+      throw new Error(`${old}: is the older name of ${name}; give only one of the two`);
+  const { nodes = 1, env = {}, neighbours = {}, services = neighbours } = simulation;
+  const hosts = Array.from({ length: Number(nodes) }, (_, i) => prefix + (i + 1));
+  checkRequestTo(simulation, [...hosts, ...Object.keys(services as Options)]);
+  if (typeof env !== "function") check(Variables, env, "env");
+  else for (const host of hosts) check(Variables, env(host) ?? {}, `env("${host}")`);
+}

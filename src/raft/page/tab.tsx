@@ -1,0 +1,18 @@
+import type { PageExtension, TabProperties } from "../../runner/web/app/extension.ts";
+import { isViolationRow } from "../../runner/web/recording.ts";
+import { membersAt } from "./members.ts";
+import { RaftPanel } from "./panel.tsx";
+
+/** The tab that shows the members of a Raft group and their logs. */
+export default {
+  id: "raft",
+  title: "Raft",
+  isShown: (recording, event) => membersAt(recording, event).length > 0,
+  Panel,
+} satisfies PageExtension;
+
+function Panel({ recording, row, redact }: TabProperties) {
+  if (row === null) return null;
+  const actors = isViolationRow(row) ? row.what.split(/[^\w-]+/) : [row.who, row.whom ?? ""];
+  return <RaftPanel members={membersAt(recording, row.event)} text={row.what} {...{ actors, redact }} />;
+}

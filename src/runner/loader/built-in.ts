@@ -1,0 +1,36 @@
+/** The built-in suites by name. The runner imports none of them until a command names it. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { moduleOf, PROJECT_ROOT } from "./project.ts";
+
+/** The source file and the exported name of each built-in suite, in the order in which the suites run. */
+const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string]> = new Map([
+  ["raft", ["src/raft/suites/raft/suite.ts", "raftSuite"]],
+  ["store", ["src/raft/suites/store/suite.ts", "storeSuite"]],
+  ["control-plane", ["src/kubernetes/suites/control-plane/suite.ts", "controlPlaneSuite"]],
+  ["scheduler", ["src/kubernetes/suites/scheduler/suite.ts", "schedulerSuite"]],
+  ["network", ["src/kubernetes/suites/network/suite.ts", "networkSuite"]],
+]);
+
+export const BUILT_IN_NAMES: readonly string[] = [...BUILT_IN.keys()];
+
+/** Returns the absolute path of a built-in suite's source and the name of its export, or null for another suite. */
+export function locateBuiltIn(name: string): { readonly file: string; readonly exported: string } | null {
+  const [source, exported = ""] = BUILT_IN.get(name) ?? [];
+  return source === undefined ? null : { file: join(PROJECT_ROOT, source), exported };
+}
+
+/**
+ * Imports the built-in suites with these names.
+ *
+ * @param query added to the URL of each module, so that it is loaded with edits (see edit-hooks.mjs)
+ */
+export async function loadBuiltIn(names: readonly string[], query = ""): Promise<readonly AnySuite[]> {
+  const suites: AnySuite[] = [];
+  for (const name of names) {
+    const { file, exported } = locateBuiltIn(name)!;
+    suites.push((await import(moduleOf(pathToFileURL(file).href) + query))[exported]);
+  }
+  return suites;
+}
