@@ -14,7 +14,7 @@ import type { ConditionResult, RunningProcess, Service, Services } from "./entri
 
 export * as Schema from "effect/Schema";
 
-// A machine, and the test that it keeps the contract.
+// State machines, and the check that a machine satisfies the machine contract.
 export { ModelBug } from "../models/kernel/assert.ts";
 export { type ContractBreach, type ContractCase, contractBreach } from "../models/kernel/contract.ts";
 export {
@@ -32,7 +32,7 @@ export {
   type Step,
 } from "../models/kernel/machine.ts";
 export { type Draft, Turn, withDraft } from "../models/kernel/turn.ts";
-// What clients have asked, and what they were told.
+// The history of client calls and their responses.
 export {
   type AnswerOf,
   type ClientCall,
@@ -45,7 +45,7 @@ export {
   watchHistory,
 } from "./api/clients/history.ts";
 export type { Requests } from "./api/clients/workload.ts";
-// Ready properties, and what the option `raft` reads.
+// Ready-made properties, and the status types that the `raft` option reads.
 export {
   atMostOnce,
   type ElectionStatus,
@@ -71,7 +71,7 @@ export {
   type RegisterOp,
   registerModel,
 } from "./engine/checkers/models/register.ts";
-// A property with a monitor of its own.
+// Types for writing a property with a custom monitor.
 export type { Evidence, Monitor, MonitorContext, Property } from "./engine/checkers/property.ts";
 // A suite: scenarios, how they are generated, and how they are run.
 export { type Arbitrary, fc } from "./engine/harness/fast-check.ts";
@@ -134,7 +134,7 @@ export type { HttpHeaders, HttpResponse } from "./programs/sandbox/node/http.ts"
 export type { HttpAnswer, HttpRequest, ProgramTypes } from "./programs/sandbox/node/machine.ts";
 export type { PostgresOptions } from "./programs/sandbox/postgres/index.ts";
 export type { RedisOptions } from "./programs/sandbox/redis/index.ts";
-// Names of earlier releases.
+// Aliases for the names that earlier releases exported.
 export type {
   ConditionResult as Answer,
   RunningProcess as Running,

@@ -39,12 +39,12 @@ export {
 } from "./index.ts";
 export { mustHold } from "./runner/must-hold.ts";
 
-/** Vitest, if it runs this file; null if the command line does. */
+/** The vitest module if Vitest runs this file, or null if seatrial's command line does. */
 const vitest = process.env["VITEST"] === undefined ? null : await import("vitest");
 
 /** The options of a simulation that runs as a test. */
 export interface TestOptions {
-  /** Generated runs [100]. `npx seatrial run FILE` runs more. */
+  /** The number of generated runs [100]. `npx seatrial run FILE` runs more. */
   readonly runs?: number;
   /** The seed of the first run [1]. */
   readonly seed?: number;

@@ -16,11 +16,19 @@ import { createIfAbsent } from "./storage/requests.ts";
 import { isReadyToWrite, type ServerTurn } from "./turn.ts";
 
 const SECOND_US = 1_000_000;
-/** How often the server checks (pkg/controlplane/controller/systemnamespaces). */
+/**
+ * How often the server checks that its bootstrap objects, such as the system namespaces, exist
+ * (pkg/controlplane/controller/systemnamespaces).
+ */
 const INTERVAL_US = 60 * SECOND_US;
-/** How soon it checks again after it has created a default object (controlplane, DefaultEndpointReconcilerInterval). */
+/**
+ * How soon the server checks again after it has created a default object (controlplane,
+ * DefaultEndpointReconcilerInterval).
+ */
 const RECHECK_US = 10 * SECOND_US;
-/** How long it waits for the system's namespaces, before it creates the objects in them. */
+/**
+ * How long the server waits for the system namespaces to exist, before it tries again to create the objects in them.
+ */
 const NAMESPACES_WAIT_US = 20_000;
 
 /** The namespaces that always exist (pkg/controlplane/instance.go, SystemNamespaces). */
@@ -54,7 +62,10 @@ export function bootstrapWhenDue(turn: ServerTurn): void {
   if (settings !== undefined) createDefaultObjects(turn, settings.authority);
 }
 
-/** Creates what is missing of the objects that only clients from outside need. */
+/**
+ * Creates the missing default objects that only external clients need, such as the `kubernetes` Service and the
+ * built-in RBAC roles.
+ */
 function createDefaultObjects(turn: ServerTurn, authority: string): void {
   const { state, now } = turn;
   if (SYSTEM_NAMESPACES.some((namespace) => isMissing(turn, namespace))) {
@@ -82,7 +93,10 @@ function isMissing(turn: ServerTurn, object: KubeObject): boolean {
   return cache === undefined || mapGet(cache.objects, keyOf(object)) === undefined;
 }
 
-/** The built-in roles and bindings by resource. One that somebody has deleted stays away, unless all are gone. */
+/**
+ * Returns the built-in roles and bindings that must be created, grouped by resource. A deleted one is not recreated,
+ * unless all built-in objects of its resource are gone.
+ */
 function missingPolicy(turn: ServerTurn): readonly (readonly KubeObject[])[] {
   const missing = [CLUSTER_ROLES, CLUSTER_ROLE_BINDINGS, ROLES, ROLE_BINDINGS].filter((one) => !hasBuiltIn(turn, one));
   if (missing.length === 0) return [];
@@ -96,8 +110,8 @@ function hasBuiltIn(turn: ServerTurn, resource: ResourceName): boolean {
 }
 
 /**
- * Stores complete objects by one transaction, unless one of them exists. The real server sends itself a request for
- * each, which would take as long as the rest of the start.
+ * Stores complete objects in a single transaction, which writes nothing if one of them already exists. The real server
+ * sends itself a request for each object, which here would take as long as the rest of the startup.
  */
 function putAll(turn: ServerTurn, objects: readonly KubeObject[]): void {
   const creationTimestamp = timeOf(turn.wall);

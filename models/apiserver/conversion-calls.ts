@@ -1,4 +1,4 @@
-/** Calls of conversion webhooks. They go the way of admission webhooks: another process makes them. */
+/** Calls conversion webhooks. As with admission webhooks, another process performs the call for the server. */
 import { emptyOrderedMap, mapSet } from "../kernel/index.ts";
 import type { ApiRequest, ApiWatchRequest, ReviewCall, Status } from "../machinery/api.ts";
 import { uidFrom } from "../machinery/hash.ts";
@@ -17,10 +17,13 @@ import {
 import type { Definition } from "./kinds/custom/schema.ts";
 import type { ServerTurn } from "./turn.ts";
 
-/** apiserver pkg/util/webhook, defaultRequestTimeout. */
+/** The timeout of a conversion webhook call (apiserver pkg/util/webhook, defaultRequestTimeout). */
 const TIMEOUT_SECONDS = 30;
 
-/** The definition by which the objects of a request are converted. Undefined: the request takes them as they are stored. */
+/**
+ * Returns the CustomResourceDefinition that is used to convert the objects of a request, or undefined if the request
+ * takes the objects as they are stored.
+ */
 export function definitionFor(turn: ServerTurn, request: ApiRequest | ApiWatchRequest): KubeObject | undefined {
   return request.apiVersion === undefined ? undefined : turn.definitionOf(request.resource);
 }
@@ -29,14 +32,20 @@ export function conversionFailure(message: string): Status {
   return failure("", 500, message);
 }
 
-/** How the webhook of a task is called, or the answer to a request that needs it if it cannot be. */
+/**
+ * Returns the call to the conversion webhook of a task. If the webhook cannot be called, returns the error status for
+ * the request that needs it.
+ */
 export function callFor(turn: ServerTurn, task: ConversionTask): ReviewCall | Status {
   const call = resolved(turn, task.definition as Definition);
   if (typeof call !== "string") return call;
   return conversionFailure(convertedBy(task, "", { kind: "failed", message: call }) as string);
 }
 
-/** Of Services, only one with an external name or a program comes here; see `definitionOf`. */
+/**
+ * Returns the call to a definition's conversion webhook, or an error message. A webhook behind a Service gets here only
+ * if the Service has an external name or leads to a simulated program; see `definitionOf`.
+ */
 function resolved(turn: ServerTurn, { metadata, spec }: Definition): ReviewCall | string {
   if (turn.state.config.webhooks === undefined) return "this cluster calls no webhooks";
   const { url, service, caBundle } = spec.conversion?.webhook?.clientConfig ?? {};
@@ -50,9 +59,10 @@ function resolved(turn: ServerTurn, { metadata, spec }: Definition): ReviewCall 
 }
 
 /**
- * What a client is told if its answer would have needed a webhook that is not called.
+ * Returns the warnings for a client whose response would have needed a conversion webhook that the server does not
+ * call.
  *
- * @param objects those of the answer, as they are stored
+ * @param objects the objects of the response, as they are stored
  */
 export function skippedConversionWarnings(
   turn: ServerTurn,
@@ -67,7 +77,10 @@ export function skippedConversionWarnings(
   return [`seatrial: ${NOT_CONVERTED}`, ...inReality];
 }
 
-/** Calls a webhook for something that is no part of a request in flight. Returns null, or why it cannot be called. */
+/**
+ * Calls a conversion webhook for work that is not part of a request in flight. Returns null, or an error status if the
+ * webhook cannot be called.
+ */
 export function startConversion(turn: ServerTurn, conversion: Conversion): Status | null {
   const call = callFor(turn, conversion);
   if ("code" in call) return call;

@@ -23,7 +23,10 @@ export type Conversion = {
       readonly request: ApiRequest;
       readonly response: ApiResponse;
     }
-  /** `later`: the events that have come since the call. */
+  /**
+   * Watch events that wait for their conversion. `later` holds the events that have arrived since the webhook was
+   * called.
+   */
   | {
       readonly kind: "events";
       readonly watchId: WatchId;

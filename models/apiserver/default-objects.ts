@@ -11,17 +11,20 @@ import {
 const NAME = "kubernetes";
 const PLACE = { name: NAME, namespace: "default" };
 const PORT = { name: "https", port: 6443, protocol: "TCP" };
-/** Masters have no addresses in the simulation. This one is beside those of the nodes, and stands for all of them. */
+/**
+ * The address that the API server publishes. Masters have no addresses in the simulation, so this one, which is next to
+ * the nodes' addresses, represents all of them.
+ */
 const ADDRESS = "192.168.254.1";
-/** The objects say that they have been ready since the calendar of the models began. */
+/** The time since which the default objects report being ready: the start of the simulated calendar. */
 const READY_SINCE = "2026-01-01T00:00:00Z";
 
-/** The API has the first address of the services' range. */
+/** Returns the cluster IP of the `kubernetes` Service, which is the first address of the service IP range. */
 function apiAddress(range: string): string {
   return formatAddress(indexedAddress(cidrOf(range), 1)!);
 }
 
-/** The Service of the API, as it is requested (kubernetesservice/controller.go). */
+/** Returns the `kubernetes` Service as it is sent in its create request (kubernetesservice/controller.go). */
 export function kubernetesService(range: string): KubeObject {
   const metadata = { ...PLACE, labels: { component: "apiserver", provider: NAME } };
   const ports = [{ ...PORT, port: 443, targetPort: PORT.port }];
@@ -29,10 +32,10 @@ export function kubernetesService(range: string): KubeObject {
 }
 
 /**
- * The other objects, as they are stored.
+ * Returns the default objects other than the `kubernetes` Service, in their stored form.
  *
- * @param range the addresses of services
- * @param authority the certificate of the cluster's authority, in PEM
+ * @param range the service cluster IP range
+ * @param authority the cluster's CA certificate, in PEM
  */
 export function defaultObjects(range: string, authority: string): readonly KubeObject[] {
   const ready = { type: "Ready", status: "True", lastTransitionTime: READY_SINCE, reason: "" };

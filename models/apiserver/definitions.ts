@@ -1,6 +1,6 @@
 /**
- * The controllers of definitions, which run in each API server (apiextensions-apiserver pkg/controller: status,
- * establish, apiapproval, finalizer). What is due follows from the caches.
+ * The CustomResourceDefinition controllers, which run in each API server (apiextensions-apiserver pkg/controller:
+ * status, establish, apiapproval, finalizer). They derive their pending work from the caches.
  */
 import { mapEach, mapEntries } from "../kernel/index.ts";
 import type { ApiRequest } from "../machinery/api.ts";
@@ -13,10 +13,16 @@ import { DEFINITIONS } from "./kinds/index.ts";
 import type { ServerTurn } from "./turn.ts";
 
 const NOTHING: readonly never[] = [];
-/** Upstream's finalizer needs several requests, so a client that has deleted a definition can still read it once. */
+/**
+ * The delay before the finalizer of a deleted CustomResourceDefinition is removed. Upstream's finalizer needs several
+ * requests, so a client that has deleted a definition can still read it once.
+ */
 const RELEASE_US = 100_000;
 
-/** The requests that are due, at most one for each definition, with ids by which one that is in flight is known. */
+/**
+ * Returns the requests that the CustomResourceDefinition controllers must send, at most one per definition. Each has an
+ * id, so that a request that is already in flight can be recognized.
+ */
 export function dueForDefinitions(turn: ServerTurn): readonly (readonly [id: string, request: ApiRequest])[] {
   const cache = turn.cacheOf(DEFINITIONS);
   if (cache === undefined || turn.reflector.phase !== "ready" || turn.rules.isAsReleased === true) return NOTHING;
@@ -46,7 +52,10 @@ function settling(turn: ServerTurn, definition: Definition, all: readonly Defini
   return settled === definition ? null : statusUpdate(settled);
 }
 
-/** A deleted definition stays until all of its objects are gone. Those with finalizers are only marked. */
+/**
+ * Returns the next request that finalizes a deleted CustomResourceDefinition, or null if there is nothing to do but
+ * wait. The definition remains until all its objects are gone; objects with finalizers are only marked for deletion.
+ */
 function cleanup(turn: ServerTurn, definition: Definition): ApiRequest | null {
   const { metadata, status } = definition;
   const withTerminating = (isTrue: boolean, reason: string, message: string): Definition => {

@@ -49,7 +49,7 @@ const PRIORITY_CLASSES: readonly KubeObject[] = Object.keys(SYSTEM_PRIORITY_CLAS
     return { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value } as KubeObject;
   });
 
-/** The kinds and the admission plugins of Kubernetes. */
+/** The default rules of an API server: the kinds and the admission plugins of Kubernetes. */
 export const API_RULES: ApiRules = {
   strategyFor,
   admission: ADMISSION,

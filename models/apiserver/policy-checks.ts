@@ -4,12 +4,13 @@ import { typeChecksDue } from "./admission/dynamic/type-checking.ts";
 import { REGISTERED } from "./admission/dynamic/types.ts";
 import type { ServerTurn } from "./turn.ts";
 
-/** The resource whose objects the server checks after each change. */
+/** The resource of ValidatingAdmissionPolicies, which the server type-checks after each change. */
 export const CHECKED_POLICIES = REGISTERED.validating.policies;
 
 /**
- * The writes that give policies their type warnings, with ids by which one that is in flight is known. In a real
- * cluster, the controller manager makes them; here only the API server has CEL.
+ * Returns the status writes that record the type-checking warnings of policies. Each has an id, so that a write that is
+ * already in flight can be recognized. In a real cluster, the controller manager makes these writes; here only the API
+ * server has CEL.
  */
 export function dueForPolicies(turn: ServerTurn): readonly (readonly [id: string, request: ApiRequest])[] {
   const libraries = turn.rules.dynamicAdmission;

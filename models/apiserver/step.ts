@@ -163,7 +163,10 @@ function tick(turn: ServerTurn): void {
   turn.wakeBy(nextDue(turn));
 }
 
-/** A request that succeeds changes the caches, which wakes the server. After any other, it looks again this much later. */
+/**
+ * The delay before the server retries its own failed write for a CustomResourceDefinition or a policy. A successful
+ * write needs no timer, because it changes the caches, which wakes the server.
+ */
 const DEFINITION_RETRY_US = 1_000_000;
 
 function definitionsDue(turn: ServerTurn): void {

@@ -9,11 +9,11 @@ export interface FieldError {
   /** The path of the field: `spec.containers[0].image`. */
   readonly field: string;
   /**
-   * `FieldValueRequired`, `FieldValueInvalid`, `FieldValueNotSupported`, `FieldValueDuplicate`, `FieldValueForbidden`,
-   * …
+   * The type of the error, such as `FieldValueRequired`, `FieldValueInvalid`, `FieldValueNotSupported`,
+   * `FieldValueDuplicate` or `FieldValueForbidden`.
    */
   readonly reason: string;
-  /** `Required value`, `Invalid value: "x": must be …`. */
+  /** The error message, such as `Required value` or `Invalid value: "x": must be …`. */
   readonly message: string;
 }
 
@@ -23,11 +23,14 @@ export interface FieldError {
  */
 export interface Strategy {
   readonly resource: ResourceInfo;
-  /** The types of its fields: by them, objects are merged. */
+  /** The types of the kind's fields, which determine how patches are merged into its objects. */
   readonly type: FieldType;
-  /** Where the objects have what their scale shows; null: they have no scale, or it is one of the built-in kinds. */
+  /**
+   * The paths of the fields that a custom resource exposes through its `scale` subresource. Null if it has no such
+   * subresource, and for built-in kinds.
+   */
   readonly scale: ScalePaths | null;
-  /** Sets the fields that were left out. Doing so twice changes nothing more. */
+  /** Fills in default values for omitted fields. Idempotent. */
   defaults(object: KubeObject): KubeObject;
   /** Removes the fields that a create cannot set, such as the status. */
   prepareForCreate(object: KubeObject): KubeObject;
@@ -43,22 +46,23 @@ export interface Strategy {
   /** Whether an update creates the object if there is none (AllowCreateOnUpdate). */
   readonly createsOnUpdate?: boolean;
   /**
-   * Adds what the server adds to a prepared object that a client has sent over http, such as times.
+   * Adds server-generated values, such as timestamps, to a prepared object that a client has sent over HTTP.
    *
-   * @param old null: the object is created
-   * @param sent the object of a create as it has come; null for an update
+   * @param old the stored object, or null for a create
+   * @param sent the object of a create as it arrived, or null for an update
    */
   stamp?(object: KubeObject, old: KubeObject | null, now: Time, sent: KubeObject | null): KubeObject;
   /** Checks an object that a client has sent over http for errors that no component of the cluster makes. */
   validateSent?(object: KubeObject, old: KubeObject | null, sent: SentAs): readonly FieldError[];
-  /** What the client is told about a valid object (WarningsOnCreate, WarningsOnUpdate). */
+  /** Returns the warnings that the client receives for a valid object (WarningsOnCreate, WarningsOnUpdate). */
   warnings?(object: KubeObject, old: KubeObject | null): readonly string[];
   /**
-   * The grace period of a deletion in seconds (rest.RESTGracefulDeleteStrategy.CheckGracefulDelete). Null: objects of
-   * this kind have none, and are deleted at once. `requested` null: the client does not ask for one.
+   * Returns the grace period of a deletion in seconds, or null if objects of this kind have none and are deleted at
+   * once (rest.RESTGracefulDeleteStrategy.CheckGracefulDelete). `requested` is null if the client does not specify a
+   * period.
    */
   gracePeriodSeconds(object: KubeObject, requested: number | null): number | null;
-  /** What happens to dependents if neither the client nor the object says. */
+  /** The propagation policy for dependents if neither the delete request nor the object's finalizers specify one. */
   readonly defaultPropagation: "Orphan" | "Background";
   /** The paths of fields that the API does not know. Clients get a warning for each. */
   unknownFields(object: KubeObject): readonly string[];
@@ -66,7 +70,7 @@ export interface Strategy {
   fields(object: KubeObject): Readonly<Record<string, string>>;
 }
 
-/** Where a client has sent an object, and in which form. */
+/** The subresource and API version to which a client has sent an object, and the object as the client wrote it. */
 export interface SentAs {
   readonly subresource: string;
   /** The version in the URL. */
@@ -77,17 +81,19 @@ export interface SentAs {
 
 /** The rules of an update through a subresource. */
 export interface SubresourceStrategy {
-  /** Restores the fields that it cannot change. */
+  /** Restores the fields that an update through this subresource cannot change. */
   prepare(object: KubeObject, old: KubeObject): KubeObject;
   validate(object: KubeObject, old: KubeObject): readonly FieldError[];
 }
 
-/** What admission sees of the cluster: the server's cache, which may be behind the store. */
+/**
+ * The view of the cluster that admission plugins get. It reads from the server's cache, which may lag behind the store.
+ */
 export interface AdmissionContext {
   readonly user: UserName;
   get(resource: ResourceName, namespace: string, name: string): KubeObject | null;
   list(resource: ResourceName, namespace: string): readonly KubeObject[];
-  /** Gives the client a warning with its answer. Left out: no client waits for one. */
+  /** Adds a warning to the client's response. Absent if no client waits for a response. */
   warn?(text: string): void;
 }
 
@@ -111,7 +117,10 @@ export interface AdmissionPlugin {
   ): Status | null;
 }
 
-/** Why a user may not do this, or null. It takes the place of RBAC and the node authoriser. */
+/**
+ * Returns the status that rejects an unauthorized request, or null if the user may make it. Takes the place of RBAC and
+ * the node authorizer.
+ */
 export type Authorize = (
   user: UserName,
   request: ApiRequest | { readonly verb: "watch"; readonly resource: ResourceName },

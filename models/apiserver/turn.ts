@@ -25,16 +25,25 @@ import type { AdmissionPlugin, Authorize, Strategy } from "./strategy.ts";
 import type { ApiServerState, ApiServerTypes, Cache, Flight, Reflector } from "./types.ts";
 import { withWarnings } from "./warnings.ts";
 
-/** What a server knows of kinds, admission and storage. It is an argument, so that tests can use simpler rules. */
+/**
+ * The rules that an API server uses for kinds, admission and storage. They are passed in as an argument, so that tests
+ * can use simpler rules.
+ */
 export interface ApiRules {
   strategyFor(resource: ResourceInfo, object?: KubeObject, definition?: KubeObject): Strategy;
   readonly admission: readonly AdmissionPlugin[];
   readonly authorize: Authorize;
   /** Objects that each server creates if they are missing: the system's namespaces and priority classes. */
   readonly bootstrap: readonly KubeObject[];
-  /** CEL and conversions for policies and webhooks. Left out: no policy runs, and `holds` decides match conditions. */
+  /**
+   * CEL and version conversions for admission policies and webhooks. If omitted, no policy runs, and `holds` evaluates
+   * match conditions.
+   */
   readonly dynamicAdmission?: AdmissionLibraries;
-  /** Whether a condition in CEL holds for these variables; undefined: it has no value. Left out: all conditions hold. */
+  /**
+   * Evaluates a CEL condition with the given variables. Returns undefined if the condition has no value. If this method
+   * is omitted, all conditions hold.
+   */
   holds?(expression: string, variables: Readonly<Record<string, Json>>): boolean | undefined;
   /**
    * `decode` and `encode` of storage/codec.ts, or functions that give the same results faster, for instance from a
@@ -42,27 +51,35 @@ export interface ApiRules {
    */
   decode(kv: KeyValue): KubeObject;
   encode(object: KubeObject): string;
-  /** For recordings of release 366bd7d: dry runs trust the cache, and no controller writes the status of definitions. */
+  /**
+   * Reproduces the behaviour of release 366bd7d for its recordings: dry runs trust the cache, and no controller writes
+   * the status of CustomResourceDefinitions.
+   */
   readonly isAsReleased?: boolean;
 }
 
-/** The one timer of an API server. */
+/** The name of an API server's only timer. */
 export const TICK = "tick";
 
 const POSITIONS: ReadonlyMap<ResourceName, number> = new Map(RESOURCES.map(({ name }, position) => [name, position]));
 
-/** A request in the middle of a step: its fields can be assigned. */
+/** A mutable copy of a request in flight, for use during one step. */
 export type FlightDraft = Draft<Flight>;
 
-/** A cache in the middle of a step. */
+/** A mutable copy of a watch cache, for use during one step. */
 export type CacheDraft = Draft<Cache>;
 
 const NO_ANSWERS: readonly never[] = [];
 
-/** One step of an API server. */
+/**
+ * The context of a single step of an API server: its mutable state, its rules, and the effects that the step produces.
+ */
 export class ServerTurn extends Turn<ApiServerTypes> {
   declare readonly rules: ApiRules;
-  /** The answers of this step to requests that name a version. They are converted and sent at its end. */
+  /**
+   * The responses produced in this step for requests that specify an API version. They are converted and sent at the
+   * end of the step.
+   */
   unconverted: readonly (readonly [Flight, ApiResponse])[] = NO_ANSWERS;
   readonly #cachesBefore: readonly Cache[];
 
@@ -77,7 +94,10 @@ export class ServerTurn extends Turn<ApiServerTypes> {
     return this.state.reflector;
   }
 
-  /** Makes an id for a call or a watch of the store. It is unique in a run: no process boots twice at the same time. */
+  /**
+   * Returns a new id for a store call or a store watch. It is unique within a run, because no process boots twice at
+   * the same time.
+   */
   newId(): string {
     const { state } = this;
     state.ids++;
@@ -104,8 +124,9 @@ export class ServerTurn extends Turn<ApiServerTypes> {
   }
 
   /**
-   * The definition of a custom resource, as this server knows it. Containers run no code, so a conversion webhook behind
-   * a Service counts only if the Service has an external name, or leads to a simulated program.
+   * Returns the CustomResourceDefinition of a resource from this server's cache. Containers run no code, so a
+   * conversion webhook behind a Service is kept only if the Service has an external name or leads to a simulated
+   * program.
    */
   definitionOf(resource: ResourceName): KubeObject | undefined {
     if (!resource.includes(".")) return undefined;
@@ -161,8 +182,8 @@ export class ServerTurn extends Turn<ApiServerTypes> {
   }
 
   /**
-   * The cache at a position, to be changed. It is copied once in a step; caches that no rule has asked for stay the
-   * same objects, so that properties need not look at them again.
+   * Returns a mutable copy of the cache at `position`. A cache is copied at most once per step. Caches that the step
+   * does not modify keep their identity, so that properties need not check them again.
    */
   cacheDraft(position: number): CacheDraft {
     const before = this.#cachesBefore;
@@ -172,7 +193,10 @@ export class ServerTurn extends Turn<ApiServerTypes> {
     return caches[position]!;
   }
 
-  /** A copy of a request, for the rules to change. They {@link keep} it if the request goes on. */
+  /**
+   * Returns a mutable copy of the request in flight with this id. The caller must {@link keep} the copy if the request
+   * continues.
+   */
   flight(id: string): FlightDraft | undefined {
     const flight = mapGet(this.state.flights, id);
     return flight === undefined ? undefined : copyOfFlight(flight);
@@ -273,7 +297,10 @@ function copyOfFlight(flight: Flight): FlightDraft {
   return copy;
 }
 
-/** Admission reads the caches, so nothing is written before they have their first list. */
+/**
+ * Whether the server can accept writes. Admission reads the caches, so nothing is written before their first list is
+ * complete.
+ */
 export function isReadyToWrite({ reflector }: ServerTurn): boolean {
   return reflector.revision !== 0;
 }

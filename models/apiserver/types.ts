@@ -29,7 +29,7 @@ export interface ApiServerConfig {
   readonly storeBackoffUs: Micros;
   /** After this much silence, the server asks the store for the progress of its watch [etcd keep-alive: 30 s]. */
   readonly storeSilenceUs: Micros;
-  /** If no answer comes within this time, it opens the watch at another member [10 s]. */
+  /** If the store does not answer within this time, the server opens its watch at another member [10 s]. */
   readonly storeProbeUs: Micros;
   /** The most requests that are handled at a time. Further ones get 429 [400 that read, 200 that write]. */
   readonly readsInFlightMax: number;
@@ -37,7 +37,7 @@ export interface ApiServerConfig {
   /** The smallest and largest number of events that a watch cache keeps [100, 102 400]. */
   readonly ringEventsMin: number;
   readonly ringEventsMax: number;
-  /** The ring grows rather than lose an event that is younger than this [75 s]. */
+  /** A watch cache's ring buffer grows rather than drop an event that is younger than this [75 s]. */
   readonly historyUs: Micros;
   /** The time between two bookmarks of a watch that allows them [1 min]. */
   readonly bookmarkIntervalUs: Micros;
@@ -55,27 +55,33 @@ export interface ApiServerConfig {
   readonly listPageObjects: number;
   /** The addresses of services: --service-cluster-ip-range [10.0.0.0/24; here a small part of kubeadm's range]. */
   readonly serviceClusterIPRange: string;
-  /** --service-node-port-range [30000-32767]. */
+  /** The range of node ports for services: --service-node-port-range [30000-32767]. */
   readonly serviceNodePortRange: string;
   /**
-   * How often both ranges are compared with the services [3 min]. An address or port that no service uses is freed by
-   * the third comparison that sees it, so no request may take longer than two intervals.
+   * How often the repair loops compare the IP and node port ranges with the services [3 min]. An address or port that
+   * no service uses is freed by the third repair run that sees it, so no request may take longer than two intervals.
    */
   readonly repairIntervalUs: Micros;
-  /** The process that calls admission webhooks. Left out: none are called. */
+  /** The process that calls admission webhooks for the server. If omitted, no webhooks are called. */
   readonly webhooks?: ProcessId;
-  /** A webhook behind a Service fails while that has no ready pod, even if nobody calls webhooks. */
+  /** Whether a webhook behind a Service fails while the Service has no ready pod, even if no process calls webhooks. */
   readonly checksWebhookServices?: boolean;
-  /** The default plugins that do not run: --disable-admission-plugins. Left out: only those of `ADMISSION` run. */
+  /**
+   * The default admission plugins to disable, as with --disable-admission-plugins. If omitted, only the plugins in
+   * `ADMISSION` run, and not the full default set.
+   */
   readonly disableAdmissionPlugins?: readonly string[];
   /**
    * Whether the server creates the built-in roles, the Service `kubernetes` and the like. `authority` is the cluster's
    * certificate in PEM.
    */
   readonly defaultObjects?: { readonly authority: string };
-  /** The default plugins give VolumeAttributesClasses a finalizer. Their controller has to run, to remove it. */
+  /**
+   * Whether the default plugins give VolumeAttributesClasses a protection finalizer. The controller that removes the
+   * finalizer must then run too.
+   */
   readonly protectsAttributesClasses?: boolean;
-  /** Policies get no status, as in a cluster without a controller manager. */
+  /** Whether admission policies are left without a status, as in a cluster without a controller manager. */
   readonly skipsPolicyStatus?: boolean;
 }
 
@@ -90,7 +96,7 @@ export interface CacheEvent {
   readonly object: KubeObject;
   /** The object before the change, or null. */
   readonly old: KubeObject | null;
-  /** Local monotonic time. */
+  /** The time at which the cache received the event, on the local monotonic clock. */
   readonly at: Micros;
 }
 
@@ -98,13 +104,13 @@ export interface CacheEvent {
 export interface StoreStream {
   readonly watchId: string;
   readonly endpoint: ProcessId;
-  /** `waiting`: there is no watch; the next one is opened at `wakeAt`. */
+  /** The state of the watch. In the phase `waiting` there is no watch, and the next one is opened at `wakeAt`. */
   readonly phase: "opening" | "open" | "probing" | "waiting";
-  /** The number that the next response must have. */
+  /** The sequence number that the next watch response must have. */
   readonly sequence: number;
   /** When the server acts if it hears nothing. Local monotonic time. */
   readonly wakeAt: Micros;
-  /** Failed attempts in a row. */
+  /** The number of consecutive failed attempts to watch the store. */
   readonly failures: number;
 }
 
@@ -124,14 +130,16 @@ export interface Reflector {
   readonly stream: StoreStream | null;
   /** Requests that wait until the caches are fresh enough. */
   readonly waiting: readonly RequestId[];
-  /** When the store was last asked for its progress, by the local monotonic clock; 0: it has answered. */
+  /**
+   * The local monotonic time at which the store was last asked for a progress notification, or 0 if it has answered.
+   */
   readonly progressAskedAt: Micros;
 }
 
 /** The objects of one resource, as this server knows them (apiserver pkg/storage/cacher). */
 export interface Cache {
   readonly resource: ResourceName;
-  /** By `namespace/name`, or `name` for cluster-scoped objects. */
+  /** The cached objects, keyed by `namespace/name`, or by `name` for cluster-scoped objects. */
   readonly objects: OrderedMap<KubeObject>;
   /** While listing: the objects of the pages so far. */
   readonly listed: OrderedMap<KubeObject>;
@@ -157,11 +165,11 @@ export interface ApiWatcher {
   readonly fields: FieldSelector;
   /** The watch gets only events with this trigger: `spec.nodeName=node-1`, or empty for every event. */
   readonly trigger: string;
-  /** Only later events are sent. */
+  /** The revision at which the watch starts. Only later events are sent. */
   readonly fromRevision: Revision;
-  /** The number of its next message. */
+  /** The sequence number of the watch's next message. */
   readonly sequence: number;
-  /** Local monotonic time. */
+  /** The local monotonic time at which the watch times out. */
   readonly endsAt: Micros;
 }
 
@@ -169,20 +177,22 @@ export interface ApiWatcher {
 
 /** The purpose of one write to one object. */
 export type Change =
-  /** It is what the client asked for: an update, a patch, a binding or a deletion. */
+  /** The write that the client asked for: an update, a patch, a binding or a deletion. */
   | { readonly kind: "request" }
-  /** It deletes the object as a part of a larger request: the deletion of a collection, or an eviction. */
+  /** The write deletes the object as part of a larger request: the deletion of a collection, or an eviction. */
   | { readonly kind: "delete"; readonly options: DeleteOptions }
-  /** It removes an object that the write before has marked as deleted. */
+  /** The write removes an object that the previous write has marked as deleted. */
   | { readonly kind: "remove"; readonly uid: Uid }
-  /** It takes one disruption from a budget, for the eviction of this pod. */
+  /** The write takes one disruption from a PodDisruptionBudget, for the eviction of `pod`. */
   | { readonly kind: "budget"; readonly pod: string }
-  /** It charges a quota for an object that is to be created. `left`: the quotas that are charged next. */
+  /**
+   * The write charges a quota for an object that is about to be created. `left` lists the quotas that are charged next.
+   */
   | { readonly kind: "quota"; readonly object: KubeObject; readonly left: readonly string[] }
-  /** It adds the condition to a pod that says that the pod is evicted. */
+  /** The write adds the DisruptionTarget condition to a pod that is being evicted. */
   | { readonly kind: "evicted"; readonly options: DeleteOptions };
 
-/** One write to one object. `key` is the object's key in the cache. */
+/** A single write to one object. `key` is the object's key in the cache. */
 export interface ObjectWrite {
   readonly resource: ResourceName;
   readonly key: string;
@@ -191,9 +201,9 @@ export interface ObjectWrite {
 
 /** The addresses and ports that go with the write of a service. */
 export interface Allocation {
-  /** Gives back what was taken for the write. */
+  /** The changes that release the addresses and ports allocated for the write, in case it does not happen. */
   readonly taken: readonly RangeChange[];
-  /** Gives back what the service no longer needs once it is written. */
+  /** The changes that release the addresses and ports which the service no longer needs once it is written. */
   readonly after: readonly RangeChange[];
 }
 
@@ -208,7 +218,7 @@ export type ServiceWrite =
     };
 
 /**
- * What a request does next. The rules of a request return it when a part of the request is done, and `rest/handler.ts`
+ * The next step of a request. A handler returns it when one part of the request is done, and `rest/handler.ts`
  * continues with the next part.
  */
 export type Next =
@@ -226,7 +236,8 @@ export type Next =
   /** Somebody else has changed the service, so its update is tried again. */
   | { readonly kind: "retryService"; readonly key: string; readonly existing: KubeObject | null }
   /**
-   * An object is deleted. `object` null: somebody else had removed it. `isGone` false: it is only marked as deleted.
+   * An object was deleted. `object` is null if somebody else had already removed it. `isGone` is false if it is only
+   * marked as deleted.
    */
   | { readonly kind: "deleted"; readonly object: KubeObject | null; readonly isGone: boolean }
   /** The deletion of one object, a part of a larger request, was refused. */
@@ -235,16 +246,19 @@ export type Next =
   | { readonly kind: "quotaCharged"; readonly object: KubeObject; readonly left: readonly string[] }
   /** The budget allows the eviction. */
   | { readonly kind: "budgetTaken" }
-  /** The pod has the condition that says that it is evicted, and is deleted. */
+  /** The pod has been marked as evicted, and is deleted next. */
   | { readonly kind: "podMarked"; readonly pod: KubeObject; readonly options: DeleteOptions };
 
-/** The answer of an admission webhook, which counts for one version of the object. */
+/** The response of an admission webhook, which is valid for one version of the object. */
 export interface Review {
   readonly key: string;
   readonly outcome: ReviewOutcome;
 }
 
-/** An admission webhook is asked. `after` is what follows: a create, or the next attempt to write an object. */
+/**
+ * The stage in which a request waits for an admission webhook. `after` says how it continues: with a create, or with
+ * the next attempt to write an object.
+ */
 export interface Reviewing {
   readonly kind: "review";
   readonly id: RequestId;
@@ -259,18 +273,18 @@ export interface Reviewing {
       };
 }
 
-/** What a request waits for: in most stages, for the answer to one call of the store. */
+/** The event that a request is waiting for. In most stages, that is the response to one store call. */
 export type Stage =
-  /** Nothing yet: the request has just come. */
+  /** The request has just arrived, and is not waiting for anything yet. */
   | { readonly kind: "begun" }
   | Reviewing
-  /** The object that a get asks for. */
+  /** Waits for the store to return the object of a get. */
   | { readonly kind: "get" }
-  /** The namespace of a create, which the cache does not have. */
+  /** Waits for the store to return the namespace of a create, which the cache does not have. */
   | { readonly kind: "namespace" }
-  /** The objects that a new pod names, and that the caches do not have. */
+  /** Waits for the store to return the objects that a new pod refers to and that the caches do not have. */
   | { readonly kind: "lookup" }
-  /** The next page of a list from the store. */
+  /** Waits for the next page of a list from the store. */
   | {
       readonly kind: "list";
       readonly items: readonly KubeObject[];
@@ -279,47 +293,55 @@ export type Stage =
       readonly from: Key;
       readonly pageObjects: number;
     }
-  /** The store's current revision, which a consistent list from the cache needs. */
+  /** Waits for the store's current revision, which a consistent list from the cache needs. */
   | { readonly kind: "revision" }
-  /** The cache, until it has reached a revision. `fallback`: if that takes too long, the store is read instead. */
+  /**
+   * Waits until the cache has reached `revision`. If that takes too long and `fallback` is true, the store is read
+   * instead.
+   */
   | { readonly kind: "fresh"; readonly revision: Revision; readonly until: Micros; readonly fallback: boolean }
-  /** The create of an object. `tries` counts the generated names that were taken. */
+  /** Waits for the store to create an object. `tries` counts the generated names that were already in use. */
   | {
       readonly kind: "create";
       readonly object: KubeObject;
       readonly tries: number;
       readonly allocation: Allocation | null;
     }
-  /** The object that has the name of a dry run's new one. */
+  /** Waits for the store to say whether the name of a dry-run create is already in use. */
   | { readonly kind: "dryCreate"; readonly object: KubeObject }
-  /** The range from which a service takes addresses or ports before it is written. */
+  /** Waits for a read or write of the range from which a service allocates addresses or ports before it is written. */
   | { readonly kind: "take"; readonly job: Job; readonly write: ServiceWrite }
-  /** The range to which they are given back. `released`: the service used them until now; else they were never used. */
+  /**
+   * Waits for a read or write of the range to which addresses or ports are returned. `released` is true if the service
+   * used them until now, and false if they were never used.
+   */
   | { readonly kind: "give"; readonly job: Job; readonly released: boolean; readonly next: Next }
-  /** The object that is to be written. */
+  /** Waits for the store to return the current state of the object that is to be written. */
   | { readonly kind: "read"; readonly write: ObjectWrite }
-  /** The write of an object. */
+  /** Waits for the store to write an object. */
   | {
       readonly kind: "write";
       readonly write: ObjectWrite;
-      /** What is written; null: the object is removed. */
+      /** The object being written, or null if the write removes it. */
       readonly object: KubeObject | null;
       readonly old: KubeObject;
       /** Whether another write then removes the object. */
       readonly thenRemove: boolean;
       readonly allocation: Allocation | null;
     }
-  /** The pod that is to be evicted. */
+  /** Waits for the store to return the pod that is to be evicted. */
   | { readonly kind: "evictPod" }
-  /** The disruption budgets of the pod's namespace. */
+  /** Waits for the store to return the disruption budgets of the pod's namespace. */
   | { readonly kind: "evictBudgets"; readonly pod: KubeObject }
-  /** The collection that is to be deleted. */
+  /** Waits for the store to list the collection that is to be deleted. */
   | { readonly kind: "collect" };
 
 /** A request in flight: plain data, with at most one call to the store at a time. */
 export interface Flight {
   readonly id: RequestId;
-  /** Empty: the server made the request itself, and nobody gets the answer. */
+  /**
+   * The process that receives the response. Empty if the server made the request itself, and nobody gets the response.
+   */
   readonly client: ProcessId;
   readonly user: UserName;
   readonly request: ApiRequest;
@@ -327,20 +349,23 @@ export interface Flight {
   readonly stage: Stage;
   /** For a collection: the objects that are still to be deleted. */
   readonly left: readonly { readonly key: string; readonly uid: Uid }[];
-  /** For a collection: all objects that it had. For a pod: those that were looked up for admission. */
+  /**
+   * For a collection deletion, all objects that the collection had. For a new pod, the objects that were looked up in
+   * the store for admission.
+   */
   readonly listed: readonly KubeObject[];
   /** For a create: its namespace, if the store was asked for it. For an eviction: the pod. */
   readonly live: KubeObject | null;
   /** For an eviction: the name of the pod's budget, or empty. */
   readonly budget: string;
   /**
-   * For an eviction that needs no disruption from a budget: the pod must still be at the version for which that was
-   * true.
+   * Whether an eviction was exempted from the pod's disruption budget on the condition that the pod is still at the
+   * version for which this was decided.
    */
   readonly guarded: boolean;
-  /** How many of its writes met a conflict. */
+  /** The number of this request's writes that met a conflict. */
   readonly conflicts: number;
-  /** What admission webhooks have answered. */
+  /** The responses that admission webhooks have given for this request. */
   readonly reviews?: readonly Review[];
   /** The warnings that the client gets with its answer, even with a refusal. */
   readonly warnings?: readonly string[];
@@ -350,17 +375,17 @@ export interface Flight {
 export interface StoreCall {
   readonly id: RequestId;
   /**
-   * Who waits for the answer: a request (`owner` is its id), the caches' own list, the compactor, or the repair loop of
-   * a range (`owner` is the range).
+   * The kind of caller that waits for the response: an API request (`owner` is its id), the list that fills the caches,
+   * the compactor, or the repair loop of a range (`owner` is the range's name).
    */
   readonly kind: "flight" | "list" | "compactor" | "repair";
   readonly owner: string;
   readonly endpoint: ProcessId;
   readonly request: StoreRequest;
-  /** When the call is made again; 0: it waits for its answer. Local monotonic time. */
+  /** The local monotonic time at which the call is retried, or 0 while it waits for its response. */
   readonly resumeAt: Micros;
   readonly deadline: Micros;
-  /** How often it was refused. */
+  /** The number of times that the call was refused. */
   readonly refusals: number;
 }
 
@@ -371,7 +396,7 @@ export interface StoreCall {
 export interface Compactor {
   /** The version of the key `compact_rev_key` that this server has seen last. */
   readonly version: number;
-  /** The store's revision at that time. */
+  /** The store's revision when this server last saw the key `compact_rev_key`. */
   readonly revision: Revision;
   readonly dueAt: Micros;
 }
@@ -389,17 +414,17 @@ export interface ApiServerState {
   readonly endpoint: number;
   readonly reflector: Reflector;
   /**
-   * One for each resource of `RESOURCES`, in that order, then those of custom resources in the order of their first
-   * use.
+   * The watch caches: one for each resource in `RESOURCES`, in that order, followed by those of custom resources in the
+   * order of their first use.
    */
   readonly caches: readonly Cache[];
-  /** By id. */
+  /** The requests in flight, by id. */
   readonly flights: OrderedMap<Flight>;
-  /** How many of the flights write. */
+  /** The number of requests in flight that are writes. */
   readonly writesInFlight: number;
-  /** By id. */
+  /** The pending store calls, by id. */
   readonly calls: OrderedMap<StoreCall>;
-  /** By id. */
+  /** The open watches of clients, by id. */
   readonly watchers: OrderedMap<ApiWatcher>;
   /** The watches that need a bookmark or end, by the second in which that is due. */
   readonly agenda: OrderedMap<readonly WatchId[]>;
@@ -408,15 +433,21 @@ export interface ApiServerState {
   readonly repairs: readonly Repair[];
   /** When the server next checks that the system's namespaces and priority classes exist. */
   readonly bootstrapAt: Micros;
-  /** When the server releases the deleted definitions that have no objects left; 0: there are none. */
+  /**
+   * The time at which the server removes the finalizer from deleted CustomResourceDefinitions that have no objects
+   * left, or 0 if there are none.
+   */
   readonly releaseAt: Micros;
   /** When the timer fires; 0: it is not set. */
   readonly wakeAt: Micros;
-  /** Answers and events that wait for a conversion webhook, by the id of its call. Left out: there never were any. */
+  /**
+   * The responses and watch events that wait for a conversion webhook, by the id of the webhook call. Undefined until
+   * the first such call.
+   */
   readonly conversions?: OrderedMap<Conversion>;
 }
 
-/** An API server keeps nothing on disk. */
+/** The state machine types of an API server. It has no durable state. */
 export interface ApiServerTypes extends MachineTypes {
   readonly state: ApiServerState;
   readonly message: ApiMessage | StoreMessage;

@@ -4,8 +4,8 @@ import type { ApiResponse } from "../machinery/api.ts";
 import type { Flight } from "./types.ts";
 
 /**
- * Adds a warning to a request. Each text is given once, so a rule that is tried again may repeat it. The flight must
- * be the copy that this step works on.
+ * Adds a warning to a request. Duplicates are ignored, so a handler that runs again may repeat its warning. `flight`
+ * must be the mutable copy that this step works on.
  */
 export function warn(flight: Flight, text: string): void {
   const { warnings = [] } = flight;

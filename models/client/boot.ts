@@ -2,8 +2,9 @@ import { assert, type ClockReading, NO_EFFECTS, type Step } from "../kernel/inde
 import type { ClientConfig, ClientTypes, Session } from "./types.ts";
 
 /**
- * A client remembers nothing from before it starts. Calls that its predecessor had under way have an unknown outcome,
- * and the predecessor's leases expire. Each session begins at another member.
+ * Returns the initial state of a client, which remembers nothing from before a restart: calls that were in flight have
+ * an unknown outcome, and its earlier leases expire. The sessions' first endpoints are spread round-robin over the
+ * members.
  */
 export function boot(config: ClientConfig, { now }: ClockReading): Step<ClientTypes> {
   assert(config.endpoints.length > 0 && config.sessions > 0, `${config.id} has no endpoints, or no sessions`);

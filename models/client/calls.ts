@@ -10,13 +10,13 @@ export type Memo = Work["memo"];
 
 export const EMPTY_MEMO: Memo = {};
 
-/** The work of a session that has some. */
+/** Returns the work that the session is doing. The session must not be idle. */
 export function workOf({ index, work }: SessionDraft): Draft<Work> {
   assert(work !== null, `session ${index} has no work`);
   return work;
 }
 
-/** Goes on to a step of the work, and makes its call at once. */
+/** Advances the session's work to `step`, and sends that step's call immediately. */
 export function goOn(turn: ClientTurn, session: SessionDraft, step: string, memo: Memo, call: StoreRequest): void {
   const work = workOf(session);
   work.step = step;
@@ -27,7 +27,7 @@ export function goOn(turn: ClientTurn, session: SessionDraft, step: string, memo
   send(turn, session);
 }
 
-/** Goes back to a step of the work, and makes its call when the backoff is over. */
+/** Returns the session's work to an earlier `step`, and sends that step's call after a backoff. */
 export function goBack(turn: ClientTurn, session: SessionDraft, step: string, memo: Memo, call: StoreRequest): void {
   const work = workOf(session);
   work.step = step;
@@ -36,7 +36,7 @@ export function goBack(turn: ClientTurn, session: SessionDraft, step: string, me
   later(turn, session);
 }
 
-/** Makes the call of the work once. Each attempt has an id of its own. */
+/** Sends one attempt of the work's current call. Every attempt gets a new id. */
 export function send(turn: ClientTurn, session: SessionDraft): void {
   const { config } = turn.state;
   const work = workOf(session);
@@ -52,14 +52,14 @@ export function send(turn: ClientTurn, session: SessionDraft): void {
   session.attempt = { id, endpoint, request, sentAt: turn.now };
 }
 
-/** The only member that the work may ask, or null where it may ask any. */
+/** Returns the only member that the work may call, or null if it may call any member. */
 export function boundTo({ request }: Work): ProcessId | null {
   return request.kind === "call" ? request.endpoint : null;
 }
 
 /**
- * Repeats the call as etcd's client library does (clientv3, roundRobinQuorumBackoff): it waits once in each quorum of
- * attempts, and makes the others at once.
+ * Retries the current call as etcd's client library does (clientv3, roundRobinQuorumBackoff): it backs off after every
+ * n-th attempt, where n is a quorum of the endpoints, and otherwise retries immediately.
  */
 export function repeat(turn: ClientTurn, session: SessionDraft): void {
   const { endpoints, backoffUs } = turn.state.config;
@@ -71,7 +71,7 @@ export function repeat(turn: ClientTurn, session: SessionDraft): void {
   session.attempt = null;
 }
 
-/** Repeats the call as an application does: after each failure in a row it waits longer. */
+/** Retries the current call as an application would: after a backoff that grows with each consecutive failure. */
 export function later(turn: ClientTurn, session: SessionDraft): void {
   const work = workOf(session);
   work.failures++;
@@ -79,7 +79,9 @@ export function later(turn: ClientTurn, session: SessionDraft): void {
   session.attempt = null;
 }
 
-/** Makes no call for a time. Then the recipe's `held` goes on. */
+/**
+ * Makes the session wait for `us` without sending a call. The work then continues with the recipe's `held` callback.
+ */
 export function hold(turn: ClientTurn, session: SessionDraft, us: Micros): void {
   turn.setTimer(WORK_TIMER + session.index, us);
   const work = workOf(session);
@@ -89,7 +91,7 @@ export function hold(turn: ClientTurn, session: SessionDraft, us: Micros): void 
   session.attempt = null;
 }
 
-/** Ends the work of the session, and answers whoever asked for it. */
+/** Ends the session's work, and replies to the request that started it. */
 export function finish(
   turn: ClientTurn,
   session: SessionDraft,
@@ -107,7 +109,7 @@ export function finish(
   session.attempt = null;
 }
 
-/** Ends work that has done what it was for. */
+/** Ends the session's work with the outcome `ok`. */
 export function succeed(
   turn: ClientTurn,
   session: SessionDraft,
@@ -117,28 +119,34 @@ export function succeed(
   finish(turn, session, "ok", null, result, answer);
 }
 
-/** Ends the work after an error that would come again. */
+/** Ends the work after an error that a retry would not fix. */
 export function endFailed(turn: ClientTurn, session: SessionDraft, work: Work, error: ErrorResponse): void {
   finish(turn, session, work.doubtful ? "unknown" : "failed", error.code, null, error);
 }
 
-/** Ends the work because nobody can tell whether its write happened. Work that only reads has failed. */
+/**
+ * Ends the work with the outcome `unknown`, because the client cannot tell whether its write took effect. Read-only
+ * work ends as `failed` instead.
+ */
 export function endUnknown(turn: ClientTurn, session: SessionDraft, work: Work, error: ErrorResponse | null): void {
   const outcome = work.doubtful || !isRead(work.call!) ? "unknown" : "failed";
   finish(turn, session, outcome, error === null ? null : error.code, null, error);
 }
 
-/** Ends the work because it has made as many calls as it may. */
+/** Ends the work because it has reached the maximum number of attempts. */
 export function endGaveUp(turn: ClientTurn, session: SessionDraft, work: Work, code: ErrorCode | null): void {
   finish(turn, session, work.doubtful ? "unknown" : "failed", code, null, null);
 }
 
-/** The `held` of recipes that hold neither a lock nor a lease. */
+/** The `held` callback of recipes that hold neither a lock nor a lease. Throws, because it must never be called. */
 export function holdsNothing(turn: ClientTurn, { index }: SessionDraft): void {
   assert(false, `session ${index} of ${turn.state.config.id} holds nothing`);
 }
 
-/** The answer as one of the call's kind. A member that answers with another kind is a bug of its model. */
+/**
+ * Asserts that the response has the given kind, and narrows its type. A response of another kind than the call's is a
+ * bug in the member's model.
+ */
 export function expectKind<Kind extends StoreResponse["kind"]>(
   answer: StoreResponse,
   kind: Kind,
@@ -148,9 +156,9 @@ export function expectKind<Kind extends StoreResponse["kind"]>(
 }
 
 /**
- * Whether clientv3 repeats a call after a member said that it is unavailable (retry.go, withRepeatablePolicy): it
- * repeats reads, and calls that do the same twice as once. It does not repeat a transaction, even one that only reads.
- * A grant would be repeated as the grant of another lease, because members name the leases: see `grantAnother`.
+ * Whether clientv3 retries a call after a member has answered that it is unavailable (retry.go, withRepeatablePolicy).
+ * It retries reads and idempotent calls, but no transaction, not even a read-only one. A retried lease grant would
+ * create another lease, because members choose the lease ids: see `grantAnother`.
  */
 export function isRepeatable(request: StoreRequest): boolean {
   switch (request.kind) {

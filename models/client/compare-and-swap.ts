@@ -18,10 +18,11 @@ import { numberOf, put, rangeOf, reads, unchanged, writeIf } from "./requests.ts
 import type { ClientTurn, SessionDraft } from "./turn.ts";
 
 /**
- * Reads a number, and puts the next one if the key has not changed since (etcd, clientv3/concurrency, STM).
+ * Increments a number: reads it, then writes it plus 1 if the key has not changed since the read (etcd,
+ * clientv3/concurrency, STM).
  *
- * If the outcome of the put is unknown, so is that of the increment: the client could read the number again, but not
- * tell who has put it there.
+ * If the outcome of the put is unknown, so is the outcome of the increment: the client could read the number again, but
+ * could not tell who wrote it.
  */
 export const increment: Recipe<WorkOf<"increment">> = {
   begin: (turn, session, work) => goOn(turn, session, "read", EMPTY_MEMO, rangeOf(work.request.key)),

@@ -3,8 +3,8 @@ import type { MemberId } from "../raft/types.ts";
 import type { ClientConfig, ClientState } from "./types.ts";
 
 /**
- * How long a client does not connect again to a member that refused (gRPC, backoff.DefaultConfig; gRPC then waits
- * longer).
+ * How long a client waits before it reconnects to a member that refused a connection (gRPC, backoff.DefaultConfig; real
+ * gRPC waits longer after further refusals).
  */
 export const RECONNECT_US: Micros = 1_000_000;
 
@@ -14,7 +14,10 @@ export function nextEndpoint(config: ClientConfig, endpoint: number): number {
   return next === config.endpoints.length ? 0 : next;
 }
 
-/** The endpoint to ask after one has refused: the leader that it names, or else the next. */
+/**
+ * Returns the index of the endpoint to try after `endpoint` has rejected a call: the leader named in its hint, or else
+ * the next endpoint.
+ */
 export function hintedEndpoint(config: ClientConfig, endpoint: number, leaderHint: MemberId | null): number {
   const hinted = leaderHint === null ? -1 : config.endpoints.indexOf(leaderHint);
   return hinted < 0 || hinted === endpoint ? nextEndpoint(config, endpoint) : hinted;

@@ -7,9 +7,9 @@ export { CLIENT_NOTES } from "./notes.ts";
 export type * from "./types.ts";
 
 /**
- * A client of the store, after etcd's clientv3 and clientv3/concurrency. Its sessions call the members, keep leases
- * alive, and use them for locks, queues and the like; watches go on beside them. The README has the rules, and what is
- * not modelled.
+ * A client of the store, modelled on etcd's clientv3 and clientv3/concurrency. Its sessions call the members, keep
+ * leases alive, and use them for locks, queues and the like. Watches run concurrently with the sessions' work. The
+ * README lists the rules, and what is not modelled.
  */
 export const storeClient: Machine<ClientTypes> = {
   boot(_durable: null, config: ClientConfig, clock: ClockReading): Step<ClientTypes> {
@@ -25,7 +25,7 @@ export const storeClient: Machine<ClientTypes> = {
   },
 };
 
-/** A client keeps nothing on disk. */
+/** Throws, because a client keeps nothing on disk and must never write a record. */
 function nothingIsWritten(): never {
   throw new ModelBug("a client keeps nothing on disk");
 }

@@ -44,7 +44,8 @@ export const leaseHold: Recipe<WorkOf<"leaseHold">> = {
 };
 
 /**
- * Puts the n-th key on the lease. After the last key, the session keeps the lease alive for as long as it was asked to.
+ * Writes the n-th key, attached to the lease. After the last key, the session keeps the lease alive for the requested
+ * time.
  */
 function putNext(turn: ClientTurn, session: SessionDraft, work: LeaseHold, n: number): void {
   const { keys } = work.request;

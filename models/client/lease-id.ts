@@ -5,9 +5,9 @@ const BOOTS = 2 ** 33;
 const LEASES = 2 ** 12;
 
 /**
- * The id of the client's next lease. Of its 53 bits, 8 name the client, 33 the microsecond of its boot (up to 2.4
- * hours), and 12 count the leases since. In a longer run two leases may get the same id; then the store refuses the
- * second grant, and the client takes another id.
+ * Returns the id of the client's next lease. Of its 53 bits, 8 identify the client, 33 hold its boot time in
+ * microseconds (up to 2.4 hours), and 12 count the leases since the boot. In a longer run two leases may get the same
+ * id; the store then rejects the second grant, and the client picks another id.
  */
 export function nextLeaseId(state: ClientState): LeaseId {
   const { config, bootedAt, leases } = state;

@@ -8,13 +8,16 @@ import { backoffOf, EXPIRE_TIMER, RENEW_TIMER, setJittered } from "./timers.ts";
 import type { ClientTurn, SessionDraft } from "./turn.ts";
 import type { ClientConfig, HeldLease } from "./types.ts";
 
-/** Begins work that needs a lease: asks for one. */
+/** Requests a lease, as the first step of work that needs one. */
 export function grant(turn: ClientTurn, session: SessionDraft, ttlUs: Micros): void {
   const call = grantCall(turn, ttlUs);
   goOn(turn, session, "grant", { lease: call.id }, call);
 }
 
-/** Asks for another lease after a backoff. Nobody needs the first one, which may have been granted: it expires. */
+/**
+ * Requests a lease with a new id after a backoff. The previous lease may have been granted, but is never used and
+ * expires.
+ */
 export function grantAnother(turn: ClientTurn, session: SessionDraft, ttlUs: Micros): void {
   const call = grantCall(turn, ttlUs);
   goBack(turn, session, "grant", { lease: call.id }, call);
@@ -27,14 +30,15 @@ function grantCall({ state }: ClientTurn, ttlUs: Micros): LeaseGrantRequest {
 }
 
 /**
- * The end of the time for which a lease certainly lives. The leader counts the TTL from when it takes the request. That
- * is not before the client sent it, but the leader's clock may run faster than the client's.
+ * Returns the local time until which a lease is guaranteed not to expire. The leader counts the TTL from when it
+ * receives the request, which is never before `sentAt`. However, the leader's clock may run faster than the client's,
+ * so the TTL is reduced by the drift bound.
  */
 export function certainUntil(config: ClientConfig, sentAt: Micros, ttlUs: Micros): Micros {
   return sentAt + Math.floor(ttlUs / config.clockDriftBound);
 }
 
-/** The lease that the session asked for is granted. The session keeps it alive beside its work. */
+/** Stores a newly granted lease in the session, and starts renewing it in the background until `keepUntil`. */
 export function takeLease(turn: ClientTurn, session: SessionDraft, answer: StoreResponse, keepUntil: Micros): void {
   const { config } = turn.state;
   const { id, ttlUs } = expectKind(answer, "leaseGrant");
@@ -45,18 +49,20 @@ export function takeLease(turn: ClientTurn, session: SessionDraft, answer: Store
   session.lease = { id, ttlUs, validUntil, holds: null, renewal: null, keepUntil, endpoint, failures: 0 };
 }
 
-/** etcd, clientv3, lessor.recvKeepAlive: a client renews a lease after each third of its TTL. */
+/** Returns the time between two renewals of a lease: a third of its TTL (etcd, clientv3, lessor.recvKeepAlive). */
 function renewalInterval(ttlUs: Micros): Micros {
   return Math.max(1, Math.floor(ttlUs / 3));
 }
 
-/** The session holds a lock for as long as its lease certainly lives. */
+/**
+ * Records that the session holds the lock `name`, and sets a timer for the time from which its lease may have expired.
+ */
 export function holdByLease(turn: ClientTurn, session: SessionDraft, lease: HeldLease, name: Key): void {
   turn.setTimer(EXPIRE_TIMER + session.index, lease.validUntil - turn.now);
   session.lease = { ...lease, holds: name };
 }
 
-/** The session needs its lease no more: it stops renewing it, and holds nothing by it. */
+/** Stops renewing the session's lease and forgets it, along with any lock held through it. */
 export function dropLease(turn: ClientTurn, session: SessionDraft): void {
   if (session.lease === null) return;
   turn.cancelTimer(RENEW_TIMER + session.index);
@@ -64,7 +70,7 @@ export function dropLease(turn: ClientTurn, session: SessionDraft): void {
   session.lease = null;
 }
 
-/** The lease is due for renewal, or the last renewal had no answer. */
+/** Handles the renewal timer: the lease is due for renewal, or the last renewal got no response. */
 export function renewalDue(turn: ClientTurn, session: SessionDraft): void {
   const { lease } = session;
   if (lease === null) return;
@@ -87,7 +93,7 @@ export function renewalDue(turn: ClientTurn, session: SessionDraft): void {
   session.lease = { ...lease, renewal, endpoint, failures: unanswered ? lease.failures + 1 : lease.failures };
 }
 
-/** A member has answered the renewal that is under way. */
+/** Handles a member's response to the lease renewal in flight. */
 export function renewalAnswered(turn: ClientTurn, session: SessionDraft, answer: StoreResponse): void {
   if (answer.kind === "error") {
     renewalFailed(turn, session, answer.code, answer.leaderHint);
@@ -103,7 +109,7 @@ export function renewalAnswered(turn: ClientTurn, session: SessionDraft, answer:
   session.lease = { ...lease, ttlUs, validUntil, renewal: null, failures: 0 };
 }
 
-/** The renewal has failed. The session soon repeats it at another member, unless the lease is gone. */
+/** Handles a failed lease renewal: the session soon retries at another member, unless the lease no longer exists. */
 export function renewalFailed(
   turn: ClientTurn,
   session: SessionDraft,
@@ -124,14 +130,14 @@ export function renewalFailed(
   session.lease = { ...lease, renewal: null, endpoint, failures };
 }
 
-/** Sessions that hold a lock by a lease that may have expired let go of it. */
+/** Makes every session give up its lock if the lease behind that lock may have expired. */
 export function loseUncertainLeases(turn: ClientTurn): void {
   for (const { index, lease } of turn.state.sessions)
     if (lease !== null && lease.holds !== null && turn.now >= lease.validUntil)
       loseLease(turn, turn.session(index), null);
 }
 
-/** The lease has expired, or may have. The work that needs it ends at once. */
+/** Drops a lease that has expired or may have expired, and immediately ends the work that depends on it. */
 export function loseLease(turn: ClientTurn, session: SessionDraft, code: ErrorCode | null): void {
   const { work, attempt, lease } = session;
   turn.note(note.leaseLost);
@@ -142,7 +148,7 @@ export function loseLease(turn: ClientTurn, session: SessionDraft, code: ErrorCo
   finish(turn, session, doubtful ? "unknown" : "failed", code, null, null);
 }
 
-/** The lease that the work needs. */
+/** Returns the id of the work's lease, which is stored in its memo. */
 export function leaseIn(memo: Memo): LeaseId {
   return memo.lease as LeaseId;
 }

@@ -12,11 +12,12 @@ import type { ClientResponse } from "./types.ts";
 type Lock = Draft<WorkOf<"lock">>;
 
 /**
- * etcd, clientv3/concurrency, Mutex and Election: each contender creates a key on its own lease; the oldest key holds
- * the lock, for as long as its lease certainly lives. The others look again after a backoff, where etcd watches for the
- * older keys to go.
+ * Acquires, holds and releases a lock (etcd, clientv3/concurrency, Mutex and Election). Each contender creates a key on
+ * its own lease; the oldest key holds the lock for as long as its lease is guaranteed not to expire. The other
+ * contenders poll with a backoff, whereas etcd's client watches for the older keys to be deleted.
  *
- * The steps: `grant` the lease; `enter` the key; `look` whose key is the oldest; `proclaim`; `hold`; `release`.
+ * The steps: `grant` requests the lease; `enter` creates the key; `look` checks whose key is the oldest; then
+ * `proclaim`, `hold` and `release`.
  */
 export const lock: Recipe<WorkOf<"lock">> = {
   begin: (turn, session, { request }) => grant(turn, session, request.ttlUs),
@@ -82,7 +83,7 @@ function enter(turn: ClientTurn, session: SessionDraft, work: Lock): void {
   goOn(turn, session, "enter", work.memo, writeIf([createdAt(key, 0)], [put(key, "", lease)]));
 }
 
-/** The oldest key holds the lock. */
+/** Checks the contenders' keys to see whether this session has acquired the lock. The oldest key holds the lock. */
 function look(turn: ClientTurn, session: SessionDraft, work: Lock, { kvs }: RangeResponse): void {
   const { name, proclaim, holdUs } = work.request;
   const { lease } = session;
@@ -114,14 +115,17 @@ function look(turn: ClientTurn, session: SessionDraft, work: Lock, { kvs }: Rang
   goOn(turn, session, "proclaim", work.memo, call);
 }
 
-/** etcd, concurrency.Election.Proclaim: a transaction that fails if the holder's key was deleted or created again. */
+/**
+ * Handles the result of the transaction that writes the lock holder's value (etcd, concurrency.Election.Proclaim). The
+ * transaction fails if the holder's key was deleted or recreated.
+ */
 function proclaimed(turn: ClientTurn, session: SessionDraft, work: Lock, succeeded: boolean): void {
   turn.note(succeeded ? note.lockProclaimed : note.lockKeyGone);
   if (succeeded) hold(turn, session, work.request.holdUs);
   else release(turn, session, work, "failed", null);
 }
 
-/** Lets go of the lock first, and tells the store afterwards: the revoke deletes the key. */
+/** Gives up the lock locally first, and then revokes the lease, which deletes the lock's key from the store. */
 function release(
   turn: ClientTurn,
   session: SessionDraft,

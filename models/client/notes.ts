@@ -1,6 +1,6 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** Every note that a client can make, by the rule that makes it. */
+/** All notes that a client can emit, grouped by the rule that emits them. */
 export const note = {
   workQueued: define("client/work/queued"),
   workGaveUp: define("client/work/gave-up"),
@@ -54,5 +54,5 @@ export const note = {
   watchEnded: define("client/watch/ended"),
 } as const;
 
-/** The names of all notes, in this order. Coverage shows which of them no run has reached. */
+/** The names of all client notes, in declaration order. Coverage reports show which of them no run has emitted. */
 export const CLIENT_NOTES: readonly string[] = noteNames(note);

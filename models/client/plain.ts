@@ -1,7 +1,7 @@
 import { EMPTY_MEMO, endFailed, endGaveUp, endUnknown, expectKind, goOn, holdsNothing, succeed } from "./calls.ts";
 import type { Recipe, WorkOf } from "./recipe.ts";
 
-/** One call. It does not repeat a write whose outcome is unknown, because the write might happen twice. */
+/** The recipe for a single call. A write with an unknown outcome is not retried, because it might be applied twice. */
 export const plainCall: Recipe<WorkOf<"call">> = {
   begin: (turn, session, work) => goOn(turn, session, "call", EMPTY_MEMO, work.request.request),
   answered: (turn, session, _work, answer) => succeed(turn, session, null, answer),
@@ -11,7 +11,7 @@ export const plainCall: Recipe<WorkOf<"call">> = {
   held: holdsNothing,
 };
 
-/** A compaction up to the latest revision that the client has seen, less `keep`. */
+/** Compacts the store up to the latest revision that the client has seen, minus `keep`. */
 export const compactTo: Recipe<WorkOf<"compactTo">> = {
   begin(turn, session, work) {
     const revision = turn.state.seenRevision - work.request.keep;

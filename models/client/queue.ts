@@ -16,8 +16,9 @@ import { createdAt, oldest, put, rangeUnder, unchanged, writeIf } from "./reques
 import type { ClientState } from "./types.ts";
 
 /**
- * Puts the value under a new key, which is unique in a run (etcd, contrib/recipes, newUniqueKV). It does not repeat a
- * put whose outcome is unknown: if the first value has left the queue already, the second would enter it again.
+ * Enqueues a value by writing it under a new key that is unique within the run (etcd, contrib/recipes, newUniqueKV). A
+ * put with an unknown outcome is not retried: if the value has already been dequeued, the retry would enqueue it a
+ * second time.
  */
 export const enqueue: Recipe<WorkOf<"enqueue">> = {
   begin(turn, session, work) {
@@ -38,15 +39,16 @@ export const enqueue: Recipe<WorkOf<"enqueue">> = {
 };
 
 /**
- * The time of the boot and the number of ids since, where etcd takes the time. The order of the names means nothing.
+ * Returns a unique name for a queue key, built from the client's boot time, id counter and name. etcd uses the current
+ * time instead. The sort order of the names has no meaning.
  */
 function uniqueName({ bootedAt, ids, config }: ClientState): string {
   return `${String(bootedAt).padStart(12, "0")}${String(ids).padStart(6, "0")}-${config.id}`;
 }
 
 /**
- * Deletes the key that was created first, if it has not changed since it was read. Else it reads again (etcd,
- * contrib/recipes, claimFirstKey).
+ * Dequeues a value: deletes the queue's oldest key if it has not changed since it was read, and otherwise reads the
+ * queue again (etcd, contrib/recipes, claimFirstKey).
  */
 export const dequeue: Recipe<WorkOf<"dequeue">> = {
   begin: (turn, session, work) => goOn(turn, session, "read", EMPTY_MEMO, rangeUnder(work.request.queue)),

@@ -3,7 +3,10 @@ import type { ErrorCode, ErrorResponse, StoreResponse } from "../store/types.ts"
 import type { ClientTurn, SessionDraft } from "./turn.ts";
 import type { ClientRequest, Work } from "./types.ts";
 
-/** What a session works on. A watch is no such work: it goes on beside it. */
+/**
+ * A request that occupies a session until it is done. Watches are excluded, because they run concurrently with the
+ * session's work.
+ */
 export type WorkRequest = Exclude<ClientRequest, { readonly kind: "watch" }>;
 
 /** A piece of work of one kind. */
@@ -12,25 +15,29 @@ export type WorkOf<Kind extends WorkRequest["kind"]> = Work & {
 };
 
 /**
- * How a session does one kind of work; `work` is the session's. The session itself repeats reads, and calls that were
- * refused and certainly did not happen. The recipe hears only of what is left.
+ * The callbacks that implement one kind of work; `work` is always the session's current work. The session itself
+ * retries reads, and calls that were rejected and certainly had no effect. The recipe is called only for the remaining
+ * cases.
  */
 export interface Recipe<W extends Work> {
-  /** Makes the first call, or ends at once. */
+  /** Sends the work's first call, or finishes the work immediately. */
   begin(turn: ClientTurn, session: SessionDraft, work: Draft<W>): void;
-  /** A member has answered the call, and not with an error. */
+  /** Called when a member has answered the call successfully. */
   answered(
     turn: ClientTurn,
     session: SessionDraft,
     work: Draft<W>,
     answer: Exclude<StoreResponse, ErrorResponse>,
   ): void;
-  /** A write may have happened, or may still happen. `error` is null where no answer came in time. */
+  /**
+   * Called when the outcome of a write is unknown: it may have been applied, or may be applied later. `error` is null
+   * if no response arrived in time.
+   */
   unknown(turn: ClientTurn, session: SessionDraft, work: Draft<W>, error: ErrorResponse | null): void;
-  /** A call has failed, and would fail again. */
+  /** Called when a call has failed with an error that a retry would not fix. */
   failed(turn: ClientTurn, session: SessionDraft, work: Draft<W>, error: ErrorResponse): void;
-  /** The work has made as many calls as it may. `code` says why the last one failed. */
+  /** Called when the work has reached the maximum number of attempts. `code` says why the last attempt failed. */
   gaveUp(turn: ClientTurn, session: SessionDraft, work: Draft<W>, code: ErrorCode | null): void;
-  /** The session has held its lock or its lease for as long as it was asked to. */
+  /** Called when the session has held its lock or lease for the requested time. */
   held(turn: ClientTurn, session: SessionDraft, work: Draft<W>): void;
 }

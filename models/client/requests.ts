@@ -37,12 +37,18 @@ export function writeIf(compare: readonly Compare[], ops: readonly TxnOp[]): Txn
   return { kind: "txn", compare, success: ops, failure: [] };
 }
 
-/** Whether the key has not changed since it had this mod revision. 0: whether it is still missing. */
+/**
+ * Returns a transaction condition that holds if the key's mod revision is still `modRevision`. With 0, it holds if the
+ * key does not exist.
+ */
 export function unchanged(key: Key, modRevision: number): Compare {
   return { key, target: "mod", result: "equal", operand: modRevision };
 }
 
-/** Whether the key was created at this revision, and not deleted since. 0: whether there is no such key. */
+/**
+ * Returns a transaction condition that holds if the key was created at `createRevision` and not deleted since. With 0,
+ * it holds if the key does not exist.
+ */
 export function createdAt(key: Key, createRevision: number): Compare {
   return { key, target: "create", result: "equal", operand: createRevision };
 }
@@ -54,7 +60,7 @@ export function oldest(kvs: readonly KeyValue[]): KeyValue | undefined {
   return found;
 }
 
-/** The value as a whole number. A missing key counts as 0; null: the value is no number. */
+/** Parses the key's value as an integer. Returns 0 if the key is missing, and null if the value is not an integer. */
 export function numberOf(kv: KeyValue | undefined): number | null {
   if (kv === undefined) return 0;
   return /^-?\d{1,15}$/.test(kv.value) ? Number(kv.value) : null;

@@ -13,7 +13,7 @@ export function enqueueWork(turn: ClientTurn, session: SessionDraft, id: Request
   session.queue = [...session.queue, { id, request }];
 }
 
-/** Begins the next work of a session that has none, and more where that ends at once. */
+/** Starts the next queued work if the session is idle, and keeps going while work finishes immediately. */
 export function beginNext(turn: ClientTurn, session: SessionDraft): void {
   while (session.work === null && session.queue.length > 0) {
     const { id, request } = session.queue[0]!;
@@ -34,7 +34,7 @@ export function beginNext(turn: ClientTurn, session: SessionDraft): void {
   }
 }
 
-/** A member has answered the session's call. */
+/** Handles a member's response to the session's call. */
 export function callAnswered(turn: ClientTurn, session: SessionDraft, answer: StoreResponse): void {
   const work = workOf(session);
   if (answer.kind !== "error") recipeOf(work).answered(turn, session, work, answer);
@@ -47,8 +47,9 @@ export function callAnswered(turn: ClientTurn, session: SessionDraft, answer: St
 }
 
 /**
- * Nothing happened, so the session repeats any call. etcd's member holds the call until it has a leader, and ends it
- * with DeadlineExceeded when that takes too long; clientv3 repeats every call that ends so.
+ * Handles a `noLeader` error. The call had no effect, so the session retries it, whatever its kind. In etcd the member
+ * holds the call until it has a leader, and fails it with DeadlineExceeded if that takes too long; clientv3 retries
+ * every call that fails this way.
  */
 function noLeader(turn: ClientTurn, session: SessionDraft, error: ErrorResponse): void {
   turn.note(note.callRefused);
@@ -57,7 +58,7 @@ function noLeader(turn: ClientTurn, session: SessionDraft, error: ErrorResponse)
   later(turn, session);
 }
 
-/** The next call goes to the leader that the member names, or else to the next member. */
+/** Directs the session's next call to the leader named in the error, or else to the next member. */
 function followHint(turn: ClientTurn, session: SessionDraft, { leaderHint }: ErrorResponse): void {
   const { config } = turn.state;
   const hinted = hintedEndpoint(config, session.endpoint, leaderHint);
@@ -66,8 +67,9 @@ function followHint(turn: ClientTurn, session: SessionDraft, { leaderHint }: Err
 }
 
 /**
- * The member is not running, so nothing was sent. The session asks another at once, as gRPC picks only members that are
- * connected. Where none is, it repeats any call ("there is no connection available").
+ * Handles a refused connection: the member is not running, so the call was never sent. The session immediately tries
+ * another member, as gRPC picks only connected members. If none is connected, it retries the call, whatever its kind
+ * ("there is no connection available").
  */
 export function connectionRefused(turn: ClientTurn, session: SessionDraft): void {
   const work = workOf(session);
@@ -84,13 +86,19 @@ export function connectionRefused(turn: ClientTurn, session: SessionDraft): void
   else repeat(turn, session);
 }
 
-/** The member has ended during the call: clientv3 gets "Unavailable" at once. */
+/**
+ * Handles the member's process ending during the call, which leaves the outcome unknown. clientv3 gets "Unavailable"
+ * immediately in this case.
+ */
 export function connectionReset(turn: ClientTurn, session: SessionDraft): void {
   turn.note(note.callConnectionReset);
   outcomeUnknown(turn, session, null);
 }
 
-/** Calls that may be made twice are repeated at the next member. For all others the recipe of the work decides. */
+/**
+ * Handles a call whose outcome is unknown. A call that is safe to repeat is retried at the next member; for any other
+ * call, the work's recipe decides.
+ */
 function outcomeUnknown(turn: ClientTurn, session: SessionDraft, error: ErrorResponse | null): void {
   moveTo(turn, session, nextEndpoint(turn.state.config, session.endpoint), note.callEndpointSwitched);
   const work = workOf(session);
@@ -103,14 +111,17 @@ function outcomeUnknown(turn: ClientTurn, session: SessionDraft, error: ErrorRes
   recipeOf(work).unknown(turn, session, work, error);
 }
 
-/** The next call goes to another member, unless the work may ask only one. */
+/** Directs the session's next call to `endpoint`, unless the work is bound to a single member. */
 function moveTo(turn: ClientTurn, session: SessionDraft, endpoint: number, noted: Note): void {
   if (boundTo(workOf(session)) !== null || endpoint === session.endpoint) return;
   turn.note(noted);
   session.endpoint = endpoint;
 }
 
-/** No answer came in time, the backoff is over, or the session has held its lock or its lease for long enough. */
+/**
+ * Handles the session's work timer: the call has timed out, the backoff has elapsed, or the session has held its lock
+ * or lease for the requested time.
+ */
 export function workTimeout(turn: ClientTurn, session: SessionDraft): void {
   const { work, attempt } = session;
   if (work === null) return;

@@ -15,9 +15,9 @@ import type { Recipe, WorkOf } from "./recipe.ts";
 import { put, rangeOf, rangeUnder } from "./requests.ts";
 
 /**
- * Puts `set/element`. If the outcome is unknown, it reads the key: an element that is there is in the set, whoever has
- * put it. One that is not there it puts again: the first put may still happen, but that makes no difference to a set
- * that only grows.
+ * Adds an element to a set by writing the key `set/element`. If the outcome is unknown, the client reads the key. If
+ * the key exists, the element is in the set, no matter who wrote it. Otherwise the client writes it again: the first
+ * put may still be applied, but that is harmless in a grow-only set.
  */
 export const setAdd: Recipe<WorkOf<"setAdd">> = {
   begin: (turn, session, work) => goOn(turn, session, "put", EMPTY_MEMO, putOf(work)),

@@ -12,8 +12,8 @@ import { beginWatch, onWatchTimer, streamRefused, streamsReset, watchOver, watch
 type Answer = Extract<StoreMessage, { readonly kind: "answer" }>;
 
 /**
- * Takes one input. Before the rule for it, sessions let go of what they hold by a lease that may have expired; after
- * it, sessions without work begin what waits in their queues.
+ * Processes one input. Beforehand, sessions give up locks whose lease may have expired. Afterwards, idle sessions start
+ * their queued work.
  */
 export function step(state: ClientState, input: Input<ClientTypes>): Step<ClientTypes> {
   const turn = new ClientTurn(input, state);
@@ -56,7 +56,10 @@ function receive(turn: ClientTurn, from: ProcessId, message: StoreMessage): void
   }
 }
 
-/** An answer goes to the call or the renewal that it is for. If that was given up, the answer comes too late. */
+/**
+ * Routes a response to the call or lease renewal with the same id. If the client has already abandoned that call, the
+ * response is too late to be used.
+ */
 function receiveAnswer(turn: ClientTurn, { id, response }: Answer): void {
   if (response.kind !== "error") turn.see(response.revision);
   const caller = turn.sessionWith(({ attempt }) => attempt !== null && attempt.id === id);
@@ -69,7 +72,10 @@ function receiveAnswer(turn: ClientTurn, { id, response }: Answer): void {
   else renewalAnswered(turn, renewer, response);
 }
 
-/** A member's process is not running. The id is that of the call, the renewal or the stream that was sent there. */
+/**
+ * Handles a connection that was refused because the member `from` is not running. `id` identifies the call, lease
+ * renewal or watch stream that was sent there.
+ */
 function refused(turn: ClientTurn, from: ProcessId, id: string): void {
   const { endpoints } = turn.state.config;
   turn.state.refusedUntil = turn.state.refusedUntil.map((until, endpoint) =>
@@ -85,7 +91,10 @@ function refused(turn: ClientTurn, from: ProcessId, id: string): void {
   else renewalFailed(turn, renewer, "noConnection", null);
 }
 
-/** A member's process has ended, and with it the calls, renewals and streams that were under way there. */
+/**
+ * Handles the end of a member's process, which resets all calls, lease renewals and watch streams in flight to that
+ * member.
+ */
 function reset(turn: ClientTurn, from: ProcessId): void {
   for (const { index, attempt } of turn.state.sessions) {
     if (attempt?.endpoint === from) connectionReset(turn, turn.session(index));

@@ -4,18 +4,24 @@ import type { ClientConfig } from "./types.ts";
 
 // The names of a client's timers. The number of the session follows, or the id of the watch's work.
 
-/** No answer to the session's call, its backoff is over, or it has held its lock or its lease for long enough. */
+/**
+ * Name prefix of a session's work timer, which fires when its call times out, its backoff has elapsed, or it has held
+ * its lock or lease for the requested time.
+ */
 export const WORK_TIMER = "work/";
-/** The session's lease is due for renewal, or its renewal had no answer. */
+/** Name prefix of the timer that fires when a session's lease is due for renewal, or a renewal has timed out. */
 export const RENEW_TIMER = "renew/";
-/** The session's lease may have expired. */
+/** Name prefix of the timer that fires when a session's lease may have expired. */
 export const EXPIRE_TIMER = "expire/";
-/** No answer to the request for a stream, a silent stream, or a backoff that is over. */
+/**
+ * Name prefix of a watch's timer, which fires when opening a stream times out, the stream has been silent for too long,
+ * or a backoff has elapsed.
+ */
 export const WATCH_TIMER = "watch/";
-/** The watch has gone on for as long as it was asked to. */
+/** Name prefix of the timer that ends a watch after its requested duration. */
 export const WATCH_END_TIMER = "watchEnd/";
 
-/** An end that no run reaches. Infinity would not survive JSON. */
+/** A time that no run reaches. `Infinity` is not used because JSON cannot represent it. */
 export const NEVER: Micros = Number.MAX_SAFE_INTEGER;
 
 /** How long an application waits after some failures in a row: the wait doubles with each, up to a maximum. */
@@ -24,7 +30,9 @@ export function backoffOf(config: ClientConfig, failures: number): Micros {
   return Math.min(config.backoffMaxUs, config.backoffUs * 2 ** doublings);
 }
 
-/** Half of the wait is random, so that clients that failed together do not come back together. */
+/**
+ * Sets a timer to a random delay between `us / 2` and `us`, so that clients that failed together do not retry together.
+ */
 export function setJittered(turn: ClientTurn, name: string, us: Micros): void {
   turn.setTimer(name, Math.floor(us / 2), us);
 }

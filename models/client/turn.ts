@@ -2,15 +2,15 @@ import { type ClockReading, type Draft, Turn, withDraft } from "../kernel/index.
 import type { Revision } from "../store/types.ts";
 import type { ClientState, ClientTypes, OpenWatch, Session, Work } from "./types.ts";
 
-/** A session in the middle of a step: its fields can be assigned, and so can those of its work. */
+/** A mutable copy of a session, used during a step. The fields of its work are mutable too. */
 export type SessionDraft = Draft<Omit<Session, "work">> & { work: Draft<Work> | null };
 
-/** A watch in the middle of a step. */
+/** A mutable copy of a watch, used during a step. */
 export type WatchDraft = Draft<OpenWatch>;
 
 /**
- * One step of a client. A rule asks the turn for the session or the watch that it changes. All others stay the same
- * objects, and properties need not look at them again.
+ * The mutable context of one step of a client. A rule gets from it a draft of the session or watch that it wants to
+ * change. All other sessions and watches keep their object identity, so properties need not check them again.
  */
 export class ClientTurn extends Turn<ClientTypes> {
   readonly #before: ClientState;
@@ -26,7 +26,7 @@ export class ClientTurn extends Turn<ClientTypes> {
     return state.sessions[index]!;
   }
 
-  /** The draft of the first session for which this holds. */
+  /** Returns the draft of the first session that satisfies the predicate, or undefined. */
   sessionWith(holds: (session: Session) => boolean): SessionDraft | undefined {
     const index = this.state.sessions.findIndex(holds);
     return index < 0 ? undefined : this.session(index);
@@ -38,14 +38,17 @@ export class ClientTurn extends Turn<ClientTypes> {
     return state.watches[index]!;
   }
 
-  /** Makes an id that is unique in a run: no client boots twice at the same time. */
+  /**
+   * Returns a new id. The id is unique within a run because it includes the boot time, and no client boots twice at the
+   * same time.
+   */
   newId(): string {
     const { state } = this;
     state.ids++;
     return `${state.config.id}@${state.bootedAt}/${state.ids}`;
   }
 
-  /** A member has shown a revision. */
+  /** Records a revision that a member has reported, if it is the highest seen so far. */
   see(revision: Revision): void {
     if (revision > this.state.seenRevision) this.state.seenRevision = revision;
   }

@@ -14,8 +14,8 @@ import type {
 } from "../store/types.ts";
 
 /**
- * What a client is asked to do. Each request is one piece of work for a session. A session does its work in the order
- * in which it came, but watches go on beside it.
+ * A request to a client: one piece of work for one of its sessions. A session does its work in arrival order, except
+ * for watches, which run concurrently with it.
  */
 export type ClientRequest =
   /**
@@ -86,17 +86,17 @@ export interface ClientResponse {
    * Null for all others. If the outcome is unknown, it is what the request would have yielded.
    */
   readonly result: string | number | readonly string[] | null;
-  /** The store's answer that decided the outcome, or null. It is the only result of a plain call. */
+  /** The store's response that decided the outcome, or null. A request of kind `call` has no other result. */
   readonly answer: StoreResponse | null;
 }
 
 /** A call of a session that is under way at a member. */
 export interface Attempt {
-  /** Unique in a run. */
+  /** The id of this attempt, unique within a run. */
   readonly id: RequestId;
   readonly endpoint: ProcessId;
   readonly request: StoreRequest;
-  /** Local monotonic time. */
+  /** The local monotonic time at which the call was sent. */
   readonly sentAt: Micros;
 }
 
@@ -104,10 +104,11 @@ export interface Attempt {
 export interface Work {
   readonly id: RequestId;
   readonly request: ClientRequest;
-  /** Where the session is in the work, in the words of the work's recipe. */
+  /** The name of the work's current step, as defined by its recipe. */
   readonly step: string;
   /**
-   * The call that is under way, or is made when the backoff is over. Null while the session holds a lock or a lease.
+   * The call that is in flight, or that will be sent after the backoff. Null while the session is only waiting and
+   * holding a lock or a lease.
    */
   readonly call: StoreRequest | null;
   /** Calls made for this work. */
@@ -116,9 +117,9 @@ export interface Work {
   readonly failures: number;
   /** The store's error, if that is why the last call failed. */
   readonly code: ErrorCode | null;
-  /** What the recipe remembers from step to step. */
+  /** Values that the recipe carries from one step to the next. */
   readonly memo: Readonly<Record<string, string | number>>;
-  /** A write of this work has an unknown outcome. */
+  /** Whether a write of this work has an unknown outcome. */
   readonly doubtful: boolean;
 }
 
@@ -127,11 +128,14 @@ export interface HeldLease {
   readonly id: LeaseId;
   readonly ttlUs: Micros;
   /**
-   * The lease certainly lives until then: the time at which the client sent its last successful renewal, or its grant,
-   * plus the TTL, less what the clocks may drift apart in that time.
+   * The time until which the lease is guaranteed not to expire: the time at which the client sent the grant or the last
+   * successful renewal, plus the TTL, minus the maximum clock drift over that period.
    */
   readonly validUntil: Micros;
-  /** The name of the lock that the session holds by this lease, or null. From `validUntil` on it holds nothing. */
+  /**
+   * The name of the lock that the session holds through this lease, or null. From `validUntil` on, the session no
+   * longer holds the lock.
+   */
   readonly holds: Key | null;
   /** The keep-alive under way, or null. */
   readonly renewal: Attempt | null;
@@ -144,8 +148,9 @@ export interface HeldLease {
 }
 
 /**
- * The state of a watch's stream. `opening`: asked for, no answer yet. `probing`: silent for long, so the client has
- * asked for progress. `waiting`: there is none, and the client asks for another when the backoff is over.
+ * The state of a watch's stream. `opening`: the stream was requested, and no response has arrived yet. `probing`: the
+ * stream has been silent for long, so the client has sent a progress request. `waiting`: there is no stream, and the
+ * client requests a new one after the backoff.
  */
 export type WatchPhase = "opening" | "open" | "probing" | "waiting";
 
@@ -158,30 +163,30 @@ export interface OpenWatch {
   readonly create: WatchCreate;
   /** The id of the request for this watch. */
   readonly work: RequestId;
-  /** The revision at which its next stream begins: after the last one seen. 0: not known yet. */
+  /** The revision at which the watch's next stream starts: the one after the last revision seen. 0 if not known yet. */
   readonly nextRevision: Revision;
-  /** The number that the next response must have. */
+  /** The sequence number that the next response must have. */
   readonly sequence: number;
-  /** Events of fragments, until all fragments of the revision are there. */
+  /** Events from a fragmented response, buffered until all fragments of the revision have arrived. */
   readonly partial: readonly StoreEvent[];
-  /** The events that the watch handed on last: all of one or more revisions. */
+  /** The events that the watch delivered last. They always cover one or more complete revisions. */
   readonly batch: readonly StoreEvent[];
-  /** How often the watch has handed events on. */
+  /** The number of event batches that the watch has delivered. */
   readonly batches: number;
   /** Local monotonic time of the last response. */
   readonly heardAt: Micros;
-  /** `NEVER` for a watch without an end. */
+  /** The time at which the watch ends, or `NEVER` if it has no end. */
   readonly endsAt: Micros;
   /** Requests for a stream that have failed since the last success. They decide the backoff. */
   readonly failures: number;
 }
 
 export interface Session {
-  /** Its position among the sessions of its client. */
+  /** The session's position among the sessions of its client. */
   readonly index: number;
   /** The work under way, or null. Watches and renewals go on beside it. */
   readonly work: Work | null;
-  /** The call under way, or null while the session waits for its backoff, holds, or does nothing. */
+  /** The call in flight. Null while the session is backing off, holding a lock or lease, or idle. */
   readonly attempt: Attempt | null;
   readonly queue: readonly { readonly id: RequestId; readonly request: ClientRequest }[];
   /** The endpoint that the next call goes to: an index into those of the client. */
@@ -196,7 +201,7 @@ export interface ClientState {
   readonly bootedAt: Micros;
   /** How many ids of calls, streams and keys the client has made. */
   readonly ids: number;
-  /** How many ids of leases it has made. */
+  /** The number of lease ids that the client has generated. */
   readonly leases: number;
   readonly sessions: readonly Session[];
   readonly watches: readonly OpenWatch[];
@@ -206,7 +211,7 @@ export interface ClientState {
   readonly refusedUntil: readonly Micros[];
 }
 
-/** What a client is started with. Durations are microseconds. */
+/** The configuration of a client. Durations are in microseconds. */
 export interface ClientConfig {
   readonly kind: "client";
   readonly id: ProcessId;
@@ -215,9 +220,12 @@ export interface ClientConfig {
   readonly sessions: number;
   /** A call that has no answer after this time has an unknown outcome. */
   readonly requestTimeoutUs: Micros;
-  /** The wait before a call is repeated, ± 10 % [25 ms]. Applications and watches begin with it, too. */
+  /**
+   * The delay before a call is retried, ± 10 % [25 ms]. It is also the initial delay of the exponential backoff of
+   * application-level retries and watches.
+   */
   readonly backoffUs: Micros;
-  /** Each time that an application or a watch begins again, it waits twice as long, up to this. */
+  /** The maximum backoff of application-level retries and watches, whose delay doubles with each retry. */
   readonly backoffMaxUs: Micros;
   /**
    * Work gives up after this many calls. A watch gives up when a member refuses its stream after this many failures in
@@ -230,7 +238,10 @@ export interface ClientConfig {
   readonly clockDriftBound: number;
 }
 
-/** A client keeps nothing on disk. */
+/**
+ * The machine types of a client. There are no disk records and no durable state, because a client keeps nothing on
+ * disk.
+ */
 export interface ClientTypes extends MachineTypes {
   readonly state: ClientState;
   readonly message: StoreMessage;

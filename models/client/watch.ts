@@ -10,7 +10,9 @@ const NO_EVENTS: readonly StoreEvent[] = [];
 
 type WatchRequest = Extract<ClientRequest, { readonly kind: "watch" }>;
 
-/** A watch begins at the member that its session asks, and goes on beside the session's work. */
+/**
+ * Starts a watch at the member that the session currently uses. The watch runs concurrently with the session's work.
+ */
 export function beginWatch(turn: ClientTurn, session: number, work: RequestId, request: WatchRequest): void {
   const { state, now } = turn;
   const { create, forUs } = request;
@@ -51,7 +53,7 @@ function openStream(turn: ClientTurn, watch: WatchDraft, endpoint: ProcessId): v
   watch.partial = NO_EVENTS;
 }
 
-/** A member has sent a response on a stream. */
+/** Handles a member's response on a watch stream. */
 export function watchResponse(turn: ClientTurn, from: ProcessId, response: WatchResponse): void {
   const { watchId, sequence } = response;
   const watch = openWatch(turn, watchId);
@@ -80,13 +82,16 @@ export function watchResponse(turn: ClientTurn, from: ProcessId, response: Watch
   else turn.send(watch.endpoint, { kind: "watchAck", watchId, sequence });
 }
 
-/** The watch that has this stream open, or null. A watch that waits for another stream has none. */
+/** Returns the watch whose current stream is `watchId`, or null. A watch that is backing off has no current stream. */
 function openWatch(turn: ClientTurn, watchId: WatchId): WatchDraft | null {
   const index = turn.state.watches.findIndex((watch) => watch.watchId === watchId && watch.phase !== "waiting");
   return index < 0 ? null : turn.watch(index);
 }
 
-/** Hands the events of a response on. Those of a fragment wait until all fragments of the revision are there. */
+/**
+ * Delivers the events of a watch response. The events of a fragment are buffered until all fragments of the revision
+ * have arrived.
+ */
 function take(turn: ClientTurn, watch: WatchDraft, response: WatchResponse): void {
   const { created, canceled, events, fragment, revision } = response;
   const { partial } = watch;
@@ -114,7 +119,7 @@ function take(turn: ClientTurn, watch: WatchDraft, response: WatchResponse): voi
   if (!canceled) watch.failures = 0;
 }
 
-/** The member has ended the stream. */
+/** Handles a response with which the member has canceled the watch's stream. */
 function closed(turn: ClientTurn, watch: WatchDraft, { created, compactRevision }: WatchResponse): void {
   if (compactRevision > 0) {
     // The watch has missed what was compacted, and goes on from the oldest revision that is left.
@@ -134,7 +139,10 @@ function closed(turn: ClientTurn, watch: WatchDraft, { created, compactRevision 
   else waitElsewhere(turn, watch);
 }
 
-/** The member at the other end of a stream is not running. The watch asks the next at once, unless all have refused. */
+/**
+ * Handles a stream that was refused because its member is not running. The watch immediately tries the next member,
+ * unless all members have refused.
+ */
 export function streamRefused(turn: ClientTurn, watchId: WatchId): void {
   const watch = openWatch(turn, watchId);
   if (watch === null) return;
@@ -146,7 +154,10 @@ export function streamRefused(turn: ClientTurn, watchId: WatchId): void {
   else reopen(turn, watch, endpoints[next]!);
 }
 
-/** A member has ended, and its streams with it. Their watches open others at the next member at once. */
+/**
+ * Handles the end of a member's process: every watch with a stream to that member immediately opens a new stream at the
+ * next member.
+ */
 export function streamsReset(turn: ClientTurn, from: ProcessId): void {
   for (let index = 0; index < turn.state.watches.length; index++) {
     const { phase, endpoint } = turn.state.watches[index]!;
@@ -156,7 +167,7 @@ export function streamsReset(turn: ClientTurn, from: ProcessId): void {
   }
 }
 
-/** The stream is broken. The watch opens another at the next member at once. */
+/** Cancels the watch's broken stream, and immediately opens a new one at the next member. */
 function reopenElsewhere(turn: ClientTurn, watch: WatchDraft): void {
   cancelStream(turn, watch.endpoint, watch.watchId);
   reopen(turn, watch, after(turn.state.config, watch.endpoint));
@@ -167,7 +178,7 @@ function reopen(turn: ClientTurn, watch: WatchDraft, endpoint: ProcessId): void 
   openStream(turn, watch, endpoint);
 }
 
-/** The watch has no stream until the backoff is over. Then it asks the next member for one. */
+/** Leaves the watch without a stream for a backoff, after which it requests one from the next member. */
 function waitElsewhere(turn: ClientTurn, watch: WatchDraft): void {
   const { config } = turn.state;
   watch.failures++;
@@ -181,7 +192,10 @@ function after({ endpoints }: ClientConfig, endpoint: ProcessId): ProcessId {
   return endpoints[(endpoints.indexOf(endpoint) + 1) % endpoints.length]!;
 }
 
-/** The member has not answered, the stream is silent, or the backoff is over. */
+/**
+ * Handles a watch's timer: opening the stream has timed out, the stream has been silent for too long, or the backoff
+ * has elapsed.
+ */
 export function onWatchTimer(turn: ClientTurn, work: RequestId): void {
   const watch = watchOf(turn, work);
   if (watch === null) return;
@@ -213,7 +227,7 @@ export function onWatchTimer(turn: ClientTurn, work: RequestId): void {
   }
 }
 
-/** The watch has gone on for as long as it was asked to. */
+/** Ends a watch whose requested duration has elapsed. */
 export function watchOver(turn: ClientTurn, work: RequestId): void {
   const watch = watchOf(turn, work);
   if (watch === null) return;

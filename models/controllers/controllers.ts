@@ -28,7 +28,10 @@ import { statefulset } from "./statefulset/index.ts";
 import { taintEviction } from "./taint-eviction/index.ts";
 import { volumeBinding } from "./volume-binding/index.ts";
 
-/** All controllers. The manager works on their queues in this order. Discovery must precede those that use it. */
+/**
+ * All controllers, in the order in which the manager processes their queues. The discovery controller must precede
+ * those that use it.
+ */
 export const CONTROLLERS: readonly Controller[] = [
   discovery,
   deployment,

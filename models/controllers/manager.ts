@@ -41,9 +41,9 @@ export const CONTROLLER_MANAGER_DEFAULTS: Pick<
 });
 
 /**
- * A kube-controller-manager with these controllers. It stands for election; while it leads, its informers run and its
- * controllers work. A manager that loses the lead exits, and restarts with nothing in memory (cmd/kube-controller-manager/
- * app/controllermanager.go: "leaderelection lost").
+ * Creates a kube-controller-manager with these controllers. It takes part in leader election, and runs its informers
+ * and controllers only while it is the leader. A manager that loses leadership exits, and restarts with empty memory
+ * (cmd/kube-controller-manager/app/controllermanager.go: "leaderelection lost").
  */
 export function controllerManager(controllers: readonly Controller[]): Machine<Types> {
   // Keyed by the names in a config, so that the controllers are not looked up in each step.
@@ -105,7 +105,10 @@ function step(roster: Roster, state: ControllerManagerState, input: Input<Types>
   return turn.end();
 }
 
-/** Only the leader runs informers (controllermanager.go, Run). */
+/**
+ * Starts the informers and controllers once the manager has become leader. Only the leader runs informers
+ * (controllermanager.go, Run).
+ */
 function lead(turn: ManagerTurn): void {
   turn.note(note.leads);
   turn.state.phase = "leading";
@@ -113,7 +116,10 @@ function lead(turn: ManagerTurn): void {
   startControllers(turn);
 }
 
-/** Forgets everything, and does nothing until the restart. Requests that it has sent may still arrive. */
+/**
+ * Exits the manager after it loses leadership: discards its state, and does nothing until the restart. Requests that it
+ * has already sent may still arrive.
+ */
 function exit(turn: ManagerTurn): Step<Types> {
   const { config, wakeAt } = turn.state;
   turn.note(note.exited);
@@ -127,7 +133,7 @@ function exit(turn: ManagerTurn): Step<Types> {
   return turn.end();
 }
 
-/** The new process is a candidate again, under another identity. */
+/** Restarts a manager that has exited. It rejoins the leader election under a new identity. */
 function restart(clock: ClockReading, state: ControllerManagerState, roster: Roster): Step<Types> {
   const election = bootElection(state.config.id, clock);
   const turn = new ManagerTurn(clock, { ...state, phase: "standby", election }, roster);
@@ -171,7 +177,10 @@ function slotOf(controller: Controller, { settings }: ControllerManagerConfig): 
   };
 }
 
-/** One informer for each resource. It selects what any controller selects, has all indexes, and the shortest resync period. */
+/**
+ * Merges the controllers' informers into one per resource. A merged informer selects every object that any controller
+ * selects, and has all their indexes and the shortest resync period.
+ */
 export function mergedInformers(controllers: readonly Controller[]): readonly InformerSpec[] {
   const merged = new Map<string, InformerSpec>();
   for (const { informers } of controllers)

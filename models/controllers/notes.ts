@@ -1,6 +1,6 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** Notes of the manager. Each controller has its own. */
+/** The coverage notes of the controller manager itself. Each controller defines its own. */
 export const note = {
   leads: define("controllers/manager/leads"),
   exited: define("controllers/manager/exited"),

@@ -12,19 +12,25 @@ import type { ControllerManagerState, ControllerManagerTypes, ControllerSlot } f
 
 /** The controllers of a manager. */
 export interface Roster {
-  /** In the order of their slots. */
+  /** The enabled controllers, in the same order as their slots in the manager's state. */
   readonly controllers: readonly Controller[];
-  /** The positions of those that watch a resource. */
+  /** For each resource, the indexes in `controllers` of the controllers that watch it. */
   readonly watching: ReadonlyMap<ResourceName, readonly number[]>;
-  /** The positions of those that observe discovered resources. Null: discovery does not run. */
+  /**
+   * The indexes of the controllers that observe all discovered resources, or null if the discovery controller is not
+   * enabled.
+   */
   readonly observingAll: readonly number[] | null;
 }
 
-/** One step of a controller manager in progress, with its side of the API, its election, and the slots of its controllers. */
+/**
+ * A step of the controller manager in progress. Gives access to its API client, its leader election, and the slots that
+ * hold the state of each controller.
+ */
 export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
   declare readonly roster: Roster;
   declare readonly election: Election<ControllerManagerTypes>;
-  /** The slots that this step has opened; the others stay as they are. */
+  /** The mutable copies of the controller slots that this step has opened, by index. The other slots stay unchanged. */
   readonly #open: (SlotTurn | undefined)[] = [];
 
   constructor(clock: ClockReading, state: ControllerManagerState, roster: Roster) {
@@ -37,7 +43,7 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
     return this.roster.controllers;
   }
 
-  /** A slot to be changed. */
+  /** Opens the slot of the controller at this index for modification. The slot is copied on first use in a step. */
   open(at: number): SlotTurn {
     this.#open[at] ??= new SlotTurn(this, this.controllers[at]!, this.state.slots[at]!);
     return this.#open[at];
@@ -47,7 +53,7 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
     return this.#open[at] !== undefined;
   }
 
-  /** A slot to be read. */
+  /** Returns the slot of the controller at this index for reading, including any changes from this step. */
   slot(at: number): ControllerSlot {
     return this.#open[at]?.slot ?? this.state.slots[at]!;
   }
@@ -60,7 +66,7 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
 
   override end(): Step<ControllerManagerTypes> {
     const { slots } = this.state;
-    // Who watches the slots compares them by identity.
+    // Replace the array of slots only if a slot changed, because observers detect changes by identity.
     if (this.#open.some((open, at) => open !== undefined && !isSame(open.slot, slots[at]!)))
       this.state.slots = slots.map((_, at) => this.slot(at));
     this.state.election = this.election.state;
@@ -68,7 +74,7 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
   }
 }
 
-/** One controller in a step of the manager, on a copy of its slot. */
+/** The context of one controller within a step of the manager. It works on a copy of the controller's slot. */
 export class SlotTurn implements ControllerTurn {
   readonly controller: Controller;
   readonly slot: Draft<ControllerSlot>;
@@ -121,7 +127,10 @@ export class SlotTurn implements ControllerTurn {
   }
 }
 
-/** What discovery has found. It is in the state of the manager, because several controllers read it. */
+/**
+ * Gives controllers access to the discovered resources. These are stored in the manager's state, because several
+ * controllers read them.
+ */
 class ManagerDiscovery implements Discovery {
   readonly #manager: ManagerTurn;
 
@@ -148,7 +157,7 @@ class ManagerDiscovery implements Discovery {
     state.customResources = others;
   }
 
-  /** Whether a controller has an informer of the resource from the start. */
+  /** Whether some controller declares an informer for the resource, so that it does not depend on discovery. */
   #isStatic(name: ResourceName): boolean {
     return this.#manager.roster.watching.has(name);
   }

@@ -16,25 +16,27 @@ export type ControllerSettings = Readonly<Record<string, Readonly<Record<string,
 export interface ControllerManagerConfig {
   readonly kind: "controllerManager";
   readonly id: ProcessId;
-  /** The controllers that run add their informers. */
+  /** The settings of the manager's API client. They have no informers, because the enabled controllers supply those. */
   readonly api: Omit<ApiConfig, "informers">;
   /** The lease `kube-controller-manager` in `kube-system`. */
   readonly election: ElectionConfig;
   /** The names of the controllers that run. `*` stands for all that are not disabled by default. */
   readonly controllers: readonly string[];
   readonly settings: ControllerSettings;
-  /** How long after losing the lead, and so exiting, the manager restarts [1 s, the kubelet's relist period]. */
+  /**
+   * The delay before the manager restarts after it has lost leadership and exited [1 s, the kubelet's relist period].
+   */
   readonly restartUs: Micros;
 }
 
-/** What a manager keeps for one of its controllers. */
+/** The data that a manager keeps for one controller: its settings, state, work queue and syncs in progress. */
 export interface ControllerSlot {
   readonly name: string;
-  /** The default settings with those of the manager's config in their place. */
+  /** The controller's settings: its defaults, with the overrides from the manager's config. */
   readonly config: unknown;
   /** The state that the controller keeps between syncs. */
   readonly state: unknown;
-  /** Whether its informers have completed their first lists, so that it works on keys. */
+  /** Whether the controller's informers have completed their first lists, so that it has started to process keys. */
   readonly started: boolean;
   readonly queue: WorkQueue;
   /** The task of each sync that waits for an answer, by key. */
@@ -42,8 +44,8 @@ export interface ControllerSlot {
 }
 
 /**
- * `standby`: waits for the lead without informers. `leading`: informers and controllers run. `exited`: has lost the
- * lead, and will restart.
+ * The phase of a controller manager. In `standby`, it waits for leadership and runs no informers. In `leading`, its
+ * informers and controllers run. In `exited`, it has lost leadership and is waiting to restart.
  */
 export type ManagerPhase = "standby" | "leading" | "exited";
 
@@ -55,7 +57,7 @@ export interface ControllerManagerState {
   readonly phase: ManagerPhase;
   readonly api: ApiState;
   readonly election: ElectionState;
-  /** One for each controller that runs, in the order of `CONTROLLERS`. */
+  /** The slots with the data of each enabled controller, in the order of `CONTROLLERS`. */
   readonly slots: readonly ControllerSlot[];
   /** The custom resources that discovery has found. Each has an informer. */
   readonly customResources: readonly ResourceNames[];

@@ -1,6 +1,6 @@
 /**
- * What a leading manager does for its controllers: it hands them the events that they watch, and lets each work on as many
- * keys as it has workers (client-go util/workqueue; cmd/kube-controller-manager, StartControllers).
+ * Runs the controllers of the leading controller manager. It passes them the events that they watch, and lets each sync
+ * as many keys at once as it has workers (client-go util/workqueue; cmd/kube-controller-manager, StartControllers).
  */
 import { ModelBug, mapDelete, mapGet, mapHas, mapSet, unreachable } from "../kernel/index.ts";
 import type { Answer, InformerEvent } from "../machinery/client/types.ts";
@@ -18,10 +18,10 @@ import type { Outcome } from "./controller.ts";
 import { note } from "./notes.ts";
 import type { ManagerTurn, SlotTurn } from "./turn.ts";
 
-/** Fires when a key of any queue is due. */
+/** The name of the timer that fires when a delayed key of any work queue is due. */
 export const QUEUE_TIMER = "queues";
 
-/** Says which controller has made a call, and for which key. */
+/** The tag of an API call, which identifies the controller that made it and the key being synced. */
 type CallTag = { readonly slot: number; readonly key: string };
 
 export function observe(turn: ManagerTurn, event: InformerEvent): void {
@@ -30,7 +30,7 @@ export function observe(turn: ManagerTurn, event: InformerEvent): void {
     turn.controllers[at]!.observe(turn.open(at), event);
 }
 
-/** A controller starts when its informers have completed their first lists (cache.WaitForNamedCacheSync). */
+/** Starts each controller whose informers have completed their first lists (cache.WaitForNamedCacheSync). */
 export function startControllers(turn: ManagerTurn): void {
   for (let at = 0; at < turn.controllers.length; at++) {
     if (turn.slot(at).started) continue;
@@ -97,7 +97,7 @@ function proceed(turn: ManagerTurn, at: number, key: string, outcome: Outcome<un
   slot.queue = queueDone(queueAfter(turn, open, key, outcome), key);
 }
 
-/** The queue with the key's next sync, if the outcome asks for one. */
+/** Returns the work queue after a sync, with the key requeued if the outcome asks for that. */
 function queueAfter(
   turn: ManagerTurn,
   { slot: { queue }, controller }: SlotTurn,
@@ -117,7 +117,10 @@ function queueAfter(
   }
 }
 
-/** If the timer is set for an earlier time, it stays: it is set again when it fires. */
+/**
+ * Sets the timer for the next key that is due. A timer that is already set for an earlier time is kept, and set again
+ * when it fires.
+ */
 function setQueueTimer(turn: ManagerTurn): void {
   const { wakeAt } = turn.state;
   let due = Number.POSITIVE_INFINITY;

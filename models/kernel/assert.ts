@@ -1,4 +1,7 @@
-/** A broken assumption of a model. It is a fault of seatrial or of the model, never a verdict on a run. */
+/**
+ * Thrown when an internal assumption of a model is violated. This is a bug in seatrial or in the model, never a verdict
+ * on a run.
+ */
 export class ModelBug extends Error {
   override readonly name = "ModelBug";
 }

@@ -1,8 +1,16 @@
 import type { RequestId } from "./machine.ts";
 
-/** What a process is told of its connections, not by the process at the other end, but by the kernel of that one's host. */
+/**
+ * A connection error that a process receives. It comes from the kernel of the peer's host, not from the peer process
+ * itself.
+ */
 export type ConnectionMessage =
-  /** The process is not running, and what was sent under this id (a call, a watch) has not reached it: ECONNREFUSED. */
+  /**
+   * The peer process is not running, so the request with this id (a call or a watch) did not reach it: ECONNREFUSED.
+   */
   | { readonly kind: "connectionRefused"; readonly id: RequestId }
-  /** The process has ended. Nothing more comes of what it was asked for, and it may have been done: EOF, ECONNRESET. */
+  /**
+   * The peer process has exited. Its pending requests get no further replies, but they may have taken effect: EOF,
+   * ECONNRESET.
+   */
   | { readonly kind: "connectionReset" };

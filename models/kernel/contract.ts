@@ -1,14 +1,14 @@
 import type { ClockReading, Input, Machine, MachineTypes, Step } from "./machine.ts";
 
-/** One breach of the contract of a machine, in words. */
+/** A description of one violation of the machine contract. */
 export interface ContractBreach {
-  /** Index of the input at which it showed; -1 for the boot. */
+  /** The index of the input that exposed the violation, or -1 if the boot did. */
   readonly at: number;
   readonly breach: "not deterministic" | "mutates its arguments" | "not plain data" | "differs after a JSON round trip";
   readonly detail: string;
 }
 
-/** What the contract is tried on: a start, and the inputs that follow. */
+/** A test case for the machine contract: the arguments of the boot, and the inputs that follow it. */
 export interface ContractCase<T extends MachineTypes> {
   readonly durable: T["durable"];
   readonly config: T["config"];
@@ -17,11 +17,11 @@ export interface ContractCase<T extends MachineTypes> {
 }
 
 /**
- * Runs a machine through the contract that every machine keeps: the same state and input give the same step, arguments
- * are never changed (all of them are deep-frozen), and states, effects and disks are plain data: they survive a JSON
- * round trip, and the machine goes on from the copy as it does from the original.
+ * Checks a machine against the contract that every machine must satisfy. The same state and input give the same step.
+ * Arguments are never mutated (all of them are deep-frozen). States, effects and disks are plain data: they survive a
+ * JSON round trip, and the machine behaves the same from the copy as from the original.
  *
- * @returns the first breach, or null when the contract is kept
+ * @returns the first violation, or null if the machine satisfies the contract
  */
 export function contractBreach<T extends MachineTypes>(
   machine: Machine<T>,
@@ -56,7 +56,7 @@ export function contractBreach<T extends MachineTypes>(
   return null;
 }
 
-/** Whether an error is that of a change to something frozen. */
+/** Whether an error was caused by an attempt to mutate a frozen object. */
 function isMutation(error: unknown): error is TypeError {
   return (
     error instanceof TypeError &&
@@ -72,7 +72,10 @@ export function deepFreeze<T>(value: T): T {
   return value;
 }
 
-/** Where two values of plain data differ first, as `path: left is not right`; null when they are equal. */
+/**
+ * Describes the first difference between two plain-data values, as `path: left is not right`. Returns null if they are
+ * equal.
+ */
 export function difference(left: unknown, right: unknown, path: string): string | null {
   if (Object.is(left, right)) return null;
   if (typeof left !== "object" || typeof right !== "object" || left === null || right === null)

@@ -1,28 +1,28 @@
 /**
- * The contract of a machine: what every model in seatrial is, and what a model of your own has to be.
+ * The machine contract, which every model in seatrial satisfies, and which your own models must satisfy too.
  *
  * A machine is a pure, synchronous function from a state and an input to a new state and a list of effects. It has no
- * clock, no randomness, no I/O and no module state, and it never changes its arguments: all that it learns about the
- * world comes in the input, all that it does to the world is in the effects.
+ * clock, no randomness, no I/O and no module state, and it never mutates its arguments. It learns about the world only
+ * through its inputs, and acts on the world only through its effects.
  */
 
 /** The name of a process in the world, for instance `m1`. */
 export type ProcessId = string;
 
-/** What a client calls its request, so that the reply can be matched to it. Unique in a run. */
+/** The id that a client gives its request, so that the reply can be matched to it. Unique within a run. */
 export type RequestId = string;
 
 /** A duration or a point in virtual time, in whole microseconds. */
 export type Micros = number;
 
-/** The name of a timer of one process. Setting a timer that is already set moves it. */
+/** The name of a timer of one process. Setting a timer that is already set reschedules it. */
 export type TimerName = string;
 
 /**
- * What time it is for the process, as far as it can know.
+ * The current time according to the clocks of a process's host.
  *
- * Both readings are microseconds. `now` is the monotonic clock of the host: it never goes back, but runs at the host's
- * own rate. `wall` is the calendar clock: it may be off by a skew, and may jump either way.
+ * Both readings are in microseconds. `now` is the host's monotonic clock: it never goes back, but runs at the host's
+ * own rate. `wall` is the wall clock: it may be skewed, and may jump in either direction.
  */
 export interface ClockReading {
   readonly now: Micros;
@@ -30,8 +30,9 @@ export interface ClockReading {
 }
 
 /**
- * What a process learns as it starts. `hostBoots` counts the starts of its host (Linux: `/proc/sys/kernel/random/boot_id`
- * changes): while it is the same, whatever else ran on the host has gone on.
+ * The clock reading that a process gets when it starts. `hostBoots` counts the boots of its host (on Linux, each boot
+ * changes `/proc/sys/kernel/random/boot_id`). If the count is unchanged, only the process restarted, and everything
+ * else on the host kept running.
  */
 export interface BootReading extends ClockReading {
   readonly hostBoots: number;
@@ -50,21 +51,24 @@ export interface TimerFired extends ClockReading {
   readonly name: TimerName;
 }
 
-/** A client of this process asks for something. It is answered by a `reply` effect, now, later or never. */
+/**
+ * A request from a client of this process. The machine answers it with a `reply` effect: in the same step, later or
+ * never.
+ */
 export interface Request<Body> extends ClockReading {
   readonly kind: "request";
   readonly id: RequestId;
   readonly body: Body;
 }
 
-/** What a machine is told. */
+/** An input to a machine: a message from another process, a timer that fired, or a client request. */
 export type Input<T extends MachineTypes> = Receive<T["message"]> | TimerFired | Request<T["request"]>;
 
 /**
- * Hand a message to the network. It may be lost, delayed, duplicated or reordered.
+ * Hands a message to the network, which may lose, delay, duplicate or reorder it.
  *
- * A message to the process itself arrives at once, as an input of its own, unless the process crashes first. It is how a
- * machine waits for its own disk: sent after a synced write, it arrives when that is durable.
+ * A message to the process itself arrives immediately, as a separate input, unless the process crashes first. A machine
+ * uses this to wait for its own disk: a message sent after a synced write arrives once that write is durable.
  */
 export interface Send<Message> {
   readonly kind: "send";
@@ -108,13 +112,19 @@ export interface Reply<Response> {
   readonly response: Response;
 }
 
-/** An observation for properties and coverage; it has no effect in the world. `name` is the rule that was taken. */
+/**
+ * An observation for properties and coverage, with no effect on the simulated world. `name` identifies the rule (the
+ * branch of the model) that the step took.
+ */
 export interface Note {
   readonly kind: "note";
   readonly name: string;
 }
 
-/** What a machine does. The simulator carries effects out in order, and may crash the process between any two. */
+/**
+ * An action that a machine asks the simulator to perform. The simulator performs effects in order, and may crash the
+ * process between any two.
+ */
 export type Effect<T extends MachineTypes> =
   | Send<T["message"]>
   | Persist<T["record"]>
@@ -123,7 +133,7 @@ export type Effect<T extends MachineTypes> =
   | Reply<T["response"]>
   | Note;
 
-/** The new state and what is to be done, in order. */
+/** The result of a step: the new state, and the effects to perform, in order. */
 export interface Step<T extends MachineTypes> {
   readonly state: T["state"];
   readonly effects: readonly Effect<T>[];
@@ -131,17 +141,19 @@ export interface Step<T extends MachineTypes> {
 
 /** The types of one machine, gathered under one name so that the contract needs one type parameter. */
 export interface MachineTypes {
-  /** What the process has in memory. Plain data that survives a JSON round trip. */
+  /** The in-memory state of the process. Plain data that survives a JSON round trip. */
   readonly state: unknown;
-  /** What it exchanges with other processes. */
+  /** The messages that the process exchanges with other processes. */
   readonly message: unknown;
-  /** What its clients ask of it, and what they get back. */
+  /** The requests that clients send to the process, and the responses that they get back. */
   readonly request: unknown;
   readonly response: unknown;
-  /** What it writes to disk, one record at a time, and what the disk then holds: a fold over the records. */
+  /**
+   * The records that the process writes to disk, and the resulting disk content, which is a fold over those records.
+   */
   readonly record: unknown;
   readonly durable: unknown;
-  /** What it is started with. */
+  /** The configuration that the process is started with. */
   readonly config: unknown;
 }
 
@@ -149,25 +161,26 @@ export interface MachineTypes {
 export interface DiskFormat<T extends MachineTypes> {
   /** The content of a disk that was never written to. */
   readonly empty: T["durable"];
-  /** The content after one more record. Pure. */
+  /** Returns the disk content after `record` is written. Must be pure. */
   write(durable: T["durable"], record: T["record"]): T["durable"];
   /**
-   * The pieces in which a record reaches the medium. A crash in the middle of a write leaves the first few (a torn
-   * write: the checksum of the rest fails, and recovery drops it). A record that is written atomically is one piece.
+   * Splits a record into the pieces in which it reaches the disk. A crash during the write leaves only the first few
+   * pieces (a torn write: the checksum of the rest fails, and recovery drops it). A record that is written atomically
+   * is a single piece.
    */
   pieces(record: T["record"]): readonly T["record"][];
   /**
-   * The file that a record goes to. Files may lose unsynced records independently of each other; within one, a crash leaves
-   * a prefix. Left out: all go to one file.
+   * Returns the name of the file that a record is written to. In a crash, each file loses unsynced records
+   * independently of the others, and keeps a prefix of its own records. By default, all records go to one file.
    */
   file?(this: void, record: T["record"]): string;
 }
 
 /** A pure state machine. */
 export interface Machine<T extends MachineTypes> {
-  /** Start, or restart after a crash, from what was durable. */
+  /** Starts the machine, or restarts it after a crash, from the durable content of its disk. */
   boot(durable: T["durable"], config: T["config"], reading: BootReading): Step<T>;
-  /** Take one input. Never mutates its arguments. */
+  /** Handles one input, and returns the new state and the effects. Never mutates its arguments. */
   step(state: T["state"], input: Input<T>): Step<T>;
   readonly disk: DiskFormat<T>;
 }

@@ -1,6 +1,6 @@
 import type { Note } from "./machine.ts";
 
-/** An observation by its name: a constant, so that making it costs no allocation. */
+/** Defines a note (an observation for properties and coverage) as a constant, so that emitting it allocates nothing. */
 export function defineNote(name: string): Note {
   return Object.freeze({ kind: "note" as const, name });
 }

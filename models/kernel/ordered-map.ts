@@ -1,52 +1,62 @@
 /**
- * A persistent map: immutable, from string keys to values, ordered by key; a change shares structure with the old map.
+ * A persistent map from string keys to values: immutable, and ordered by key. An updated map shares structure with the
+ * old one.
  *
  * Keys are ordered by `<` on strings, that is by UTF-16 code units, not by code points or by a locale.
  *
- * A B+ tree: values are in the leaves alone, and all leaves are at one depth. Plain data: objects, arrays, strings and
- * numbers, so that it survives a JSON round trip and a deep freeze, provided that the values do (undefined does not).
- * A new value for an old key copies one array of slots a level and shares the arrays of keys.
+ * The map is a B+ tree: only leaves hold values, and all leaves are at the same depth. It consists of plain data
+ * (objects, arrays, strings and numbers), so it survives a JSON round trip and a deep freeze, provided that the values
+ * do (undefined does not). Updating an existing key copies one array of slots per level, and shares the arrays of keys.
  *
- * Gotcha: the shape of a tree depends on its history. Maps of the same entries need not be deeply equal: compare them
- * with `mapDifference`, or their entries.
+ * Gotcha: the shape of a tree depends on its history. Two maps with the same entries need not be deeply equal: compare
+ * them with `mapDifference`, or compare their entries.
  */
 export interface OrderedMap<V> {
   readonly size: number;
   readonly root: Node<V>;
 }
 
-/** All nodes are literals of the same fields in the same order, so that code that reads them sees one hidden class. */
+/**
+ * A node of the B+ tree. All nodes are object literals with the same fields in the same order, so that V8 gives them
+ * one hidden class.
+ */
 type Node<V> = Leaf<V> | Inner<V>;
 
 interface Leaf<V> {
   readonly level: 0;
   readonly size: number;
   readonly keys: readonly string[];
-  /** The values of the keys. */
+  /** The values of the leaf, in the same order as its keys. */
   readonly slots: readonly V[];
 }
 
 interface Inner<V> {
-  /** The levels below this one. */
+  /** The number of tree levels below this node. */
   readonly level: number;
-  /** The entries below this node. */
+  /** The number of entries in this node's subtree. */
   readonly size: number;
-  /** One less than the children: below `slots[i]` are the keys from `keys[i - 1]` up to but without `keys[i]`. */
+  /**
+   * The separator keys, one fewer than the children. The child `slots[i]` holds the keys from `keys[i - 1]` (inclusive)
+   * to `keys[i]` (exclusive).
+   */
   readonly keys: readonly string[];
   readonly slots: readonly Node<V>[];
 }
 
-/** Stops the visit when it returns false. */
+/** A callback for each map entry. Returning false stops the iteration. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a visitor that never stops need not return anything.
 type EntryVisitor<V> = (value: V, key: string) => boolean | void;
 
 type DifferenceVisitor<V> = (key: string, left: V | undefined, right: V | undefined) => void;
 
-/** The most slots of a node. */
+/** The maximum number of slots in a node. */
 const WIDTH_MAX = 16;
-/** The fewest slots of a node that is not the root. An inner root has two at least. */
+/** The minimum number of slots in a node other than the root. A root that is an inner node has at least two. */
 const WIDTH_MIN = WIDTH_MAX / 2;
-/** What `orderedMapFrom` puts into a node: not all it can hold, or the next new key would split it. */
+/**
+ * The number of slots that `orderedMapFrom` fills in each node. It leaves room, because the next insertion would split
+ * a full node.
+ */
 const WIDTH_BUILT = (WIDTH_MAX * 3) / 4;
 
 const EMPTY: OrderedMap<never> = Object.freeze({ size: 0, root: leafOf<never>([], []) });
@@ -56,7 +66,7 @@ export function emptyOrderedMap<V>(): OrderedMap<V> {
   return EMPTY;
 }
 
-/** A map of the entries, which may come in any order. Of entries with the same key the last one stays. */
+/** Builds a map from entries in any order. If several entries have the same key, the last one wins. */
 export function orderedMapFrom<V>(entries: Iterable<readonly [string, V]>): OrderedMap<V> {
   const sorted = sortedEntries([...entries]);
   if (sorted.length === 0) return emptyOrderedMap();
@@ -86,7 +96,7 @@ export function mapHas<V>(map: OrderedMap<V>, key: string): boolean {
   return index < keys.length && keys[index] === key;
 }
 
-/** The map in which `key` has `value`: the same map when it had that very value (===) before. */
+/** Returns a map with `key` set to `value`. Returns `map` itself if the key already has that value (===). */
 export function mapSet<V>(map: OrderedMap<V>, key: string, value: V): OrderedMap<V> {
   const root = nodeWith(map.root, key, value);
   if (root === map.root) return map;
@@ -96,7 +106,7 @@ export function mapSet<V>(map: OrderedMap<V>, key: string, value: V): OrderedMap
   return mapOf({ level: root.level + 1, size: root.size, keys: [separatorAt(root, middle)], slots: halves });
 }
 
-/** The map without `key`: the same map when the key was not there. */
+/** Returns a map without `key`. Returns `map` itself if the key is absent. */
 export function mapDelete<V>(map: OrderedMap<V>, key: string): OrderedMap<V> {
   const root = nodeWithout(map.root, key);
   if (root === map.root) return map;
@@ -104,12 +114,18 @@ export function mapDelete<V>(map: OrderedMap<V>, key: string): OrderedMap<V> {
   return mapOf(!isLeaf(root) && root.slots.length === 1 ? root.slots[0]! : root);
 }
 
-/** Calls `visit` for each entry with from <= key < to, in order, until it returns false. `to` null: no upper end. */
+/**
+ * Calls `visit` for each entry with from <= key < to, in order, until it returns false. If `to` is null, there is no
+ * upper bound.
+ */
 export function mapEach<V>(map: OrderedMap<V>, from: string, to: string | null, visit: EntryVisitor<V>): void {
   if (to === null || from < to) eachInNode(map.root, from, to, visit);
 }
 
-/** How many entries have from <= key < to. `to` null: no upper end. Costs two descents, whatever the range. */
+/**
+ * Counts the entries with from <= key < to. If `to` is null, there is no upper bound. Descends the tree twice, whatever
+ * the size of the range.
+ */
 export function mapCount<V>(map: OrderedMap<V>, from: string, to: string | null): number {
   const end = to === null ? map.size : countBelow(map.root, to);
   return Math.max(0, end - countBelow(map.root, from));
@@ -141,8 +157,8 @@ export function mapFirst<V>(map: OrderedMap<V>, from: string): readonly [string,
 }
 
 /**
- * Calls `visit` for each key whose value differs (===) or is on one side only, in order, skipping shared subtrees.
- * Undefined stands for the side without the key.
+ * Calls `visit`, in key order, for each key whose value differs (===) between the maps or that only one map has. The
+ * value is undefined for the map that lacks the key. Skips subtrees that the maps share.
  */
 export function mapDifference<V>(left: OrderedMap<V>, right: OrderedMap<V>, visit: DifferenceVisitor<V>): void {
   if (left.root !== right.root) differenceOfNodes(left.root, right.root, visit);
@@ -166,7 +182,10 @@ function isLeaf<V>(node: Node<V>): node is Leaf<V> {
   return node.level === 0;
 }
 
-/** How many keys of a sorted list are before `key`: where it is, or belongs. */
+/**
+ * Returns the number of keys in a sorted list that are less than `key`. This is the index at which `key` is, or would
+ * be inserted.
+ */
 export function lowerBound(keys: readonly string[], key: string): number {
   let low = 0;
   let high = keys.length;
@@ -178,7 +197,10 @@ export function lowerBound(keys: readonly string[], key: string): number {
   return low;
 }
 
-/** How many keys are before `key` or equal to it: in an inner node, the slot of the child that may hold `key`. */
+/**
+ * Returns the number of keys in a sorted list that are less than or equal to `key`. In an inner node, this is the index
+ * of the child that may hold `key`.
+ */
 function upperBound(keys: readonly string[], key: string): number {
   let low = 0;
   let high = keys.length;
@@ -207,7 +229,10 @@ function countBelow<V>(root: Node<V>, key: string): number {
   return count + lowerBound(node.keys, key);
 }
 
-/** The node with the entry; it may have one slot too many, which is for the caller to split. */
+/**
+ * Returns the node with `key` set to `value`. The result may have one slot too many, in which case the caller must
+ * split it.
+ */
 function nodeWith<V>(node: Node<V>, key: string, value: V): Node<V> {
   const { level, size, keys } = node;
   if (isLeaf(node)) {
@@ -226,7 +251,9 @@ function nodeWith<V>(node: Node<V>, key: string, value: V): Node<V> {
   return { level, size: size + child.size - before.size, keys, slots: replaced(slots, index, child) };
 }
 
-/** The inner node with the two halves of `child` for the child at `index`. */
+/**
+ * Returns a copy of an inner node in which the child at `index` is replaced by the two halves of the overfull `child`.
+ */
 function withTwo<V>(node: Inner<V>, index: number, child: Node<V>): Inner<V> {
   const middle = child.slots.length >>> 1;
   const slots = inserted(node.slots, index, firstSlots(child, middle));
@@ -235,7 +262,7 @@ function withTwo<V>(node: Inner<V>, index: number, child: Node<V>): Inner<V> {
   return { level: node.level, size, keys: inserted(node.keys, index, separatorAt(child, middle)), slots };
 }
 
-/** The node without the entry; it may have one slot too few, which is for the caller to fill. */
+/** Returns the node without `key`. The result may have one slot too few, in which case the caller must rebalance it. */
 function nodeWithout<V>(node: Node<V>, key: string): Node<V> {
   const { level, size, keys } = node;
   if (isLeaf(node)) {
@@ -252,7 +279,10 @@ function nodeWithout<V>(node: Node<V>, key: string): Node<V> {
   return child.slots.length < WIDTH_MIN ? withJoined(changed, Math.max(0, index - 1)) : changed;
 }
 
-/** The inner node with the children at `index` and `index + 1` made one, or two of the same width if one cannot hold them. */
+/**
+ * Returns a copy of an inner node with the children at `index` and `index + 1` merged. If their slots do not fit into
+ * one node, they are divided evenly between two.
+ */
 function withJoined<V>(node: Inner<V>, index: number): Inner<V> {
   const { level, size, keys, slots } = node;
   const both = joined(slots[index]!, keys[index]!, slots[index + 1]!);
@@ -264,7 +294,7 @@ function withJoined<V>(node: Inner<V>, index: number): Inner<V> {
   return { level, size, keys: replaced(keys, index, separatorAt(both, middle)), slots: halves };
 }
 
-/** One node, perhaps too wide, of two neighbours of the same level. */
+/** Merges two adjacent nodes of the same level into one node, which may exceed the maximum width. */
 function joined<V>(left: Node<V>, separator: string, right: Node<V>): Node<V> {
   if (isLeaf(left)) return leafOf(left.keys.concat(right.keys), left.slots.concat((right as Leaf<V>).slots));
   const keys = [...left.keys, separator, ...right.keys];
@@ -281,12 +311,15 @@ function lastSlots<V>(node: Node<V>, start: number): Node<V> {
   return innerOf(node.level, node.keys.slice(start), node.slots.slice(start));
 }
 
-/** The key that tells the first `slot` slots of the node from the others. */
+/** Returns the key that separates the first `slot` slots of the node from the rest. */
 function separatorAt<V>(node: Node<V>, slot: number): string {
   return node.keys[isLeaf(node) ? slot : slot - 1]!;
 }
 
-/** False when the visitor wants no more. The empty string is before all keys, so that it stands for no lower end. */
+/**
+ * Visits the entries of a subtree with from <= key < to. Returns false if the visitor stopped the iteration. An empty
+ * `from` sorts before all keys, so it means no lower bound.
+ */
 function eachInNode<V>(node: Node<V>, from: string, to: string | null, visit: EntryVisitor<V>): boolean {
   const { keys } = node;
   if (isLeaf(node)) {
@@ -304,13 +337,14 @@ function eachInNode<V>(node: Node<V>, from: string, to: string | null, visit: En
   return true;
 }
 
-/** Of two nodes for the same range of keys. */
+/** Visits the differences between two subtrees that cover the same range of keys. */
 function differenceOfNodes<V>(left: Node<V>, right: Node<V>, visit: DifferenceVisitor<V>): void {
   if (isLeaf(left) && isLeaf(right) && left.keys !== right.keys) {
     differenceOfLeaves(left, right, visit);
     return;
   }
-  // Where no key came or went the old keys are shared, and equal slots are for equal keys.
+  // Nodes share their array of keys if no key was added or removed. Only then can their slots be compared index by
+  // index.
   if (left.keys !== right.keys || left.level !== right.level) {
     differenceOfShapes(left, right, visit);
     return;
@@ -322,7 +356,10 @@ function differenceOfNodes<V>(left: Node<V>, right: Node<V>, visit: DifferenceVi
   }
 }
 
-/** Most maps are a single leaf, which needs none of the stacks of {@link differenceOfShapes}. */
+/**
+ * Visits the differences between two leaves. This is a fast path: most maps are a single leaf, and do not need the
+ * stacks of {@link differenceOfShapes}.
+ */
 function differenceOfLeaves<V>(left: Leaf<V>, right: Leaf<V>, visit: DifferenceVisitor<V>): void {
   for (let i = 0, j = 0; i < left.size || j < right.size; ) {
     const leftKey = i < left.size ? left.keys[i]! : null;
@@ -338,10 +375,11 @@ function differenceOfLeaves<V>(left: Leaf<V>, right: Leaf<V>, visit: DifferenceV
 }
 
 /**
- * Of two nodes for the same range of keys, however their trees are cut.
+ * Visits the differences between two subtrees that cover the same range of keys, but may be split into nodes
+ * differently.
  *
- * Each side is a stack of the nodes that are still to be compared, the lowest keys on top. A node on top of both is
- * skipped; else the higher one gives way to its children.
+ * Each side has a stack of the nodes that remain to be compared, with the lowest keys on top. A node that is on top of
+ * both stacks is skipped. Otherwise the taller of the two top nodes is replaced by its children.
  */
 function differenceOfShapes<V>(leftRoot: Node<V>, rightRoot: Node<V>, visit: DifferenceVisitor<V>): void {
   const lefts = [leftRoot];
@@ -384,7 +422,7 @@ function differenceOfShapes<V>(leftRoot: Node<V>, rightRoot: Node<V>, visit: Dif
   eachOfRest(rights, j, (key, value) => visit(key, undefined, value));
 }
 
-/** Visits the entries below a stack of nodes but, where a leaf is on top, its first `start` ones. */
+/** Visits all entries in a stack of subtrees. If the top node is a leaf, skips its first `start` entries. */
 function eachOfRest<V>(stack: Node<V>[], start: number, visit: (key: string, value: V) => void): void {
   let from = start === 0 ? "" : stack.at(-1)!.keys[start]!;
   for (; stack.length > 0; from = "") {
@@ -423,14 +461,14 @@ function removed<T>(items: readonly T[], index: number): T[] {
   return copy;
 }
 
-/** The entries in the order of their keys, of each key the last one. */
+/** Sorts the entries by key, and keeps only the last entry for each key. */
 function sortedEntries<V>(entries: readonly (readonly [string, V])[]): readonly (readonly [string, V])[] {
   if (entries.every(([key], i) => i === 0 || entries[i - 1]![0] < key)) return entries;
   const sorted = entries.toSorted(([one], [two]) => (one < two ? -1 : one > two ? 1 : 0));
   return sorted.filter(([key], i) => i === sorted.length - 1 || sorted[i + 1]![0] !== key);
 }
 
-/** The items in runs of nearly the same length, each within the bounds of a node. */
+/** Splits the items into chunks of nearly equal length, each within the minimum and maximum width of a node. */
 function chunks<T>(items: readonly T[]): readonly (readonly T[])[] {
   if (items.length <= WIDTH_MAX) return [items];
   const count = Math.ceil(items.length / WIDTH_BUILT);

@@ -11,19 +11,19 @@ import {
   type TimerName,
 } from "./machine.ts";
 
-/** A state in the middle of a step: its fields can be assigned. What they hold stays immutable. */
+/** A machine's state during a step. Its top-level fields can be assigned, but their values stay immutable. */
 export type Draft<State> = { -readonly [Field in keyof State]: State[Field] };
 
 /**
- * What a step does, in progress: the time at which it happens, and its effects in order.
+ * Collects the effects of a step in order, and holds the time at which the step happens.
  *
- * The fields of a turn are declared, and only the constructor assigns them: a run makes a turn for every event, and a
- * class that defines its fields first takes up to twice as long to construct.
+ * The fields use `declare`, and only the constructor assigns them. A run creates one instance for every event, and a
+ * class that defines its fields before assigning them takes up to twice as long to construct.
  */
 export class StepEffects<T extends MachineTypes> {
   /** The host's monotonic clock. */
   declare readonly now: Micros;
-  /** The calendar clock. */
+  /** The host's wall clock. */
   declare readonly wall: Micros;
   declare readonly effects: Effect<T>[];
 
@@ -59,8 +59,8 @@ export class StepEffects<T extends MachineTypes> {
 }
 
 /**
- * One step of a machine in progress. The rules of a model take the turn: they read its state, assign fields, and add
- * effects in order.
+ * A step of a machine in progress. The rules of a model receive the turn as an argument: they read its state, assign
+ * fields, and add effects in order.
  *
  *     step(state, input) {
  *       const turn = new Turn<CounterTypes>(input, copyOf(state));
@@ -68,8 +68,8 @@ export class StepEffects<T extends MachineTypes> {
  *       return turn.end();
  *     }
  *
- * The state that it is given must be a copy, because the rules change it. Write the copy as one object literal that
- * names every field: all states then have the same shape, and a spread of sixteen fields takes up to 50 times as long.
+ * Pass a copy of the state, because the rules mutate it. Write the copy as one object literal that names every field:
+ * all states then have the same shape, and a spread of sixteen fields takes up to 50 times as long.
  */
 export class Turn<T extends MachineTypes> extends StepEffects<T> {
   declare readonly state: Draft<T["state"]>;
@@ -86,13 +86,13 @@ export class Turn<T extends MachineTypes> extends StepEffects<T> {
 }
 
 /**
- * A list of the state with one item ready to be changed. Lists and items that a rule has not asked for stay the same
- * objects, and each is copied at most once in a step.
+ * Returns a version of a list in the state in which the item at `index` is safe to mutate (copy on write). The list and
+ * the item are each copied at most once per step. Other lists and items keep their identity.
  *
  *     state.sessions = withDraft(before.sessions, state.sessions, index, copyOfSession);
  *
  * @param before the list before the step
- * @param list the list in the draft of the state: `before` itself, or one that this step has made
+ * @param list the list in the draft of the state: `before` itself, or a copy that this step has created
  */
 export function withDraft<Item>(
   before: readonly Item[],

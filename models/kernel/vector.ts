@@ -1,13 +1,16 @@
 /**
  * A persistent vector: an immutable sequence whose `append` shares structure with the old one.
  *
- * A radix tree of width 16 with the last leaf kept apart (the tail), as in Clojure. Plain data: nested arrays and
- * numbers, so that it survives a JSON round trip and a deep freeze. Append costs a copy of the tail (8 slots in the
- * mean), `at` one look-up for the last 16 elements and log16(n) for the others.
+ * The vector is a radix tree of width 16 whose last leaf (the tail) is stored separately, as in Clojure. It consists of
+ * plain data (nested arrays and numbers), so it survives a JSON round trip and a deep freeze. `append` copies the tail
+ * (8 slots on average). `at` takes one lookup for the last 16 elements, and log16(n) lookups for the others.
  */
 export interface Vector<T> {
   readonly length: number;
-  /** Bits of the index above a leaf at the root: 4 for one level of inner nodes. */
+  /**
+   * The number of bits by which an index is shifted right to select a child of the root: 4 for one level of inner
+   * nodes.
+   */
   readonly shift: number;
   readonly root: VectorNode<T>;
   /** The last 1 to 16 elements; empty only in an empty vector. */
@@ -39,7 +42,7 @@ export function vectorFrom<T>(items: readonly T[]): Vector<T> {
 
 /** The element at `index`, or undefined when there is none. */
 export function at<T>(vector: Vector<T>, index: number): T | undefined {
-  // A read past the end of an array is slow, even if it is only asked whether there is anything.
+  // Check the bounds first, because reading past the end of an array is slow, even just to test for undefined.
   if (index < 0 || index >= vector.length) return undefined;
   const tailStart = vector.length - vector.tail.length;
   if (index >= tailStart) return vector.tail[index - tailStart];
@@ -58,7 +61,10 @@ export function append<T>(vector: Vector<T>, item: T): Vector<T> {
   return { length: length + 1, shift, root: pushLeaf(root, shift, full, tail), tail: [item] };
 }
 
-/** A copy with one more item, of just that capacity: `[...tail, item]` allocates three times as much. */
+/**
+ * Returns a copy of `tail` with `item` appended. Allocates exactly the capacity needed, whereas `[...tail, item]`
+ * allocates three times as much.
+ */
 function withItem<T>(tail: readonly T[], item: T): readonly T[] {
   const { length } = tail;
   const copy = new Array<T>(length + 1);
@@ -107,7 +113,7 @@ export function slice<T>(vector: Vector<T>, start: number, end: number): readonl
   return result;
 }
 
-/** The first `length` elements. Costs a rebuild of the vector, unless only elements of the tail go. */
+/** Returns the first `length` elements. Rebuilds the vector, unless all removed elements are in the tail. */
 export function take<T>(vector: Vector<T>, length: number): Vector<T> {
   if (length >= vector.length) return vector;
   if (length <= 0) return emptyVector();
@@ -116,13 +122,16 @@ export function take<T>(vector: Vector<T>, length: number): Vector<T> {
   return vectorFrom(slice(vector, 0, length));
 }
 
-/** All but the first `count` elements. Costs a rebuild of what is left. */
+/** Returns all but the first `count` elements. Rebuilds the vector from the remaining elements. */
 export function drop<T>(vector: Vector<T>, count: number): Vector<T> {
   if (count <= 0) return vector;
   return vectorFrom(slice(vector, count, vector.length));
 }
 
-/** The lowest position at which two vectors do not hold the same object, or the length of the shorter. */
+/**
+ * Returns the first index at which two vectors hold different objects (by identity), or the length of the shorter
+ * vector if there is no such index.
+ */
 export function firstDifference<T>(left: Vector<T>, right: Vector<T>): number {
   if (left === right) return left.length;
   const leftStart = left.length - left.tail.length;
@@ -146,7 +155,7 @@ function differenceOfTrees<T>(left: Vector<T>, right: Vector<T>, end: number): n
   let leftNode: unknown = left.root;
   let rightNode: unknown = right.root;
   let shift = left.shift;
-  // All that both trees hold is below the first branch of the higher one.
+  // All indexes that both trees have lie under the first child of the taller tree, so descend until the heights match.
   for (; shift > right.shift; shift -= BITS) leftNode = (leftNode as readonly unknown[])[0];
   for (let other = right.shift; other > shift; other -= BITS) rightNode = (rightNode as readonly unknown[])[0];
   return differenceOfNodes(leftNode as readonly unknown[], rightNode as readonly unknown[], shift, 0, end);

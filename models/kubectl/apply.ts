@@ -22,8 +22,9 @@ export { LAST_APPLIED };
 /**
  * `kubectl apply` reads each object, and creates it or sends a three-way patch.
  *
- * If the answer to its write is lost, it can simply start again: it then reads what it wrote. An object that is refused does not
- * keep it from the next ones; the command fails in the end (kubectl pkg/cmd/apply/apply.go, Run).
+ * If the response to a write is lost, the command can simply start again, because it then reads what it wrote. If the
+ * server rejects an object, the command continues with the remaining objects and fails at the end (kubectl
+ * pkg/cmd/apply/apply.go, Run).
  */
 export const apply: CommandRules<Apply> = {
   begin: (command, turn) => readObject(command, 0, null, turn),
@@ -86,10 +87,16 @@ function afterReading(command: Apply, stage: ObjectStage, response: ApiResponse,
   return ask({ ...request, ...target }, { ...stage, at: "patching" });
 }
 
-/** Annotations may have 256 KiB. The rest is room for other annotations, and for characters of several bytes. */
+/**
+ * The maximum length of a manifest that is stored in the last-applied annotation. Annotations are limited to 256 KiB;
+ * the difference leaves room for other annotations and for multi-byte characters.
+ */
 const ANNOTATED_LENGTH_MAX = 250_000;
 
-/** Such a definition does not fit into an annotation. A cluster that begins with it got it from `create` or Helm. */
+/**
+ * Whether the manifest is a CustomResourceDefinition that is too large for the last-applied annotation. A real cluster
+ * would have installed such a definition with `kubectl create` or Helm.
+ */
 function isLargeDefinition(manifest: KubeObject): boolean {
   return manifest.kind === "CustomResourceDefinition" && JSON.stringify(manifest).length > ANNOTATED_LENGTH_MAX;
 }
@@ -102,14 +109,16 @@ function applyPatch(manifest: KubeObject, current: KubeObject): { readonly [key:
   return threeWayPatch(original, json(withLastApplied(manifest)), json(current), isKnown(manifest));
 }
 
-/** Adds an annotation that contains the manifest without that annotation. */
+/**
+ * Returns the manifest with the last-applied annotation, whose value is the manifest itself without that annotation.
+ */
 function withLastApplied(manifest: KubeObject): KubeObject {
   const { [LAST_APPLIED]: _, ...annotations } = manifest.metadata.annotations ?? {};
   const plain = withMeta(manifest, { annotations });
   return withMeta(manifest, { annotations: { ...annotations, [LAST_APPLIED]: JSON.stringify(plain) } });
 }
 
-/** A namespaced object without a namespace belongs to `default`. */
+/** Returns the object with the namespace `default` if its kind is namespaced and it names no namespace. */
 export function inNamespace(object: KubeObject): KubeObject {
   if (object.metadata.namespace !== undefined) return object;
   const { namespaced } = resourceOfKind(object.apiVersion, object.kind);
@@ -117,8 +126,9 @@ export function inNamespace(object: KubeObject): KubeObject {
 }
 
 /**
- * The resource of a manifest. A definition that the cluster began with gives the plural, and has the server convert a
- * version that it does not store.
+ * Returns the resource to which requests for a manifest go. A CustomResourceDefinition among the cluster's initial
+ * objects supplies the plural name. If the manifest does not use that definition's storage version, the result also has
+ * its `apiVersion`, so that the server converts the object.
  */
 function targetOf(manifest: KubeObject, command: Apply, { config }: KubectlTurn) {
   const isFirst = command.objects.includes(config.objects[0]!);
@@ -151,8 +161,9 @@ function ended(refused: Status | null): Outcome {
 }
 
 /**
- * The outcome if the request is repeated: the server was unable to handle it, or the namespace of a new object does not exist
- * yet. The API server may still be creating `default`.
+ * Returns the outcome that retries a failed request, or null if the failure is final. A request is retried after a
+ * transient server error, or if the namespace of a new object does not exist yet: the API server may still be creating
+ * `default`.
  */
 function unlessRetried(response: ApiResponse, at: string): Outcome | null {
   if (at === "creating" && isNotFound(response)) return { kind: "again", note: note.serverBusy };

@@ -62,8 +62,8 @@ function podsToEvict(pods: readonly Pod[]): readonly DrainedPod[] {
 }
 
 /**
- * Takes the answer to an eviction. A pod whose budget does not allow it for now is tried again after 5 s
- * (pkg/drain/drain.go, evictPods). If the name belongs to another UID by now, the pod is gone.
+ * Handles the response to an eviction. If a PodDisruptionBudget forbids the eviction for now, it is retried after 5 s
+ * (pkg/drain/drain.go, evictPods). If the pod's name now belongs to another UID, the pod counts as gone.
  */
 function evicted(
   command: Drain,
@@ -103,7 +103,10 @@ function evictNext(command: Drain, pods: readonly DrainedPod[], from: number, tu
   );
 }
 
-/** Names the UID that the drain saw, so that a new pod of the same name is not evicted. */
+/**
+ * Builds the eviction request for a pod. The request has the UID that the drain saw as a precondition, so that a new
+ * pod of the same name is not evicted.
+ */
 function evictionOf({ gracePeriodSeconds }: Drain, { namespace, name, uid }: DrainedPod) {
   const options: DeleteOptions = {
     preconditions: { uid },

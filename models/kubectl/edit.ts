@@ -90,7 +90,7 @@ function read(command: ReadWrite): Outcome {
   }
 }
 
-/** The request that changes the object; null: there is nothing to change. */
+/** Returns the request that changes the object, or null if there is nothing to change. */
 function writeRequest(command: ReadWrite, object: KubeObject): ApiRequest | null {
   const { resourceVersion = "" } = object.metadata;
   switch (command.kind) {
@@ -130,7 +130,10 @@ function imagesOf(object: KubeObject, container: string, image: string): { name:
   return containers.filter(({ name }) => container === "*" || name === container).map(({ name }) => ({ name, image }));
 }
 
-/** A new taint replaces the one with the same key and effect (kubectl pkg/cmd/taint/utils.go). */
+/**
+ * Returns a node's taints after the command has added and removed its taints. A new taint replaces the one with the
+ * same key and effect (kubectl pkg/cmd/taint/utils.go).
+ */
 function withTaints(before: readonly Taint[], { add, remove }: Of<"taint">): readonly Taint[] {
   const kept = before.filter(
     ({ key, effect }) =>

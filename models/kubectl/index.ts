@@ -7,7 +7,10 @@ export { KUBECTL_NOTES } from "./notes.ts";
 export { FIRST_OBJECTS } from "./step.ts";
 export type * from "./types.ts";
 
-/** A person who uses kubectl. See the README for the rules, and for what is not modelled. */
+/**
+ * The state machine that models a person running kubectl commands. See the README for the rules, and for what is not
+ * modelled.
+ */
 export const kubectl: Machine<KubectlTypes> = {
   boot,
   step,

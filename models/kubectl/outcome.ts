@@ -4,7 +4,7 @@ import { failureOf } from "../machinery/status.ts";
 import type { KubectlTurn } from "./turn.ts";
 import type { Command, Stage, Work } from "./types.ts";
 
-/** What a command does next. */
+/** The next action of a command: send a request, retry the last one, succeed or fail. */
 export type Outcome =
   /** Send a request after `afterUs`. */
   | { readonly kind: "ask"; readonly request: ApiRequest; readonly stage: Stage; readonly afterUs: Micros }

@@ -3,10 +3,13 @@ import { currentServer, nextId } from "../machinery/client/calls.ts";
 import { ask, type CommandRules, DONE, finished } from "./outcome.ts";
 import type { Command } from "./types.ts";
 
-/** The end of the id of a watch that no informer reads. */
+/** The suffix of the ID of a watch that a `raw` command has started. No informer reads such a watch. */
 const PRINTED = "/printed";
 
-/** A watch runs in the background until the server ends it, so its command ends at once. */
+/**
+ * The rules of the `raw` command, which sends one API request unchanged. A watch runs in the background until the
+ * server ends it, so its command completes at once.
+ */
 export const raw: CommandRules<Extract<Command, { readonly kind: "raw" }>> = {
   begin({ request }, turn) {
     if (request.verb !== "watch") return ask(request, { kind: "writing" });
@@ -17,7 +20,10 @@ export const raw: CommandRules<Extract<Command, { readonly kind: "raw" }>> = {
   answered: (_, __, response) => finished(response),
 };
 
-/** Whether a message belongs to such a watch. The client of the API would stop it, because it does not know it. */
+/**
+ * Whether a message belongs to a watch that a `raw` command has started. The API client does not know such a watch, and
+ * would stop it if it got the message.
+ */
 export function isPrinted(message: object): boolean {
   return "watchId" in message && String(message.watchId).endsWith(PRINTED);
 }

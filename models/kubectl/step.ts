@@ -9,14 +9,15 @@ import { isPrinted } from "./raw.ts";
 import { KubectlTurn } from "./turn.ts";
 import type { Command, KubectlConfig, KubectlState, KubectlTypes, Session, Work } from "./types.ts";
 
-/** The only timer: the next session that waits goes on. */
+/** The name of kubectl's only timer, which fires when the next waiting session may continue. */
 const TIMER = "kubectl";
 
 /** The request id of the command that applies `config.objects` at the first start. */
 export const FIRST_OBJECTS: RequestId = "objects";
 
 /**
- * A restart forgets all commands. The disk only says whether `config.objects` were applied, so that it happens once.
+ * Starts kubectl. A restart forgets all commands. The disk only records whether `config.objects` were applied, so that
+ * they are applied only once.
  */
 export function boot(
   durable: KubectlTypes["durable"],
@@ -99,7 +100,10 @@ function outcomeOf(turn: KubectlTurn, work: Work, response: ApiResponse | null):
   return { kind: "again", note: note.serverBusy };
 }
 
-/** The work after an outcome; null: the command has ended. `isUnanswered`: the request may have taken effect. */
+/**
+ * Applies an outcome to a running command, and returns the command's new state, or null if it has ended. `isUnanswered`
+ * means that the last request got no response, and so may have taken effect.
+ */
 function next(turn: KubectlTurn, work: Work, outcome: Outcome, isUnanswered: boolean): Work | null {
   if (outcome.kind === "ask") return workOf(turn, work.id, work.command, outcome, work.startedAt);
   if (outcome.kind !== "again") return finish(turn, work.id, outcome);

@@ -23,7 +23,10 @@ export function threeWayPatch(original: Json, modified: Json, current: Json, key
   return joined("", asObject(deletions), asObject(changes), keyed) as JsonObject;
 }
 
-/** undefined: there is no such difference. */
+/**
+ * Returns the patch from `from` to `to` that contains only the changes or only the deletions, as `part` says. Returns
+ * undefined if there are none.
+ */
 function difference(field: string, from: Json, to: Json, part: Part, keyed: boolean): Json | undefined {
   if (isObject(from) && isObject(to)) return objectDifference(from, to, part, keyed);
   if (isArray(from) && isArray(to)) {
@@ -71,7 +74,7 @@ function listDifference(
   return patch.length === 0 ? undefined : patch;
 }
 
-/** Merges two patches. If both set the same value, the second one counts. */
+/** Merges two patches. If both set the same field, the second patch wins. */
 function joined(field: string, first: Json, second: Json, keyed: boolean): Json {
   if (isObject(first) && isObject(second)) {
     const result: Record<string, Json> = { ...first };

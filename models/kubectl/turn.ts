@@ -2,7 +2,7 @@ import type { ClockReading } from "../kernel/index.ts";
 import { ApiClientTurn } from "../machinery/client/turn.ts";
 import type { KubectlConfig, KubectlState, KubectlTypes } from "./types.ts";
 
-/** One step of kubectl in progress. */
+/** The working state of kubectl during one step. */
 export class KubectlTurn extends ApiClientTurn<KubectlTypes> {
   constructor(clock: ClockReading, state: KubectlState) {
     super(clock, copyOf(state), state.config.api);

@@ -14,7 +14,10 @@ export interface ObjectName {
 export type Command =
   /** Creates each object, or patches it to match its manifest (`kubectl apply`). */
   | { readonly kind: "apply"; readonly objects: readonly KubeObject[] }
-  /** `dryRun`: the server only checks each object. `as`: the user to impersonate. */
+  /**
+   * Creates each object (`kubectl create`). With `dryRun`, the server only validates the objects. `as` is the user to
+   * impersonate.
+   */
   | {
       readonly kind: "create";
       readonly objects: readonly KubeObject[];
@@ -24,13 +27,16 @@ export type Command =
   /** Replaces the object, whatever its version (`kubectl replace`). */
   | { readonly kind: "replace"; readonly object: KubeObject }
   | ({ readonly kind: "scale"; readonly replicas: number } & ObjectName)
-  /** `container` is a name, or `*` for all. */
+  /** Sets a container's image (`kubectl set image`). `container` is a container name, or `*` for all containers. */
   | ({ readonly kind: "setImage"; readonly container: string; readonly image: string } & ObjectName)
-  /** `toRevision` 0 means the previous revision. */
+  /** Rolls a workload back (`kubectl rollout undo`). A `toRevision` of 0 means the previous revision. */
   | ({ readonly kind: "rolloutUndo"; readonly toRevision: number } & ObjectName)
   | ({ readonly kind: "rolloutRestart" } & ObjectName)
   | ({ readonly kind: "rolloutPause"; readonly paused: boolean } & ObjectName)
-  /** Succeeds also if the object does not exist. `wait`: the command ends when the object is gone. */
+  /**
+   * Deletes the object, and also succeeds if it does not exist. With `wait`, the command ends only when the object is
+   * gone.
+   */
   | ({ readonly kind: "delete"; readonly options: DeleteOptions; readonly wait: boolean } & ObjectName)
   | { readonly kind: "cordon"; readonly node: string; readonly unschedulable: boolean }
   /**
@@ -38,14 +44,14 @@ export type Command =
    * limit.
    */
   | { readonly kind: "drain"; readonly node: string; readonly gracePeriodSeconds: number; readonly timeoutUs: Micros }
-  /** `remove` names taints by key and effect; an empty effect means all effects. */
+  /** Adds and removes taints of a node. `remove` names taints by key and effect; an empty effect means all effects. */
   | {
       readonly kind: "taint";
       readonly node: string;
       readonly add: readonly Taint[];
       readonly remove: readonly { readonly key: string; readonly effect: string }[];
     }
-  /** A value of null removes the label or annotation. */
+  /** Sets labels or annotations. A value of null removes the label or annotation. */
   | ({
       readonly kind: "label" | "annotate";
       readonly values: Readonly<Record<string, string | null>>;
@@ -58,7 +64,9 @@ export type Command =
       readonly dryRun?: boolean;
       readonly as?: string;
     } & ObjectName)
-  /** Lists objects in pages of `chunkSize`; 0: in one piece. An empty `namespace` means all. */
+  /**
+   * Lists objects in pages of `chunkSize`, or without paging if that is 0. An empty `namespace` means all namespaces.
+   */
   | {
       readonly kind: "get";
       readonly resource: ResourceName;
@@ -72,7 +80,10 @@ export type Command =
   /** Reads the object and writes it back with these annotations, to compete with other writers. */
   | ({ readonly kind: "rewrite"; readonly annotations: StringMap } & ObjectName);
 
-/** The commands of one session run one after another. Sessions run at the same time. */
+/**
+ * A request to run a command in a session. The commands of one session run one after another, and different sessions
+ * run concurrently.
+ */
 export interface KubectlRequest {
   readonly session: number;
   readonly command: Command;
@@ -98,14 +109,14 @@ export interface DrainedPod {
 export type Stage =
   /** Read the object to change. */
   | { readonly kind: "reading" }
-  /** Write it. A command with a single request has only this stage. */
+  /** Write the object. A command with a single request has only this stage. */
   | { readonly kind: "writing" }
   /** `apply` and `create`: read, create or patch one of the objects. */
   | {
       readonly kind: "object";
       readonly index: number;
       readonly at: "reading" | "creating" | "patching";
-      /** The first refusal of an earlier object. */
+      /** The error for the first earlier object that the server rejected, or null. */
       readonly refused: Status | null;
     }
   /** `rolloutUndo`: list the revisions of the object. */
@@ -117,14 +128,14 @@ export type Stage =
   | { readonly kind: "evicting"; readonly pods: readonly DrainedPod[]; readonly at: number }
   | { readonly kind: "leaving"; readonly pods: readonly DrainedPod[] };
 
-/** The current command of a session. Times are of the monotonic clock. */
+/** The state of the command that a session is running. Times use the monotonic clock. */
 export interface Work {
   readonly id: RequestId;
   readonly command: Command;
   readonly stage: Stage;
   /** The request in progress, or the next one if the command waits. */
   readonly request: ApiRequest;
-  /** When to send `request`; 0: it was sent. */
+  /** When to send `request`, or 0 if it has been sent. */
   readonly wakeAt: Micros;
   /** How many times `request` was tried. */
   readonly attempts: number;
@@ -143,16 +154,16 @@ export interface KubectlState {
   readonly config: KubectlConfig;
   readonly api: ApiState;
   readonly sessions: readonly Session[];
-  /** When the timer fires; 0: it is not set. */
+  /** When the timer fires, or 0 if it is not set. */
   readonly wakeAt: Micros;
 }
 
-/** Brackets hold the values of the real kubectl. */
+/** The configuration of kubectl. Values in brackets are those of the real kubectl. */
 export interface KubectlConfig {
   readonly kind: "kubectl";
   readonly api: ApiConfig;
   readonly sessions: number;
-  /** How long until a request without an answer, or with an error of the server, is repeated. */
+  /** The delay before retrying a request that got no response or a server error. */
   readonly retryUs: Micros;
   /** How many times a request is tried at most. */
   readonly attemptsMax: number;
@@ -164,7 +175,7 @@ export interface KubectlConfig {
   readonly objects: readonly KubeObject[];
 }
 
-/** The disk only holds whether `config.objects` were applied. */
+/** The types of the kubectl state machine. Its disk only records whether `config.objects` were applied. */
 export interface KubectlTypes extends MachineTypes {
   readonly state: KubectlState;
   readonly message: ApiMessage;

@@ -7,10 +7,11 @@ import { restartsAfterKill, shouldRestart } from "./restart-policy.ts";
 import type { PodWorker } from "./types.ts";
 
 /**
- * The difference between what runs of a pod and what its spec demands (kubernetes pkg/kubelet/kuberuntime, podActions).
+ * The actions that bring a pod's running containers in line with its spec (kubernetes pkg/kubelet/kuberuntime,
+ * podActions).
  */
 export interface PodActions {
-  /** Everything that runs of the pod is killed first. */
+  /** Whether the pod's running containers and its sandbox are killed first. */
   readonly killsPod: boolean;
   readonly createsSandbox: boolean;
   /** The attempt number of the new sandbox. */
@@ -18,7 +19,10 @@ export interface PodActions {
   readonly inits: readonly Container[];
   readonly starts: readonly Container[];
   readonly kills: readonly Kill[];
-  /** Containers to remove so that all start from the beginning. Those whose exit codes demand it come last. */
+  /**
+   * The containers to remove when all containers of the pod restart from the beginning. The containers whose exit codes
+   * triggered the restart come last.
+   */
   readonly removes: readonly RuntimeContainer[];
 }
 
@@ -38,7 +42,10 @@ const NOTHING: PodActions = {
   removes: [],
 };
 
-/** What to do for a pod that should run (kuberuntime_manager.go, computePodActions). */
+/**
+ * Computes which containers to kill and start, and whether to create a sandbox, for a pod that should be running
+ * (kuberuntime_manager.go, computePodActions).
+ */
 export function podActions(worker: PodWorker, snapshot: PodSnapshot): PodActions {
   const { pod } = worker;
   const sandbox = usableSandbox(snapshot);
@@ -75,8 +82,9 @@ export function podActions(worker: PodWorker, snapshot: PodSnapshot): PodActions
 }
 
 /**
- * As in 1.36, the sync that makes a new sandbox for a pod without init containers also starts the containers whose own
- * restart policy is `Never`, although they have run (computePodActions, containersToStart).
+ * Whether a container with its own restart policy `Never` starts again because the current sync has just created a new
+ * sandbox. As in Kubernetes 1.36, this happens in a pod without init containers, even if the container has already run
+ * (computePodActions, containersToStart).
  */
 function startsWithSandbox({ pod, isMidway }: PodWorker, snapshot: PodSnapshot, container: Container): boolean {
   if (container.restartPolicy !== "Never" || !isMidway || pod.spec.initContainers !== undefined) return false;
@@ -88,7 +96,7 @@ function startsWithSandbox({ pod, isMidway }: PodWorker, snapshot: PodSnapshot, 
 }
 
 /**
- * The containers whose exit code restarts all containers of the pod, by a rule of their own
+ * Returns the exited containers whose exit code matches one of their `RestartAllContainers` rules
  * (ShouldAllContainersRestart).
  */
 export function causesOfRestartAll(pod: Pod, snapshot: PodSnapshot): readonly RuntimeContainer[] {
@@ -108,9 +116,9 @@ export function usableSandbox({ sandboxes }: PodSnapshot): RuntimeSandbox | null
 }
 
 /**
- * Without a sandbox, a pod starts from the beginning unless it has run to completion. As in 1.36, a pod with
- * restartPolicy `Never` counts as completed once a container was created, even if none was ever started
- * (kubernetes#118321).
+ * Computes the actions for a pod without a usable sandbox: the pod starts from the beginning unless it has run to
+ * completion. As in Kubernetes 1.36, a pod with restartPolicy `Never` counts as completed once a container was created,
+ * even if none was ever started (kubernetes#118321).
  */
 function actionsWithoutSandbox(pod: Pod, snapshot: PodSnapshot): PodActions {
   const newest = snapshot.sandboxes[0];
@@ -194,7 +202,10 @@ function judgeInit(worker: PodWorker, container: Container, latest: RuntimeConta
   }
 }
 
-/** Why a running container must be killed: its image has changed, or a probe has failed. Null: it keeps running. */
+/**
+ * Returns the reason to kill a running container: its image has changed, or a probe has failed. Returns null if it may
+ * keep running.
+ */
 function whyKill(worker: PodWorker, container: Container, running: RuntimeContainer): Kill["why"] | null {
   if (running.hash !== containerHash(container)) return "changed";
   if (resultOf(worker, "liveness", running.id) === "failure") return "liveness";
@@ -202,7 +213,10 @@ function whyKill(worker: PodWorker, container: Container, running: RuntimeContai
   return null;
 }
 
-/** A container with another name or image is a new one (pkg/kubelet/container/helpers.go, HashContainer). */
+/**
+ * Returns a hash of a container's name and image. If the hash changes, the kubelet replaces the container
+ * (pkg/kubelet/container/helpers.go, HashContainer).
+ */
 export function containerHash({ name, image = "" }: Container): string {
   return `${name}=${image}`;
 }

@@ -26,7 +26,10 @@ export function rejectionOf(turn: KubeletTurn, pod: Pod): Rejection | null {
   return shortage === undefined ? nodeRejection(turn, pod) : rejectionFor(shortage);
 }
 
-/** Under memory pressure, pods without requests and limits are not admitted (eviction/eviction_manager.go, Admit). */
+/**
+ * Returns the rejection of a pod because of memory pressure, or null. Under memory pressure, BestEffort pods (those
+ * without requests and limits) are not admitted (eviction/eviction_manager.go, Admit).
+ */
 function pressureRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
   if (!turn.state.node.memoryPressure || isCritical(pod)) return null;
   if (qosClass(pod) !== "BestEffort") return null;
@@ -62,7 +65,10 @@ function nodeRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
   return null;
 }
 
-/** A pod holds its host ports as long as it holds its requests. */
+/**
+ * Whether another pod on the node uses one of this pod's host ports. A pod holds its host ports for as long as it holds
+ * its resource requests.
+ */
 function isPortTaken(turn: KubeletTurn, pod: Pod): boolean {
   const wanted = hostPortsOf(pod);
   if (wanted.length === 0) return false;
@@ -88,16 +94,16 @@ export interface Shortage {
   readonly missing: number;
 }
 
-/** The texts of lifecycle/predicate.go, InsufficientResourceError. */
+/** Returns the rejection for a resource shortage, worded as in lifecycle/predicate.go, InsufficientResourceError. */
 function rejectionFor({ resource, requested, used, capacity }: Shortage): Rejection {
   const figures = `requested: ${requested}, used: ${used}, capacity: ${capacity}`;
   return { reason: `OutOf${resource}`, message: `Node didn't have enough resource: ${resource}, ${figures}` };
 }
 
 /**
- * The resources that are missing for a pod. Other pods hold their requests until none of their containers can run any
- * more, or the API has them no more (kubelet.go, filterOutInactivePods; kubernetes#106884). Extended resources that the
- * node does not know are ignored (removeMissingExtendedResources).
+ * Returns the resources of which the node has too little left for a pod. Other pods hold their requests until none of
+ * their containers can run any more, or they are removed from the API (kubelet.go, filterOutInactivePods;
+ * kubernetes#106884). Extended resources that the node does not know are ignored (removeMissingExtendedResources).
  */
 export function shortagesOf(turn: KubeletTurn, pod: Pod): readonly Shortage[] {
   const used = { pods: 0, cpu: 0, memory: 0, "ephemeral-storage": 0 };
@@ -133,8 +139,8 @@ function isActive(turn: KubeletTurn, worker: PodWorker): boolean {
 }
 
 /**
- * A pod that was rejected, or had ended before this kubelet started, holds no resources unless something of it still
- * runs (pod_workers.go, isPodStatusCacheTerminal; kubernetes#105523).
+ * Whether a pod holds no resources: it was rejected or had ended before this kubelet started, and none of its sandboxes
+ * and containers still runs (pod_workers.go, isPodStatusCacheTerminal; kubernetes#105523).
  */
 function holdsNothing(turn: KubeletTurn, { cause, uid }: PodWorker): boolean {
   if (cause !== "rejected" && cause !== "terminal") return false;
@@ -150,7 +156,7 @@ function amountOf(list: ResourceList, name: string): number {
   return name === "cpu" ? milliValue(list[name]) : value(list[name]);
 }
 
-/** Pods are admitted in the order of their creation (kubelet.go, HandlePodAdditions). */
+/** Compares pods by creation time, which is the order in which they are admitted (kubelet.go, HandlePodAdditions). */
 export function byCreation(one: Pod, other: Pod): number {
   const [a, b] = [one.metadata.creationTimestamp ?? "", other.metadata.creationTimestamp ?? ""];
   return a < b ? -1 : a > b ? 1 : 0;

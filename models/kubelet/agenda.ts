@@ -1,7 +1,10 @@
 import type { Micros } from "../kernel/index.ts";
 import type { Agenda, Due } from "./types.ts";
 
-/** The agenda is a sorted list: it has only a few items for each pod of the node, so a tree would be slower. */
+/**
+ * An agenda without items. The agenda, which holds the kubelet's scheduled tasks, is a sorted list: it has only a few
+ * items for each pod of the node, so a tree would be slower.
+ */
 export const EMPTY_AGENDA: Agenda = [];
 
 /** Adds an item to the agenda, or moves it to another time; `at` 0 removes it. */
@@ -23,7 +26,7 @@ export function withDue(agenda: Agenda, name: string, at: Micros): Agenda {
   return changed;
 }
 
-/** When an item is due; 0: it is not on the agenda. */
+/** Returns the time at which an item is due, or 0 if it is not on the agenda. */
 export function dueOf(agenda: Agenda, name: string): Micros {
   const index = indexOf(agenda, name);
   return index < 0 ? 0 : agenda[index]!.at;

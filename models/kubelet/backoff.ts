@@ -2,9 +2,9 @@ import type { Micros } from "../kernel/index.ts";
 import type { Backoff } from "./types.ts";
 
 /**
- * How much longer a container that ended at `endedAt` must wait (client-go util/flowcontrol/backoff.go,
- * IsInBackOffSince). All times are of the calendar clock, because the runtime reports the end of a container in no
- * other.
+ * Returns the remaining restart backoff of a container that ended at `endedAt` (client-go util/flowcontrol/backoff.go,
+ * IsInBackOffSince). All times are wall-clock times, because the runtime reports the end of a container only in
+ * wall-clock time.
  */
 export function backoffLeft(
   backoffs: readonly Backoff[],
@@ -18,7 +18,7 @@ export function backoffLeft(
   return Math.max(0, entry.us - (wall - endedAt));
 }
 
-/** Doubles the backoff of a key, or begins with the first one (flowcontrol/backoff.go, Next). */
+/** Doubles the backoff of a key, or starts it at `firstUs` (flowcontrol/backoff.go, Next). */
 export function lengthened(
   backoffs: readonly Backoff[],
   key: string,

@@ -9,7 +9,10 @@ import { NODE_DUE, watchRuntime } from "./node.ts";
 import { KubeletTurn } from "./turn.ts";
 import type { KubeletConfig, KubeletTypes } from "./types.ts";
 
-/** A kubelet starts without any knowledge: it asks the API for its pods, and the runtime for what runs. */
+/**
+ * Starts a kubelet with no saved state: it asks the API server for its pods, and the runtime for the running
+ * containers.
+ */
 export function boot(config: KubeletConfig, reading: BootReading): Step<KubeletTypes> {
   const turn = new KubeletTurn(reading, {
     kind: "kubelet",

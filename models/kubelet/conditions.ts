@@ -13,10 +13,10 @@ import { mayRestartAll } from "../machinery/restarts.ts";
 
 type Judgement = Pick<Condition, "status" | "reason" | "message">;
 
-/** What the conditions of a pod depend on beside its statuses. */
+/** The facts from the runtime that a pod's conditions depend on, in addition to its container statuses. */
 interface InRuntime {
   readonly hasSandbox: boolean;
-  /** A container has ended with an exit code that restarts all of them. */
+  /** Whether a container has exited with a code that restarts all containers of the pod. */
   readonly restartsAll: boolean;
 }
 
@@ -61,7 +61,9 @@ function restartingOf(phase: PodPhase, restartsAll: boolean): Judgement {
   return { status: "True", reason: "RestartAllContainersStarted", message };
 }
 
-/** All containers and sidecars must be ready (GenerateContainersReadyCondition). */
+/**
+ * Computes the ContainersReady condition: all containers and sidecars must be ready (GenerateContainersReadyCondition).
+ */
 function containersReadyOf(
   pod: Pod,
   phase: PodPhase,
@@ -80,7 +82,10 @@ function containersReadyOf(
   return { status: "False", reason: "ContainersNotReady", message: lackMessage("unready", unknown, unready) };
 }
 
-/** The containers must be ready, and all readiness gates open (GeneratePodReadyCondition). */
+/**
+ * Computes the Ready condition: the containers must be ready, and the conditions of all readiness gates must be true
+ * (GeneratePodReadyCondition).
+ */
 function readyOf(pod: Pod, containersReady: Judgement): Judgement {
   if (containersReady.status !== "True") return containersReady;
   const closed = (pod.spec.readinessGates ?? []).flatMap(({ conditionType }) => {
@@ -94,7 +99,10 @@ function readyOf(pod: Pod, containersReady: Judgement): Judgement {
   return { status: "False", reason: "ReadinessGatesNotReady", message: closed.join(", ") };
 }
 
-/** Every init container must have succeeded, and every sidecar have started (GeneratePodInitializedCondition). */
+/**
+ * Computes the Initialized condition: every init container must have succeeded, and every sidecar must have started
+ * (GeneratePodInitializedCondition).
+ */
 function initializedOf(
   pod: Pod,
   phase: PodPhase,

@@ -42,7 +42,10 @@ export function containerStatuses(
   });
 }
 
-/** The status of a container that was removed so that all start again; null: it was not. */
+/**
+ * Returns the status of a container that was removed because all containers of its pod restart, or null if it was not
+ * removed for that reason.
+ */
 function resetStatus(turn: KubeletTurn, worker: PodWorker, old: ContainerStatus | undefined): ContainerStatus | null {
   if (old === undefined || old.state?.waiting !== undefined || !isRestartingAll(turn.statusOf(worker))) return null;
   const why = { reason: RESTARTING_ALL, message: "The container is removed because RestartAllContainers in place" };
@@ -50,7 +53,10 @@ function resetStatus(turn: KubeletTurn, worker: PodWorker, old: ContainerStatus 
   return { ...old, state: { waiting: why }, lastState, restartCount: old.restartCount + 1 };
 }
 
-/** The runtime does not have the container. If the last status says that it runs, it has ended in an unknown way. */
+/**
+ * Returns the status of a container that the runtime does not have. If the previous status says that the container was
+ * running, it is reported as terminated for an unknown reason.
+ */
 function unseenStatus(
   { metadata }: Pod,
   container: Container,
@@ -72,7 +78,10 @@ function unseenStatus(
   };
 }
 
-/** The original message has two spaces, too. */
+/**
+ * The terminated state of a container that was running and has disappeared from the runtime. The upstream message also
+ * has two spaces between its sentences.
+ */
 const LOST: ContainerStateTerminated = {
   exitCode: 137,
   reason: "ContainerStatusUnknown",
@@ -115,7 +124,10 @@ function seenStatus(
   };
 }
 
-/** `nginx@sha256:…`. Images have no content here, so the digest follows from the name and the tag. */
+/**
+ * Returns the `imageID` of an image, such as `nginx@sha256:…`. Simulated images have no content, so the digest is
+ * derived from the name and the tag.
+ */
 export function imageIdOf(image: string): string {
   const [name = "", digest = `sha256:${fnv32a(image).toString(16).padStart(8, "0").repeat(8)}`] = image.split("@");
   return `${name.replace(/:[^/]*$/, "")}@${digest}`;
@@ -190,8 +202,9 @@ export function endedStatuses(statuses: readonly ContainerStatus[]): readonly Co
 }
 
 /**
- * In a pod that has ended before its main containers ran, the init containers up to the last one that has run before get
- * a terminated state. The API may refuse any other for them (status_manager.go, TerminatePod, initializedContainers).
+ * Returns the init container statuses of a pod that ended before its main containers ran. All init containers up to the
+ * last one that has been restarted get a terminated state, because the API server may reject any other state for them
+ * (status_manager.go, TerminatePod, initializedContainers).
  */
 export function endedInitStatuses(statuses: readonly ContainerStatus[]): readonly ContainerStatus[] {
   const count = statuses.findLastIndex(({ restartCount }) => restartCount > 0) + 1;

@@ -14,13 +14,17 @@ import { CALLS_DUE, type KubeletTurn } from "./turn.ts";
 import type { CriCall, PodWorker } from "./types.ts";
 import { workerWith } from "./worker-with.ts";
 
-/** When to list all pods of the runtime, although it reports each change (pleg/evented.go, genericPlegRelistPeriod). */
+/**
+ * The scheduled task that lists all pods of the runtime, although the runtime also reports each change
+ * (pleg/evented.go, genericPlegRelistPeriod).
+ */
 export const RELIST_DUE = "relist";
-/** When to look for pods that run without a worker. */
+/** The scheduled task that looks for pods that run without a pod worker. */
 export const HOUSEKEEPING_DUE = "housekeeping";
 
 /**
- * Takes a message of the runtime. An answer updates the view of the runtime first, and then the pod that has called.
+ * Handles a message from the runtime. A response first updates the kubelet's view of the runtime, and then the pod for
+ * which the call was made.
  */
 export function criReceived(turn: KubeletTurn, message: CriServerMessage): void {
   if (message.kind === "connectionRefused") {
@@ -52,7 +56,10 @@ export function criReceived(turn: KubeletTurn, message: CriServerMessage): void 
   }
 }
 
-/** The runtime has just started, so calls to its predecessor get no answer. */
+/**
+ * Handles the start of the runtime: pending calls to the previous runtime process fail, because they will get no
+ * response, and all pods are listed again.
+ */
 function runtimeStarted(turn: KubeletTurn, incarnation: number): void {
   turn.note(note.runtimeRestarted);
   forgetView(turn, incarnation);
@@ -60,7 +67,10 @@ function runtimeStarted(turn: KubeletTurn, incarnation: number): void {
   relist(turn);
 }
 
-/** The runtime has ended, and would refuse every call. The kubelet decides nothing until it is back. */
+/**
+ * Handles the exit of the runtime, which would now refuse every call. The kubelet makes no decisions until the runtime
+ * is back.
+ */
 function runtimeEnded(turn: KubeletTurn): void {
   forgetView(turn, turn.state.runtime.incarnation);
   allCallsBroke(turn);
@@ -85,13 +95,18 @@ function startsSomething({ what }: CriCall): boolean {
   return what === "runPodSandbox" || what === "startContainer";
 }
 
-/** The runtime is down, so the call fails. A probe that could not be made says nothing about its container. */
+/**
+ * Fails a call because the runtime is down. A probe that could not be run counts as neither a success nor a failure.
+ */
 function callBroke(turn: KubeletTurn, call: CriCall, message: string): void {
   if (call.what === "probe") probeErred(turn, call);
   else answered(turn, call, { kind: "error", code: "unavailable", message });
 }
 
-/** Marks the view as unknown. Its pods stay until the next list, so that statuses do not change meanwhile. */
+/**
+ * Marks the kubelet's view of the runtime as out of date. The view keeps its pods until the next list, so that pod
+ * statuses do not change in the meantime.
+ */
 function forgetView(turn: KubeletTurn, incarnation: number): void {
   const view = turn.editRuntime();
   view.incarnation = incarnation;
@@ -112,7 +127,8 @@ export function relist(turn: KubeletTurn): void {
 }
 
 /**
- * Takes one change of a pod. If its version is not the next one, the kubelet has missed a change, and lists all pods.
+ * Handles a change of a pod that the runtime reports. If its version is not the next one, the kubelet has missed a
+ * change, and lists all pods.
  */
 function podChanged(turn: KubeletTurn, incarnation: number, version: number, pod: PodSnapshot): void {
   if (turn.state.runtime.incarnation === -1) return;
@@ -211,7 +227,7 @@ export function callTimedOut(turn: KubeletTurn, id: RequestId): void {
   answered(turn, call, { kind: "error", code: "unavailable", message: "context deadline exceeded" });
 }
 
-/** Takes the result of a call. */
+/** Handles the result of a call to the runtime. */
 function answered(turn: KubeletTurn, call: CriCall, result: CriResult): void {
   if (result.kind === "error") turn.note(note.callFailed);
   switch (call.what) {
@@ -234,7 +250,10 @@ function answered(turn: KubeletTurn, call: CriCall, result: CriResult): void {
   turn.keep(worker.phase === "sync" ? continueStart(turn, free, call, result) : free);
 }
 
-/** Goes on with the start of a container: after its image was pulled it is created, and after that started. */
+/**
+ * Continues the start of a container after a call has returned: the image is pulled, then the container is created,
+ * then it is started.
+ */
 function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, result: CriResult): PodWorker {
   const { about, what } = call;
   const retryNow = turn.now + turn.config.syncBackoffUs;
@@ -273,7 +292,10 @@ function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, resu
   }
 }
 
-/** A container whose postStart hook has failed is stopped (kuberuntime_container.go, startContainer). */
+/**
+ * Handles the end of a postStart hook. If the hook has failed, the container is stopped (kuberuntime_container.go,
+ * startContainer).
+ */
 function postStartOver(turn: KubeletTurn, worker: PodWorker, containerId: string, failure: string | null): PodWorker {
   const container = turn.snapshot(worker.uid).containers.find(({ id }) => id === containerId);
   if (container === undefined) return worker;
@@ -299,7 +321,7 @@ function imagePulled(turn: KubeletTurn, worker: PodWorker, image: string): PodWo
   return workerWith(worker, { backoffs });
 }
 
-/** Each failed pull doubles the wait before the next one (images/image_manager.go). */
+/** Records a failed image pull, which doubles the backoff before the next pull (images/image_manager.go). */
 function pullFailed(turn: KubeletTurn, worker: PodWorker, image: string): PodWorker {
   turn.note(note.imagePullFailed);
   const { imageBackoffUs, imageBackoffMaxUs } = turn.config;

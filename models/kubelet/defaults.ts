@@ -35,8 +35,9 @@ export const KUBELET_DEFAULTS: Omit<KubeletConfig, "id" | "node" | "api" | "runt
   });
 
 /**
- * A kubelet watches its pods and its Node. Its first list of pods is a quorum read: an old cache could still have
- * deleted pods, which it would start again although they may run elsewhere (kubernetes#59848).
+ * Returns the informers of a kubelet, which watch its pods and its Node. The first list of pods is a quorum read: a
+ * stale cache could still contain deleted pods, and the kubelet would start them again although they may run elsewhere
+ * (kubernetes#59848).
  */
 export function kubeletInformers(node: string): readonly InformerSpec[] {
   const spec = { labelSelector: "", indexes: [], resyncUs: 0 };

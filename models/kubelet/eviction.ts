@@ -7,7 +7,7 @@ import { beginTermination } from "./termination.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
 
-/** When to check the node's memory. */
+/** The scheduled task that checks the node for memory pressure. */
 export const EVICTION_DUE = "eviction";
 
 const SECOND_US = 1_000_000;
@@ -46,7 +46,10 @@ export function relievePressure(turn: KubeletTurn): void {
   beginTermination(turn, victim.worker, "evicted", { reason: "Evicted", message }, SECOND_US);
 }
 
-/** Names the containers that use more than they request (eviction/helpers.go, evictionMessage). */
+/**
+ * Returns the status message of an evicted pod, which names the containers that use more memory than they request
+ * (eviction/helpers.go, evictionMessage).
+ */
 function evictionMessage(turn: KubeletTurn, { uid, pod }: PodWorker, available: number): string {
   const threshold = binaryQuantity(turn.config.evictionMemoryBytes);
   let message = `The node was low on resource: memory. Threshold quantity: ${threshold}, available: ${binaryQuantity(available)}. `;

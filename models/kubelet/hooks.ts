@@ -10,12 +10,14 @@ import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
-/** Nothing limits how long a postStart hook takes: 30 years. */
+/** The time limit of a postStart hook: about 30 years, because Kubernetes sets no limit. */
 const UNLIMITED_US = 1e15;
 
 type Hook = "postStart" | "preStop";
 
-/** The hook of a running container, or undefined. A pod that the API does not have has no known hooks. */
+/**
+ * Returns the hook of a running container, or undefined. The kubelet knows no hooks for a pod that is not in the API.
+ */
 function hookOf({ pod }: PodWorker, running: RuntimeContainer, hook: Hook): LifecycleHandler | undefined {
   return containerOf(pod.spec, running)?.lifecycle?.[hook];
 }
@@ -24,7 +26,10 @@ function containerOf(spec: PodWorker["pod"]["spec"], { container }: RuntimeConta
   return allContainers(spec).find(({ name }) => name === container);
 }
 
-/** Runs a hook. The kubelet itself sleeps; commands and requests reach the container (lifecycle/handlers.go, Run). */
+/**
+ * Runs a lifecycle hook. The kubelet performs a sleep hook itself, and sends exec and HTTP hooks to the container
+ * (lifecycle/handlers.go, Run).
+ */
 function run(
   turn: KubeletTurn,
   worker: PodWorker,
@@ -42,7 +47,8 @@ function run(
 
 /**
  * Runs the postStart hook of a container that has just started. Until the hook ends, the pod's other containers wait,
- * and its status does not change (kuberuntime_container.go, startContainer, step 4). Null: there is no such hook.
+ * and the pod's status does not change (kuberuntime_container.go, startContainer, step 4). Returns null if the
+ * container has no such hook.
  */
 export function runPostStart(turn: KubeletTurn, worker: PodWorker, container: string): PodWorker | null {
   const started = latestOf(turn.snapshot(worker.uid), container);
@@ -52,7 +58,10 @@ export function runPostStart(turn: KubeletTurn, worker: PodWorker, container: st
   return run(turn, worker, started, "postStart", hook, UNLIMITED_US);
 }
 
-/** The API accepts a hook with `tcpSocket`, but the kubelet cannot run it (lifecycle/handlers.go, Run). */
+/**
+ * Returns an error if the container's postStart hook uses `tcpSocket`, and otherwise null. The API server accepts such
+ * a hook, but the kubelet cannot run it (lifecycle/handlers.go, Run).
+ */
 export function postStartError(turn: KubeletTurn, worker: PodWorker, containerId: string): string | null {
   const container = turn.snapshot(worker.uid).containers.find(({ id }) => id === containerId);
   return container && hookOf(worker, container, "postStart")?.tcpSocket ? "invalid handler: tcpSocket" : null;
@@ -69,8 +78,9 @@ export function postStartMessage(worker: PodWorker, container: RuntimeContainer,
 }
 
 /**
- * Runs the preStop hook of a container that is about to be stopped. The grace period runs meanwhile, and cuts the hook
- * short (kuberuntime_container.go, executePreStopHook). Null: there is no hook, or no time for it.
+ * Runs the preStop hook of a container that is about to be stopped. The hook counts against the grace period, and is
+ * cut short when that ends (kuberuntime_container.go, executePreStopHook). Returns null if there is no hook, or no time
+ * left for it.
  */
 export function runPreStop(
   turn: KubeletTurn,

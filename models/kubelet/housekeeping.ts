@@ -6,9 +6,9 @@ import type { KubeletTurn } from "./turn.ts";
 import { addOrphan } from "./workers.ts";
 
 /**
- * Stops what runs although no worker has its pod (kubernetes pkg/kubelet/kubelet_pods.go, HandlePodCleanups). This
- * waits for the first list from the API: before it, the pod may exist although the kubelet has not heard of it
- * (kubelet.go, sourcesReady).
+ * Stops pods that run in the runtime but have no pod worker (kubernetes pkg/kubelet/kubelet_pods.go,
+ * HandlePodCleanups). The cleanup waits for the first list of pods from the API server, because until then a pod may
+ * exist although the kubelet has not heard of it (kubelet.go, sourcesReady).
  */
 export function cleanUpPods(turn: KubeletTurn): void {
   const orphans: PodSnapshot[] = [];

@@ -7,14 +7,17 @@ import { microTimeOf } from "../machinery/time.ts";
 import { note } from "./notes.ts";
 import type { KubeletTurn } from "./turn.ts";
 
-/** When to renew the lease. */
+/** The scheduled task that renews the node's lease. */
 export const LEASE_DUE = "lease";
 
 export const LEASE_NAMESPACE = "kube-node-lease";
 
 export type LeaseTag = { readonly what: "lease"; readonly verb: "get" | "create" | "update" };
 
-/** The wait after a failed request doubles each time (component-helpers apimachinery/lease/controller.go). */
+/**
+ * The first delay before retrying a failed lease request. The delay doubles after each failure (component-helpers
+ * apimachinery/lease/controller.go).
+ */
 const RETRY_US = 200_000;
 const RETRY_MAX_US = 7_000_000;
 

@@ -12,10 +12,13 @@ import { note } from "./notes.ts";
 import type { KubeletTurn } from "./turn.ts";
 import { volumesInUse } from "./volumes.ts";
 
-/** When to compute the node's status, or to try a failed registration again. */
+/** The scheduled task that computes the node's status, or retries a failed registration. */
 export const NODE_DUE = "node";
 
-/** When to check the runtime, if the rounds of the node's status are too rare for that. */
+/**
+ * The scheduled task that checks the runtime's health. It is only used if node status updates, which also check the
+ * runtime, are too infrequent.
+ */
 export const RUNTIME_DUE = "runtime";
 
 export type NodeTag = { readonly what: "node"; readonly verb: "create" | "labels" | "status" };
@@ -41,8 +44,9 @@ function checkRuntime(turn: KubeletTurn, periodUs: Micros): void {
 }
 
 /**
- * The real kubelet checks its runtime in a loop of its own, so a healthy one never counts as down (kubelet.go, Run). The
- * rounds of the node's status leave it silent for up to one and a half periods, so the loop runs only if that is too long.
+ * Checks the runtime's health periodically. The real kubelet does this in a separate loop, so a healthy runtime never
+ * counts as down (kubelet.go, Run). Here node status updates also check the runtime, with gaps of up to one and a half
+ * periods, so the separate loop runs only if such a gap is too long.
  */
 export function watchRuntime(turn: KubeletTurn): void {
   const { nodeStatusUpdateUs, runtimeDownUs } = turn.config;
@@ -52,10 +56,7 @@ export function watchRuntime(turn: KubeletTurn): void {
   checkRuntime(turn, periodUs);
 }
 
-/**
- * Tells the runtime the node's block of pod addresses, if the runtime has another one (kubelet_network.go,
- * updatePodCIDR).
- */
+/** Sends the node's pod CIDR to the runtime, if the runtime has a different one (kubelet_network.go, updatePodCIDR). */
 export function updatePodCIDR(turn: KubeletTurn): void {
   const podCIDR = turn.ownNode?.spec?.podCIDR ?? "";
   if (podCIDR === "" || podCIDR === turn.state.runtime.podCIDR || !turn.state.runtime.isSynced) return;
@@ -69,7 +70,8 @@ export function updatePodCIDR(turn: KubeletTurn): void {
 }
 
 /**
- * The runtime has a network. The node reports this at once if it is the first one (kubelet.go, fastStatusUpdateOnce).
+ * Records that the runtime has accepted a pod CIDR. If it is the first one, the kubelet updates the node's status at
+ * once (kubelet.go, fastStatusUpdateOnce).
  */
 export function networkUpdated(turn: KubeletTurn, podCIDR: string): void {
   const isFirst = turn.state.runtime.podCIDR === "";
@@ -167,7 +169,10 @@ function nodeConditions(turn: KubeletTurn): readonly Condition[] {
   ];
 }
 
-/** Why the runtime makes the node unready, or null (pkg/kubelet/runtime.go, runtimeErrors and networkErrors). */
+/**
+ * Returns the runtime or network error that makes the node not ready, or null (pkg/kubelet/runtime.go, runtimeErrors
+ * and networkErrors).
+ */
 function runtimeTrouble(turn: KubeletTurn): string | null {
   if (turn.state.runtime.incarnation === -1) return "container runtime status check may not have completed yet";
   if (turn.now - turn.state.runtime.heardNow > turn.config.runtimeDownUs) {
@@ -197,7 +202,9 @@ function registered(turn: KubeletTurn, response: ApiResponse | null): void {
   } else retry(turn);
 }
 
-/** A Node object that exists already keeps its spec, and gets the kubelet's labels again (updateDefaultLabels). */
+/**
+ * Restores the kubelet's labels on a Node object that already exists. The Node keeps its spec (updateDefaultLabels).
+ */
 function reconcileLabels(turn: KubeletTurn): void {
   const labels = nodeLabels(turn);
   const known = turn.ownNode?.metadata.labels;
@@ -226,7 +233,10 @@ function retry(turn: KubeletTurn): void {
   turn.due(NODE_DUE, turn.now + Math.min(RETRY_MAX_US, RETRY_US * 2 ** Math.min(failures, 10)));
 }
 
-/** A failed write is repeated at the next round. A Node that was deleted is not created again. */
+/**
+ * Handles the response to a write of the node's status. A failed write is retried at the next status update. A Node
+ * that was deleted is not created again.
+ */
 function reported(turn: KubeletTurn, response: ApiResponse | null): void {
   if (isSuccess(response)) {
     turn.note(note.nodeReported);

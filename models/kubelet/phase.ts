@@ -2,7 +2,7 @@ import type { Container, ContainerStateTerminated, ContainerStatus, Pod, PodPhas
 import { isSidecar } from "../machinery/pods.ts";
 import { restartsAfter } from "../machinery/restarts.ts";
 
-/** The reason of the end of a container that was removed so that all containers of its pod start again. */
+/** The termination reason of a container that was removed because all containers of its pod restart. */
 export const RESTARTING_ALL = "RestartingAllContainers";
 
 export function isTerminalPhase(phase: PodPhase | undefined): boolean {
@@ -41,7 +41,7 @@ function startsAgain({ spec }: Pod, container: Container, { exitCode, reason }: 
 
 interface InitCounts {
   readonly pending: number;
-  /** Failed, and not restarted. */
+  /** The number of init containers that have failed and will not be restarted. */
   readonly failed: number;
   readonly pendingSidecars: number;
   readonly running: number;
@@ -74,7 +74,7 @@ interface MainCounts {
   readonly running: number;
   readonly waiting: number;
   readonly stopped: number;
-  /** Stopped, and about to be restarted. */
+  /** The number of containers that have stopped and are about to be restarted. */
   readonly restarting: number;
   readonly succeeded: number;
   readonly unknown: number;

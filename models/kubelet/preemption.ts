@@ -11,8 +11,8 @@ import type { PodWorker } from "./types.ts";
 type Need = Pick<Shortage, "resource" | "missing">;
 
 /**
- * The pods to terminate, as few as possible: of class BestEffort first, then Burstable, then Guaranteed
- * (getPodsToPreempt). Null: the pod would not even fit without all of them.
+ * Returns the pods to preempt so that `pod` fits, as few as possible: BestEffort pods first, then Burstable, then
+ * Guaranteed (getPodsToPreempt). Returns null if the pod would not fit even after preempting all candidates.
  */
 export function victimsFor(turn: KubeletTurn, pod: Pod): readonly PodWorker[] | null {
   const needs: readonly Need[] = shortagesOf(turn, pod);
@@ -29,12 +29,15 @@ export function victimsFor(turn: KubeletTurn, pod: Pod): readonly PodWorker[] | 
   return [...fromBestEffort, ...fromBurstable, ...fromGuaranteed];
 }
 
-/** pkg/kubelet/types/pod_update.go, Preemptable. */
+/**
+ * Whether `preemptor` may preempt the other pod: the other pod is not critical, or has a lower priority
+ * (pkg/kubelet/types/pod_update.go, Preemptable).
+ */
 function isPreemptable(preemptor: Pod, { spec: { priority = 0 } }: Pod): boolean {
   return priority < CRITICAL_PRIORITY || (preemptor.spec.priority ?? 0) > priority;
 }
 
-/** What is still missing after these pods have terminated. */
+/** Returns the resources that are still missing after the given pods have terminated. */
 function without(needs: readonly Need[], workers: readonly PodWorker[]): readonly Need[] {
   return needs.flatMap(({ resource, missing }) => {
     const left = workers.reduce((sum, { requests }) => sum - amountOf(requests, resource), missing);
@@ -47,8 +50,8 @@ function amountOf(requests: PodRequests, resource: string): number {
 }
 
 /**
- * Picks one pod after another: the one that leaves least missing, and of equal ones the smallest
- * (getPodsToPreemptByDistance).
+ * Picks victims one at a time until nothing is missing: the pod that leaves the smallest shortage, and among equals the
+ * pod with the smallest requests (getPodsToPreemptByDistance).
  */
 function nearest(workers: readonly PodWorker[], wanted: readonly Need[]): readonly PodWorker[] {
   const chosen: PodWorker[] = [];

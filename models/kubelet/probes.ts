@@ -13,7 +13,7 @@ type ProbeKind = Probing["probe"];
 const KINDS: readonly ProbeKind[] = ["startup", "liveness", "readiness"];
 const SECOND_US = 1_000_000;
 
-/** The newest container of a name. */
+/** Returns the newest container with the given name, or null. */
 export function latestOf({ containers }: PodSnapshot, name: string): RuntimeContainer | null {
   for (let i = containers.length - 1; i >= 0; i--) if (containers[i]!.container === name) return containers[i]!;
   return null;
@@ -52,7 +52,7 @@ export function isReady(worker: PodWorker, container: Container, running: Runtim
   return result === null ? worker.phase !== "sync" && isPodReady(worker.pod) : result === "success";
 }
 
-/** The result of a container's probe; null: there is no such probe. */
+/** Returns the current result of a container's probe, or null if there is no such probe. */
 export function resultOf(worker: PodWorker, kind: ProbeKind, containerId: string): Probing["result"] | null {
   for (const one of worker.probes) if (one.probe === kind && one.containerId === containerId) return one.result;
   return null;
@@ -126,21 +126,25 @@ function firstProbing(
   };
 }
 
-/** What a probe says before its first outcome (prober/worker.go, newWorker). */
+/** The result of each kind of probe before it has run for the first time (prober/worker.go, newWorker). */
 const INITIAL: Readonly<Record<ProbeKind, Probing["result"]>> = {
   startup: "unknown",
   liveness: "success",
   readiness: "failure",
 };
 
-/** prober_manager.go, kubeletRestartGracePeriod. */
+/**
+ * A container keeps its readiness across a kubelet restart only if it started at least this long before the restart
+ * (prober_manager.go, kubeletRestartGracePeriod).
+ */
 const RESTART_GRACE_US = 10 * SECOND_US;
 
 /**
- * After a restart of the kubelet, containers that had started more than 10 s before keep their readiness until a probe
- * says otherwise (KEP-4781; prober/worker.go, doProbe; setReadyStateOnKubeletRestart). A readiness probe counts as
- * passed if the whole pod was ready. As in 1.36, a startup probe always counts as passed: the first status is computed
- * before the pod has probes, and says that the container has started (kubernetes#142305).
+ * Returns the probe result that a container keeps across a kubelet restart, or null. Containers that started more than
+ * 10 s before the restart keep their readiness until a probe says otherwise (KEP-4781; prober/worker.go, doProbe;
+ * setReadyStateOnKubeletRestart). A readiness probe counts as passed if the whole pod was ready. As in Kubernetes 1.36,
+ * a startup probe always counts as passed: the first status is computed before the pod has probes, and says that the
+ * container has started (kubernetes#142305).
  */
 function keptResult(
   turn: KubeletTurn,
@@ -168,9 +172,9 @@ function schedule(
 }
 
 /**
- * A probe runs once in each period. The periods are counted from when the kubelet first heard of the pod, and those
- * within the initial delay are skipped (prober/worker.go, run). A readiness probe instead runs at once, and its periods
- * are counted from then on (prober_manager.go, UpdatePodStatus).
+ * Returns the time of a probe's first run. A probe runs once per period. The periods are counted from when the kubelet
+ * first heard of the pod, and those within the initial delay are skipped (prober/worker.go, run). A readiness probe
+ * instead runs at once, and its periods are counted from then on (prober_manager.go, UpdatePodStatus).
  */
 function firstProbeNow(
   turn: KubeletTurn,
@@ -233,7 +237,10 @@ function specOf({ pod }: PodWorker, { container, probe }: Probing): Probe | unde
   return undefined;
 }
 
-/** A probe that could not be made has no result (prober/worker.go, doProbe: "Prober error, throw away the result"). */
+/**
+ * Handles a probe that could not be run, by discarding the attempt (prober/worker.go, doProbe: "Prober error, throw
+ * away the result").
+ */
 export function probeErred(turn: KubeletTurn, { podUid, id }: CriCall): void {
   const worker = mapGet(turn.state.workers, podUid);
   if (worker === undefined) return;
@@ -244,7 +251,8 @@ export function probeErred(turn: KubeletTurn, { podUid, id }: CriCall): void {
 }
 
 /**
- * Takes the outcome of a probe. Enough equal outcomes in a row change the probe's result (prober/worker.go, doProbe).
+ * Handles the outcome of one run of a probe. The probe's result changes when the number of equal outcomes in a row
+ * reaches the threshold (prober/worker.go, doProbe).
  */
 export function probeAnswered(turn: KubeletTurn, call: CriCall, id: RequestId, success: boolean): void {
   const worker = mapGet(turn.state.workers, call.podUid);

@@ -4,15 +4,19 @@ import { controllerOf } from "../machinery/meta.ts";
 import { isSidecar } from "../machinery/pods.ts";
 import type { ProgramEnd } from "../runtime/types.ts";
 
-/** After how many seconds the programs of a pod exit; 0: never. And with which code [0]. */
+/**
+ * The pod annotations that say after how many seconds the pod's programs exit (0 means never), and with which exit code
+ * (0 by default).
+ */
 const EXITS_AFTER = "exits.seatrial/after-seconds";
 const EXIT_CODE = "exits.seatrial/code";
 
 /**
- * What a pod says about the end of a program. Real programs decide it themselves; without any, this is what an ordinary one does that
- * is started in this way.
+ * Derives from the pod whether and when a container's program exits. A real program decides that itself; for a
+ * container without one, the result is how a typical program would behave if it were started in this way.
  *
- * @param readsCommands whether a command that never ends, or states its exit code, decides
+ * @param readsCommands whether to derive the result from the container's command, if that never ends or states its exit
+ *   code
  */
 export function endOf(pod: Pod, container: Container, readsCommands = false): ProgramEnd {
   const { metadata, spec } = pod;
@@ -33,7 +37,10 @@ export function endOf(pod: Pod, container: Container, readsCommands = false): Pr
   return { mustEnd: "job", ...(sleepsUs === 0 ? {} : { sleepsUs }) };
 }
 
-/** `kubectl run --restart=Never … -- COMMAND`. An image without a command is usually a server, and so is what has ports or probes. */
+/**
+ * Whether a container looks like a one-off command, as from `kubectl run --restart=Never … -- COMMAND`. A container
+ * without a command, or with ports or probes, is assumed to be a server.
+ */
 function isCommandToRunOnce({ restartPolicy = "Always" }: Pod["spec"], container: Container): boolean {
   const { command = [], args = [], ports = [], startupProbe, livenessProbe, readinessProbe } = container;
   const words = [...command, ...args];

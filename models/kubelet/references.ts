@@ -16,7 +16,7 @@ export interface VolumeReference extends Reference {
   readonly volume: string;
 }
 
-/** A reference as the API has it, in a variable or in a volume. */
+/** A reference to a Secret or ConfigMap as the pod spec writes it, in an environment variable or a volume. */
 interface Selector {
   readonly name?: string;
   readonly secretName?: string;
@@ -48,7 +48,10 @@ function required(secret: Selector | undefined, configMap: Selector | undefined)
   return [{ resource: secret === undefined ? "configmaps" : "secrets", name, keys }];
 }
 
-/** In the order in which they are read: whole objects, then single keys. */
+/**
+ * Returns the Secrets and ConfigMaps that a container's environment requires, in the order in which they are read:
+ * whole objects (`envFrom`), then single keys (`env`).
+ */
 export function environmentReferences(container: Container): readonly Reference[] {
   const { envFrom = [], env = [] } = container as Environment;
   return [
@@ -57,7 +60,10 @@ export function environmentReferences(container: Container): readonly Reference[
   ];
 }
 
-/** A volume that no container uses is not mounted (desired_state_of_world_populator.go, processPodVolumes). */
+/**
+ * Returns the Secrets and ConfigMaps that a pod's volumes require. A volume that no container uses is not mounted, and
+ * is skipped (desired_state_of_world_populator.go, processPodVolumes).
+ */
 export function volumeReferences({ spec }: Pod): readonly VolumeReference[] {
   const uses = (allContainers(spec) as unknown as readonly Mounts[]).flatMap(
     ({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices],
@@ -75,7 +81,10 @@ function notFound({ resource, name }: Reference): string {
   return `${resource.slice(0, -1)} "${name}" not found`;
 }
 
-/** Why a variable has no value, or null. Binary data cannot be the value of a variable. */
+/**
+ * Returns the error if the object or key that an environment variable refers to is missing, and otherwise null. Keys in
+ * `binaryData` do not count, because binary data cannot be the value of a variable.
+ */
 export function environmentError(reference: Reference, object: ConfigMap | Secret | null): string | null {
   if (object === null) return notFound(reference);
   const key = reference.keys.find((one) => !Object.hasOwn(object.data ?? {}, one));
@@ -83,7 +92,7 @@ export function environmentError(reference: Reference, object: ConfigMap | Secre
   return key === undefined ? null : `couldn't find key ${key} in ${object.kind} ${namespace}/${name}`;
 }
 
-/** Why a file of a volume has no content, or null. */
+/** Returns the error if the object or key that a volume refers to is missing, and otherwise null. */
 export function volumeError(reference: Reference, object: ConfigMap | Secret | null): string | null {
   if (object === null) return notFound(reference);
   const data = { ...object.data, ...(object as ConfigMap).binaryData };

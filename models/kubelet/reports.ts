@@ -16,7 +16,7 @@ import type { PodReport, PodWorker } from "./types.ts";
  * pkg/kubelet/status/status_manager.go).
  */
 
-/** When to check the statuses of the pods in `recheck`. */
+/** The scheduled task that checks the statuses of the pods in `recheck` again. */
 export const STATUSES_DUE = "statuses";
 
 export type ReportTag =
@@ -84,8 +84,9 @@ export function flush(turn: KubeletTurn): void {
 }
 
 /**
- * A patch of everything that the kubelet writes. It names the UID, so that it fails for another pod of the name. It
- * replaces the list of addresses, because a write without an answer may have left one that the kubelet does not know.
+ * Returns a patch of all status fields that the kubelet writes. The patch includes the UID, so that it fails for
+ * another pod of the same name. It replaces the list of pod IPs, because an unanswered write may have left an IP that
+ * the kubelet does not know about.
  */
 function statusPatch({ uid, status }: PodReport): Json {
   const { podIPs } = status;
@@ -149,7 +150,8 @@ function checkLater(turn: KubeletTurn, uid: Uid): void {
 }
 
 /**
- * The API shows a new version of a pod: others may have changed its status (needsReconcile), or it may be deletable.
+ * Handles a new version of a pod from the API: another client may have changed its status (needsReconcile), or the pod
+ * may now be deletable.
  */
 export function compareStatus(turn: KubeletTurn, worker: PodWorker): void {
   const known = mapGet(turn.state.reports, worker.uid);
@@ -189,7 +191,9 @@ export function deleteWhenOver(turn: KubeletTurn, uid: Uid, pod: Pod): void {
   turn.api.call(deleteRequest("pods", known.namespace, known.name, options), tag);
 }
 
-/** A delete that failed is repeated later, unless the pod is gone already. */
+/**
+ * Handles the response to the deletion of a pod. A failed deletion is retried later, unless the pod is already gone.
+ */
 function deleteAnswered(turn: KubeletTurn, uid: Uid, response: ApiResponse | null): void {
   if (isSuccess(response)) turn.note(note.podDeleted);
   else if (!isNotFound(response)) checkLater(turn, uid);

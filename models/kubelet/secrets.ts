@@ -47,7 +47,10 @@ function cached(turn: KubeletTurn, worker: PodWorker, reference: Reference): Con
   return (mapGet(objects, keyFor(worker.namespace, reference.name)) as ConfigMap | Secret | undefined) ?? null;
 }
 
-/** Variables are read at each start of a container. Volumes are needed until they are mounted. */
+/**
+ * Returns the Secrets and ConfigMaps that a pod currently needs. Those of environment variables are read at each start
+ * of a container; those of volumes are needed only until the volumes are mounted.
+ */
 function neededBy(turn: KubeletTurn, worker: PodWorker): readonly Reference[] {
   if (worker.phase !== "sync") return [];
   const variables = allContainers(worker.pod.spec).flatMap(environmentReferences);
@@ -70,7 +73,7 @@ export function watchSecrets(turn: KubeletTurn): void {
     if (!needed.has(spec)) turn.api.removeInformer(spec.resource, spec.fieldSelector);
 }
 
-/** Lets the pods try again whose Secrets or ConfigMaps have changed, or were listed for the first time. */
+/** Syncs the pods again whose Secrets or ConfigMaps have changed, or have been listed for the first time. */
 export function secretsChanged(turn: KubeletTurn, before: readonly Informer[]): void {
   const changed = turn.api.state.informers.filter(
     (now, at) =>
@@ -88,7 +91,10 @@ export function secretsChanged(turn: KubeletTurn, before: readonly Informer[]): 
   });
 }
 
-/** Whether the kubelet knows of each object that a pod needs whether it exists. */
+/**
+ * Whether the informers have listed every Secret and ConfigMap that a pod needs, so that the kubelet knows which of
+ * them exist.
+ */
 export function areSecretsListed(turn: KubeletTurn, worker: PodWorker): boolean {
   const references = [
     ...volumeReferences(worker.pod),
@@ -97,7 +103,10 @@ export function areSecretsListed(turn: KubeletTurn, worker: PodWorker): boolean 
   return references.every((reference) => isListed(turn, worker, reference));
 }
 
-/** Why a volume cannot be mounted, or null. The objects must be listed. */
+/**
+ * Returns the reason why a volume of the pod cannot be mounted, or null. The pod's Secrets and ConfigMaps must already
+ * have been listed.
+ */
 export function mountError(turn: KubeletTurn, worker: PodWorker): string | null {
   const failures = volumeReferences(worker.pod).flatMap((reference) => {
     const error = volumeError(reference, cached(turn, worker, reference));
@@ -109,7 +118,7 @@ export function mountError(turn: KubeletTurn, worker: PodWorker): string | null 
   return `MountVolume.SetUp failed for volume "${volume}" : ${errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`}`;
 }
 
-/** Why the environment of a container cannot be made, or null. */
+/** Returns the reason why a container's environment variables cannot be resolved, or null. */
 export function configError(turn: KubeletTurn, worker: PodWorker, container: Container): string | null {
   for (const reference of environmentReferences(container)) {
     const error = isListed(turn, worker, reference)

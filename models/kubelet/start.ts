@@ -62,7 +62,7 @@ export function crashBackoff(
   return backoffLeft(worker.backoffs, containerHash(container), latest.finishedAt, turn.wall, backoffMaxUs);
 }
 
-/** Each restart doubles the backoff of the next one, even if the restart then fails. */
+/** Records a container restart by doubling the backoff before the next one, even if this restart then fails. */
 function countRestart(turn: KubeletTurn, worker: PodWorker, container: Container, latest: RuntimeContainer): PodWorker {
   const { backoffUs, backoffMaxUs } = turn.config;
   const key = containerHash(container);
@@ -93,7 +93,7 @@ function withImage(turn: KubeletTurn, worker: PodWorker, container: Container): 
   return turn.call(worker, containerHash(container), request);
 }
 
-/** The message repeats the last pull error (image_manager.go, pullImage). */
+/** Returns the ImagePullBackOff message, which repeats the last pull error (image_manager.go, pullImage). */
 function pullBackoffMessage(image: string, wait: WaitReason | null): string {
   if (wait?.reason === "ImagePullBackOff") return wait.message;
   const why = wait?.reason === "ErrImagePull" ? `: ErrImagePull: ${wait.message}` : "";
@@ -146,15 +146,17 @@ function nextAttempt(turn: KubeletTurn, worker: PodWorker, { name }: Container):
 }
 
 /**
- * Whether the restart count in a status does not include the restart that comes now. It already does when the container
- * had disappeared: see `unseenStatus`.
+ * Whether the restart count in a reported status does not yet include the upcoming restart. The count already includes
+ * it if the container had disappeared from the runtime: see `unseenStatus`.
  */
 function isUncounted(reported: ContainerStatus | undefined): boolean {
   if (reported?.state?.running !== undefined || reported?.state?.terminated !== undefined) return true;
   return reported?.lastState?.terminated?.containerID !== undefined;
 }
 
-/** The container must not start before `untilNow`. Its status shows the reason and the message. */
+/**
+ * Records that a container must not start before `untilNow`. The container's status shows the reason and the message.
+ */
 export function waits(
   worker: PodWorker,
   container: string,
@@ -200,7 +202,10 @@ export function makeSandbox(turn: KubeletTurn, worker: PodWorker, attempt: numbe
 /** The longest wait between two attempts to mount a volume (nestedpendingoperations, exponentialbackoff). */
 const MOUNT_RETRY_US = 122 * SECOND_US;
 
-/** A pod gets its sandbox when the Secrets and ConfigMaps of its volumes are there (WaitForAttachAndMount). */
+/**
+ * Mounts a pod's volumes and creates its sandbox, once the Secrets and ConfigMaps of the volumes exist
+ * (WaitForAttachAndMount).
+ */
 function mount(turn: KubeletTurn, worker: PodWorker, attempt: number): PodWorker {
   if (!areSecretsListed(turn, worker)) return worker;
   const error = mountError(turn, worker);

@@ -69,8 +69,8 @@ function wantedPhase(
 }
 
 /**
- * A terminal phase never changes, whether the kubelet or the API has it (generateAPIPodStatus; kubernetes#54499,
- * #58711).
+ * Returns the pod's terminal phase if the kubelet or the API already has one, and otherwise null. A terminal phase
+ * never changes (generateAPIPodStatus; kubernetes#54499, #58711).
  */
 function terminalPhaseKept({ pod }: PodWorker, before: PodStatus): Verdict | null {
   for (const status of [pod.status, before])
@@ -80,8 +80,9 @@ function terminalPhaseKept({ pod }: PodWorker, before: PodStatus): Verdict | nul
 }
 
 /**
- * Reports a terminal phase only when no container of the pod can run any more, because others then take its resources
- * (status_manager.go, mergePodStatus; kubernetes#106884). A phase that is terminal in the API already stays so.
+ * Returns the phase to report. A terminal phase is held back until no container of the pod can run any more, because
+ * other pods take the pod's resources once it is reported (status_manager.go, mergePodStatus; kubernetes#106884). A
+ * phase that is already terminal in the API stays terminal.
  */
 function heldBack(turn: KubeletTurn, worker: PodWorker, before: PodStatus, wanted: Verdict): Verdict {
   const isReported = isTerminalPhase(before.phase) || isTerminalPhase(worker.pod.status?.phase);

@@ -18,7 +18,7 @@ import { type VolumeTag, volumeAnswered } from "./volumes.ts";
 import { workerWith } from "./worker-with.ts";
 import { podEvents } from "./workers.ts";
 
-/** Takes one input, syncs the pods that it affects, and writes at most one pod status. */
+/** Handles one input, syncs the pods that it affects, and writes at most one pod status. */
 export function step(state: KubeletState, input: Input<KubeletTypes>) {
   const turn = new KubeletTurn(input, state);
   take(turn, input);
@@ -144,7 +144,10 @@ function podDue(turn: KubeletTurn, uid: string): void {
   } else turn.keep(probed);
 }
 
-/** The kubelet does not probe while it does not know what runs. */
+/**
+ * Postpones a pod's due probes by one second. The kubelet does not probe while it does not know which containers are
+ * running.
+ */
 function postponeProbes(turn: KubeletTurn, worker: PodWorker): PodWorker {
   const probes = worker.probes.map((one) =>
     one.dueNow > 0 && one.dueNow <= turn.now ? { ...one, dueNow: turn.now + 1_000_000 } : one,

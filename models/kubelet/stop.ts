@@ -12,7 +12,8 @@ import { workerWith } from "./worker-with.ts";
 const SECOND_US = 1_000_000;
 
 /**
- * No container gets less time to stop (pkg/kubelet/kuberuntime/kuberuntime_container.go, minimumGracePeriodInSeconds).
+ * The minimum grace period that any container gets to stop (pkg/kubelet/kuberuntime/kuberuntime_container.go,
+ * minimumGracePeriodInSeconds).
  */
 const GRACE_MIN_US = 2 * SECOND_US;
 
@@ -36,8 +37,8 @@ export function stopContainers(
 }
 
 /**
- * Whose turn it is when a whole pod stops: the main containers together, then the sidecars one by one in reverse order
- * (kuberuntime_termination_order.go).
+ * Returns the containers to stop next when a whole pod stops: first all main containers together, then the sidecars one
+ * by one in reverse order (kuberuntime_termination_order.go).
  */
 export function nextToStop({ pod }: PodWorker, running: readonly RuntimeContainer[]): readonly RuntimeContainer[] {
   const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);

@@ -52,8 +52,9 @@ function syncActive(turn: KubeletTurn, given: PodWorker): void {
 }
 
 /**
- * Whether the real kubelet would begin another sync here, and so compute the status: the sandbox of a pod that has ended
- * was stopped, or the restart of all containers begins or has ended.
+ * Whether the real kubelet would begin a new sync at this point, and therefore compute the pod's status. In the middle
+ * of a sync, that is the case if the sandbox of a finished pod was stopped, or if a restart of all containers begins or
+ * has ended.
  */
 function beginsSync(turn: KubeletTurn, worker: PodWorker): boolean {
   if (!worker.isMidway) return true;
@@ -77,7 +78,10 @@ function endOrReport(turn: KubeletTurn, worker: PodWorker): boolean {
   return hasEnded;
 }
 
-/** A pod that is active for longer than its activeDeadlineSeconds fails (pkg/kubelet/active_deadline.go). */
+/**
+ * Marks a pod as failed if it has been active for longer than its activeDeadlineSeconds
+ * (pkg/kubelet/active_deadline.go).
+ */
 function withDeadline(turn: KubeletTurn, worker: PodWorker): PodWorker {
   const { activeDeadlineSeconds } = worker.pod.spec;
   if (activeDeadlineSeconds === undefined || worker.verdict !== null) return worker;
@@ -94,8 +98,8 @@ function deadlineOf(turn: KubeletTurn, { pod, startTime }: PodWorker): Micros {
 }
 
 /**
- * One action out of kuberuntime_manager.go, SyncPod: kill the pod, kill containers, create the sandbox, or start a
- * container, in this order.
+ * Performs the next action of a pod's sync, in this order of priority: kill the pod, kill containers, create the
+ * sandbox, or start a container (kuberuntime_manager.go, SyncPod).
  */
 function act(turn: KubeletTurn, given: PodWorker): PodWorker {
   const snapshot = turn.snapshot(given.uid);
@@ -121,7 +125,10 @@ function act(turn: KubeletTurn, given: PodWorker): PodWorker {
   return startNext(turn, worker, actions);
 }
 
-/** The real sync decides once which containers to kill and to start, so their exit codes do not matter to it. */
+/**
+ * Records the containers that this sync kills in order to start them again. The real sync decides once which containers
+ * to kill and to start, so their exit codes must not affect the restart.
+ */
 function withReplaced(worker: PodWorker, { killsPod, kills, starts }: PodActions): PodWorker {
   if (killsPod || kills.length === 0) return worker;
   const ids = kills.filter(({ container }) => starts.includes(container)).map(({ running }) => running.id);
@@ -141,8 +148,8 @@ function resetAll(turn: KubeletTurn, worker: PodWorker, containers: readonly Run
 }
 
 /**
- * With a runtime that restarts whole pods, one container to restart means to kill the pod and start it again (rkt.go,
- * SyncPod). Init containers and sidecars restart alone.
+ * Adapts the actions to a runtime that can only restart whole pods: if one container must restart, the pod is killed
+ * and started again (rkt.go, SyncPod). Init containers and sidecars still restart individually.
  */
 function inRestartUnits(turn: KubeletTurn, worker: PodWorker, actions: PodActions): PodActions {
   if (turn.state.runtime.restartUnit === "container" || actions.killsPod || actions.removes.length > 0) return actions;

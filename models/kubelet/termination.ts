@@ -13,7 +13,7 @@ import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
-/** Begins to terminate a pod. A UID that has got here is never started again (pod_workers.go, UpdatePod). */
+/** Begins to terminate a pod. After this, the pod with this UID is never started again (pod_workers.go, UpdatePod). */
 export function beginTermination(
   turn: KubeletTurn,
   worker: PodWorker,
@@ -39,9 +39,10 @@ export function beginTermination(
 }
 
 /**
- * Gives up the calls in progress, so that the pod can be stopped at once. The runtime drops what it has only begun; a
- * container that has got SIGTERM still stops. Returns the calls that go on: the start of a sandbox or container may have
- * succeeded already, so the pod has not terminated before its answer (kubelet.go, SyncPod: WithoutCancel).
+ * Cancels a pod's pending runtime calls, so that the pod can be stopped at once. The runtime abandons unfinished
+ * operations, but a container that has received SIGTERM still stops. Returns the calls that are not cancelled: the
+ * start of a sandbox or container may already have succeeded, so the pod does not count as terminated before the
+ * response arrives (kubelet.go, SyncPod: WithoutCancel).
  */
 function cancelCalls(turn: KubeletTurn, worker: PodWorker): readonly RequestId[] {
   const starts: RequestId[] = [];
@@ -106,7 +107,7 @@ function stopInOrder(turn: KubeletTurn, worker: PodWorker, running: readonly Run
   return stopping;
 }
 
-/** Nothing of the pod runs (pod_workers.go, completeTerminating). */
+/** Marks a pod as terminated, once none of its containers and sandboxes runs (pod_workers.go, completeTerminating). */
 function terminated(turn: KubeletTurn, worker: PodWorker): void {
   turn.note(note.podTerminated);
   const after = turn.keep(workerWith(worker, { phase: "terminated", waiting: [], probes: [], dueNow: 0 }));
@@ -118,14 +119,17 @@ function terminated(turn: KubeletTurn, worker: PodWorker): void {
   syncTerminated(turn, after);
 }
 
-/** Deletes a terminated pod from the API if it may go. Once the API has it no more, its sandboxes are removed. */
+/**
+ * Deletes a terminated pod from the API if it can be deleted. Once the pod is gone from the API, schedules the removal
+ * of its sandboxes.
+ */
 export function syncTerminated(turn: KubeletTurn, worker: PodWorker): void {
   if (!worker.isRemoved) deleteWhenOver(turn, worker.uid, worker.pod);
   else if (worker.calls.length === 0 && dueOf(turn.state.agenda, cleaning(worker.uid)) === 0)
     turn.due(cleaning(worker.uid), turn.now + turn.config.housekeepingUs);
 }
 
-/** The item on the agenda for the removal of a pod's sandboxes. */
+/** Returns the name of the scheduled task that removes a pod's sandboxes. */
 function cleaning(uid: Uid): string {
   return `clean/${uid}`;
 }

@@ -18,10 +18,13 @@ import { workerWith } from "./worker-with.ts";
 /** The timer for everything on the agenda. The API client has one of its own. */
 export const KUBELET_TIMER = "kubelet";
 
-/** When to look for calls to the runtime that have timed out. Probes are on the agenda one by one instead. */
+/**
+ * The scheduled task that looks for runtime calls that have timed out. The timeouts of probes are scheduled
+ * individually instead.
+ */
 export const CALLS_DUE = "calls";
 
-/** One step of a kubelet in progress. */
+/** The working state of a kubelet during one step. */
 export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
   /** Pods to sync before the step ends, in the order in which something happened to them. */
   readonly dirty = new Set<Uid>();
@@ -38,7 +41,7 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     return mapGet(this.state.workers, uid) ?? null;
   }
 
-  /** Stores a worker, and puts the earliest time at which it or one of its probes is due on the agenda. */
+  /** Stores a pod worker, and schedules it for the earliest time at which it or one of its probes is due. */
   keep(worker: PodWorker): PodWorker {
     this.state.workers = mapSet(this.state.workers, worker.uid, worker);
     let due = worker.dueNow;
@@ -56,7 +59,7 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     this.due(`pod/${uid}`, 0);
   }
 
-  /** Puts something on the agenda, or moves it to another time; `at` 0 takes it off. */
+  /** Schedules the named task, or moves it to another time. An `at` of 0 cancels the task. */
   due(name: string, at: Micros): void {
     this.state.agenda = withDue(this.state.agenda, name, at === 0 ? 0 : Math.max(at, 1));
   }
@@ -129,7 +132,10 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     return worker.calls.some((id) => mapGet(this.state.calls, id)?.about === containerId);
   }
 
-  /** Removes a call that was answered or given up. Null: it was removed before. */
+  /**
+   * Removes and returns a pending call that was answered or abandoned. Returns null if the call has already been
+   * removed.
+   */
   takeCall(id: RequestId): CriCall | null {
     const call = mapGet(this.state.calls, id) ?? null;
     if (call === null) return null;

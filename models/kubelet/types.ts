@@ -1,7 +1,7 @@
 /**
- * The types of a kubelet: its configuration, and what it remembers of its pods, its node and its runtime.
+ * The types of a kubelet: its configuration, and its state about its pods, its node and its runtime.
  *
- * Times named `…At` are of the calendar clock; `…Now` are of the host's monotonic clock. A time of 0 means "never".
+ * Times named `…At` use the wall clock; times named `…Now` use the host's monotonic clock. A time of 0 means "never".
  */
 import type { MachineTypes, Micros, OrderedMap, ProcessId, RequestId } from "../kernel/index.ts";
 import type { ApiMessage } from "../machinery/api.ts";
@@ -11,15 +11,18 @@ import type { PodRequests } from "../machinery/pods.ts";
 import type { ContainerId, CriMessage, ImageName, PodSnapshot, RuntimeName } from "../runtime/types.ts";
 
 /**
- * Durations are in microseconds. Brackets hold the defaults of the real kubelet
- * (pkg/kubelet/apis/config/v1beta1/defaults.go, kubelet.go).
+ * The configuration of a kubelet. Durations are in microseconds. Values in brackets are the defaults of the real
+ * kubelet (pkg/kubelet/apis/config/v1beta1/defaults.go, kubelet.go).
  */
 export interface KubeletConfig {
   readonly kind: "kubelet";
   readonly id: ProcessId;
   /** The name of the Node object. */
   readonly node: string;
-  /** Its user is `system:node:<node>`; its informers are `kubeletInformers(node)`. */
+  /**
+   * The configuration of the API client. Its user is `system:node:<node>`, and its informers are
+   * `kubeletInformers(node)`.
+   */
   readonly api: ApiConfig;
   readonly runtime: ProcessId;
   readonly capacity: ResourceList;
@@ -28,9 +31,9 @@ export interface KubeletConfig {
   /** The taints with which the node registers itself. */
   readonly registerWithTaints: readonly Taint[];
   readonly address: string;
-  /** What the node tells about its software. Left out: nothing. */
+  /** The software versions that the node reports in `status.nodeInfo`. By default it reports none. */
   readonly nodeInfo?: StringMap;
-  /** The block of pod addresses with which the node registers itself. Empty: a controller assigns one later. */
+  /** The pod CIDR with which the node registers itself. If it is empty, a controller assigns one later. */
   readonly podCIDR: string;
 
   /** How long the node's lease is valid [40 s], and how often it is renewed [10 s]. */
@@ -57,23 +60,33 @@ export interface KubeletConfig {
   /** How long until a failed sync of a pod is repeated [10 s]. */
   readonly syncBackoffUs: Micros;
   /**
-   * Eviction under memory pressure: how often the kubelet checks [10 s], how much available memory it defends [100
-   * MiB], and how long the condition stays after the pressure has ended [5 min].
+   * The settings for eviction under memory pressure: how often the kubelet checks [10 s], the available memory below
+   * which it evicts pods [100 MiB], and how long the MemoryPressure condition stays after the pressure has ended [5
+   * min].
    */
   readonly evictionUs: Micros;
   readonly evictionMemoryBytes: number;
   readonly pressureTransitionUs: Micros;
   /** The memory that the system itself uses. */
   readonly systemMemoryBytes: number;
-  /** Pods wait until a controller has attached their volumes to the node [true; here false]. */
+  /**
+   * Whether pods wait until a controller has attached their volumes to the node. The real kubelet does; the model's
+   * default is false.
+   */
   readonly awaitsVolumes: boolean;
-  /** Pods wait for the Secrets and ConfigMaps that they need [true; left out: false]. */
+  /**
+   * Whether pods wait for the Secrets and ConfigMaps that they need. The real kubelet does; this option defaults to
+   * false.
+   */
   readonly awaitsSecrets?: boolean;
-  /** The `imageID` of a container has a digest [true; left out: false]. */
+  /** Whether the `imageID` of a container includes a digest, as with the real kubelet. Defaults to false. */
   readonly reportsDigests?: boolean;
-  /** A pod whose host port is taken is not admitted [true; left out: false]. */
+  /** Whether the kubelet rejects a pod whose host port is taken, as the real kubelet does. Defaults to false. */
   readonly checksHostPorts?: boolean;
-  /** A command that never ends, or that states its exit code, decides how its container ends [left out: false]. */
+  /**
+   * Whether a container's command decides how the container exits, if the command never ends or states its exit code.
+   * Defaults to false.
+   */
   readonly readsCommands?: boolean;
 }
 
@@ -89,13 +102,13 @@ export interface Probing {
   /** The container failed the probe and is being killed, so it is not probed again. */
   readonly onHold: boolean;
   readonly dueNow: Micros;
-  /** The call in progress; empty: none. */
+  /** The ID of the probe's pending runtime call, or empty if there is none. */
   readonly call: RequestId;
 }
 
 /** A backoff that lasts from `at` to `at + us` (client-go util/flowcontrol). */
 export interface Backoff {
-  /** The hash of a container, or `image:` and an image. */
+  /** The container's hash for a restart backoff, or `image:` followed by the image for a pull backoff. */
   readonly key: string;
   readonly us: Micros;
   readonly at: Micros;
@@ -105,15 +118,15 @@ export interface Backoff {
 export type TerminationCause =
   /** The API shows a deletionTimestamp. */
   | "deleted"
-  /** The API has the pod no more, and never showed a deletionTimestamp. */
+  /** The pod disappeared from the API without ever showing a deletionTimestamp. */
   | "removed"
   /** All containers have ended, and none is restarted. */
   | "finished"
   | "evicted"
   | "preempted"
-  /** The kubelet did not admit it. */
+  /** The kubelet did not admit the pod. */
   | "rejected"
-  /** It runs, but no pod in the API belongs to it. */
+  /** The pod runs in the runtime, but does not exist in the API. */
   | "orphaned"
   /** The API shows a terminal phase. */
   | "terminal";
@@ -121,7 +134,7 @@ export type TerminationCause =
 /** A call to the runtime in progress. */
 export interface CriCall {
   readonly id: RequestId;
-  /** Empty for calls about the node. */
+  /** The UID of the pod that the call is for. Empty for calls about the node. */
   readonly podUid: Uid;
   readonly what:
     | "status"
@@ -138,9 +151,15 @@ export interface CriCall {
     | "probe"
     | "postStart"
     | "preStop";
-  /** A container's name, hash or id, a sandbox's id, or a block of addresses, as `what` needs it; empty: none. */
+  /**
+   * The subject of the call, depending on `what`: a container's name, hash or ID, a sandbox's ID, or a pod CIDR. Empty
+   * if there is none.
+   */
   readonly about: string;
-  /** For a hook that sleeps, its end: the kubelet only waits, and has called nobody. */
+  /**
+   * When the call times out. For a sleep hook, this is when the sleep ends: the kubelet only waits, and has sent no
+   * request.
+   */
   readonly deadlineNow: Micros;
   readonly isSleep: boolean;
 }
@@ -152,35 +171,40 @@ export interface PreStop {
 }
 
 /**
- * What the kubelet knows and does about one pod UID (pkg/kubelet/pod_workers.go). Its phase goes from `sync` to
- * `terminating` to `terminated`, and never back.
+ * The kubelet's state for one pod UID (pkg/kubelet/pod_workers.go). Its phase goes from `sync` to `terminating` to
+ * `terminated`, and never back.
  */
 export interface PodWorker {
   readonly uid: Uid;
   readonly namespace: string;
   readonly name: string;
-  /** The pod as the API last showed it; of an orphan, as far as the runtime's data describes it. */
+  /** The pod as the API last showed it. For an orphaned pod, this is reconstructed from the runtime's data. */
   readonly pod: Pod;
   readonly source: "api" | "runtime";
   readonly phase: "sync" | "terminating" | "terminated";
-  /** The API has the pod no more. */
+  /** Whether the pod has been removed from the API. */
   readonly isRemoved: boolean;
   readonly cause: TerminationCause | null;
-  /** The reason and message of its Failed status: it was evicted, rejected, or active past its deadline. */
+  /**
+   * The reason and message of the pod's Failed status if it was evicted, rejected, or active past its deadline.
+   * Otherwise null.
+   */
   readonly verdict: { readonly reason: string; readonly message: string } | null;
   readonly startTime: Time;
-  /** When the kubelet first heard of it. */
+  /** When the kubelet first heard of the pod. */
   readonly addedNow: Micros;
   readonly requests: PodRequests;
-  /** Pods preempted for this one. It starts after they have terminated. */
+  /** The pods that were preempted for this pod. This pod starts after they have terminated. */
   readonly waitsFor: readonly Uid[];
-  /** The shortest grace period requested so far, and when it began; -1: none. */
+  /** The shortest grace period requested so far (-1 if none), and when it began. */
   readonly graceUs: Micros;
   readonly killNow: Micros;
   readonly preStops: readonly PreStop[];
   /** The claims whose volumes are attached to the node. */
   readonly attached: readonly string[];
-  /** The Secrets and ConfigMaps of its volumes were found. It does not need them any more. */
+  /**
+   * Whether the Secrets and ConfigMaps of the pod's volumes were found. After that, the volumes no longer need them.
+   */
   readonly isMounted: boolean;
   /** Calls in progress that change the pod; probes are not among them. */
   readonly calls: readonly RequestId[];
@@ -191,7 +215,7 @@ export interface PodWorker {
   readonly probes: readonly Probing[];
   readonly backoffs: readonly Backoff[];
   readonly waiting: readonly WaitReason[];
-  /** When the next sync takes place even if nothing happens before; 0: none is planned. */
+  /** When the next sync takes place even if nothing happens before, or 0 if none is scheduled. */
   readonly dueNow: Micros;
 }
 
@@ -200,7 +224,7 @@ export interface PodWorker {
  * …
  */
 export interface WaitReason {
-  /** Empty: the sandbox. */
+  /** The name of the waiting container, or empty for the pod's sandbox. */
   readonly container: string;
   readonly reason: string;
   readonly message: string;
@@ -208,7 +232,10 @@ export interface WaitReason {
   readonly untilNow: Micros;
 }
 
-/** The status of a pod, and how much of it the API has (pkg/kubelet/status/status_manager.go). */
+/**
+ * The status that the kubelet has computed for a pod, and the progress of writing it to the API
+ * (pkg/kubelet/status/status_manager.go).
+ */
 export interface PodReport {
   readonly uid: Uid;
   readonly namespace: string;
@@ -217,34 +244,38 @@ export interface PodReport {
   /** The number of changes of `status`, and the last one that the API has acknowledged. */
   readonly version: number;
   readonly reported: number;
-  /** The pod's address in the last acknowledged status; empty: none. The API may have another by now. */
+  /**
+   * The pod IP in the last status that the API acknowledged, or empty if it had none. The API may have another IP by
+   * now.
+   */
   readonly reportedIp: string;
-  /** Its worker has terminated, so the pod may be deleted. */
+  /** Whether the pod's worker has terminated, so that the pod may be deleted. */
   readonly isFinished: boolean;
-  /** The kubelet has asked the API to delete it. */
+  /** Whether the kubelet has asked the API server to delete the pod. */
   readonly isDeleting: boolean;
 }
 
-/** What the kubelet knows of its runtime: the cache of the evented PLEG (pkg/kubelet/pleg/evented.go). */
+/** The kubelet's view of its runtime: the cache of the evented PLEG (pkg/kubelet/pleg/evented.go). */
 export interface RuntimeView {
-  /** -1: the runtime has never answered. */
+  /** The incarnation of the runtime process that this view describes, or -1 if the runtime has never answered. */
   readonly incarnation: number;
   readonly version: number;
   /** All pods were listed since the runtime started. */
   readonly isSynced: boolean;
   readonly runtime: RuntimeName;
   readonly restartUnit: "container" | "pod";
-  /** By pod UID. */
+  /** The sandboxes and containers of each pod, by pod UID. */
   readonly pods: OrderedMap<PodSnapshot>;
   readonly images: readonly ImageName[];
-  /** The block of addresses for new pods; empty: the runtime has no network yet. */
+  /** The CIDR from which new pods get their IPs, or empty if the runtime has no network yet. */
   readonly podCIDR: string;
   /** When the last message from the runtime arrived. */
   readonly heardNow: Micros;
 }
 
 /**
- * What the API has been told about the node (pkg/kubelet/kubelet_node_status.go, component-helpers apimachinery/lease).
+ * The state of the kubelet's reports about its node: registration, status and lease
+ * (pkg/kubelet/kubelet_node_status.go, component-helpers apimachinery/lease).
  */
 export interface NodeReport {
   readonly isRegistered: boolean;
@@ -253,13 +284,13 @@ export interface NodeReport {
   readonly failures: number;
   /** A request about the lease is in progress. */
   readonly leaseIsBusy: boolean;
-  /** The lease as the API last returned it; null: unknown. */
+  /** The lease as the API last returned it, or null if it is unknown. */
   readonly lease: Lease | null;
   readonly leaseFailures: number;
-  /** When the status was last reported; -1: never, or the last attempt failed. */
+  /** When the node's status was last reported, or -1 if it never was or the last attempt failed. */
   readonly reportedNow: Micros;
   readonly memoryPressure: boolean;
-  /** When memory was last below the threshold. */
+  /** When the available memory was last below the eviction threshold. */
   readonly pressureNow: Micros;
 }
 
@@ -268,7 +299,7 @@ export interface Due {
   readonly at: Micros;
 }
 
-/** Everything with a due time, sorted by time and then by name. */
+/** The kubelet's scheduled tasks, sorted by due time and then by name. */
 export type Agenda = readonly Due[];
 
 export interface KubeletState {
@@ -277,9 +308,9 @@ export interface KubeletState {
   readonly api: ApiState;
   readonly bootedNow: Micros;
   readonly bootedWall: Micros;
-  /** By UID. */
+  /** The pod workers, by pod UID. */
   readonly workers: OrderedMap<PodWorker>;
-  /** By UID. */
+  /** The computed pod statuses and the progress of writing them, by pod UID. */
   readonly reports: OrderedMap<PodReport>;
   /** The queue of pods whose status must be written, and the one whose write is in progress (empty: none). */
   readonly unreported: readonly Uid[];
@@ -292,7 +323,7 @@ export interface KubeletState {
   readonly agenda: Agenda;
   /** The number of calls made, from which the next id is built. */
   readonly ids: number;
-  /** When the timer fires; 0: it is not set. */
+  /** When the timer fires, or 0 if it is not set. */
   readonly timerNow: Micros;
 }
 

@@ -13,7 +13,7 @@ import { workerWith } from "./worker-with.ts";
 
 export type VolumeTag = { readonly what: "claim" | "attachment"; readonly uid: Uid; readonly claim: string };
 
-/** How long until the kubelet asks for an attachment again. */
+/** The interval at which the kubelet polls whether a volume has been attached. */
 export const ATTACHMENT_US = 2_000_000;
 
 /**
@@ -26,8 +26,9 @@ export function missingVolume(turn: KubeletTurn, { pod, attached }: PodWorker): 
 }
 
 /**
- * The claims whose volumes the node may be using, as its status says them; real names are those of the volumes (volume_manager.go,
- * GetVolumesInUse). Undefined: the kubelet does not know yet, or nobody attaches volumes.
+ * Returns the volumes that the node may be using, for `status.volumesInUse` (volume_manager.go, GetVolumesInUse). The
+ * model lists the names of claims, where the real kubelet lists the names of volumes. Returns undefined if the kubelet
+ * does not know yet, or if it does not wait for attachments.
  */
 export function volumesInUse(turn: KubeletTurn): readonly string[] | undefined {
   const isSure = knowsWhatRuns(turn);
@@ -58,7 +59,10 @@ export function askForVolume(turn: KubeletTurn, { uid }: PodWorker, claim: strin
   turn.api.call(getRequest("persistentvolumeclaims", namespace, name), tag);
 }
 
-/** The API has answered with the claim, and then with the attachment of its volume. */
+/**
+ * Handles a response while the kubelet checks whether a volume is attached. It first reads the claim, and then the
+ * VolumeAttachment of the claim's volume.
+ */
 export function volumeAnswered(turn: KubeletTurn, tag: VolumeTag, response: ApiResponse | null): void {
   const worker = turn.worker(tag.uid);
   const object = objectOf(response);

@@ -1,6 +1,9 @@
 import type { PodWorker } from "./types.ts";
 
-/** A copy of a worker with some fields changed. Every probe makes two, and a literal is much faster than a spread. */
+/**
+ * Returns a copy of a worker with some fields changed. Every probe creates two copies, and an object literal is much
+ * faster than a spread.
+ */
 export function workerWith(worker: PodWorker, changes: Partial<PodWorker>): PodWorker {
   const copy: PodWorker = {
     uid: worker.uid,

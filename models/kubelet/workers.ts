@@ -12,10 +12,7 @@ import { beginTermination, shortenGrace } from "./termination.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
 
-/**
- * Takes news of the informer of pods. Pods that are added one after another are admitted in the order of their
- * creation.
- */
+/** Handles events from the pod informer. Consecutive added pods are admitted in the order of their creation. */
 export function podEvents(turn: KubeletTurn, events: readonly InformerEvent[]): void {
   const added: Pod[] = [];
   for (const { resource, type, old, object } of events) {
@@ -38,14 +35,14 @@ export function podEvents(turn: KubeletTurn, events: readonly InformerEvent[]): 
   addAll(turn, added);
 }
 
-/** Empties the list. */
+/** Adds the pods in the order of their creation, and empties the `added` list. */
 function addAll(turn: KubeletTurn, added: Pod[]): void {
   if (added.length === 0) return;
   for (const pod of added.toSorted(byCreation)) updatePod(turn, pod);
   added.length = 0;
 }
 
-/** A pod was added or has changed (pod_workers.go, UpdatePod). */
+/** Handles a pod that was added or changed in the API (pod_workers.go, UpdatePod). */
 function updatePod(turn: KubeletTurn, pod: Pod): void {
   const uid = pod.metadata.uid ?? "";
   const known = turn.worker(uid);
@@ -62,7 +59,10 @@ function updatePod(turn: KubeletTurn, pod: Pod): void {
   compareStatus(turn, turn.worker(uid)!);
 }
 
-/** Takes a new UID. A pod that has ended or is being deleted is never started (pod_workers.go, UpdatePod). */
+/**
+ * Creates the worker for a pod with a new UID. A pod that has ended or is being deleted is never started
+ * (pod_workers.go, UpdatePod).
+ */
 function addPod(turn: KubeletTurn, uid: Uid, pod: Pod): void {
   const hasEnded = isPodTerminal(pod);
   const isDeleting = pod.metadata.deletionTimestamp !== undefined;
@@ -85,8 +85,8 @@ function addPod(turn: KubeletTurn, uid: Uid, pod: Pod): void {
 }
 
 /**
- * The texts of predicate.go, Admit, and preemption.go, getPodsToPreempt. The real message also lists the missing
- * resources.
+ * The rejection of a critical pod for which preemption cannot free enough resources. The wording is from predicate.go,
+ * Admit, and preemption.go, getPodsToPreempt. The real message also lists the missing resources.
  */
 const NO_VICTIMS: Rejection = {
   reason: "UnexpectedAdmissionError",
@@ -95,7 +95,8 @@ const NO_VICTIMS: Rejection = {
 };
 
 /**
- * Terminates other pods. The critical pod starts when they have terminated (preemption.go, evictPodsToFreeRequests).
+ * Preempts the victims to make room for a critical pod, which starts when they have terminated (preemption.go,
+ * evictPodsToFreeRequests).
  */
 function makeRoom(turn: KubeletTurn, worker: PodWorker, victims: readonly PodWorker[]): void {
   turn.note(note.criticalPreempts);
@@ -104,13 +105,16 @@ function makeRoom(turn: KubeletTurn, worker: PodWorker, victims: readonly PodWor
   for (const victim of victims) beginTermination(turn, victim, "preempted", verdict);
 }
 
-/** A pod that is not admitted fails (kubelet.go, rejectPod). If an earlier kubelet has started it, it is stopped. */
+/**
+ * Marks a pod that was not admitted as failed (kubelet.go, rejectPod). If the pod was started before the kubelet
+ * restarted, it is stopped.
+ */
 function reject(turn: KubeletTurn, worker: PodWorker, { reason, message }: Rejection): void {
   const verdict = { reason, message: `Pod was rejected: ${message}` };
   beginTermination(turn, worker, "rejected", verdict);
 }
 
-/** The API has the pod no more, so its containers are stopped (kubelet.go, HandlePodRemoves). */
+/** Handles the removal of a pod from the API by stopping its containers (kubelet.go, HandlePodRemoves). */
 function removePod(turn: KubeletTurn, pod: Pod): void {
   const known = turn.worker(pod.metadata.uid ?? "");
   if (known === null) return;
@@ -119,7 +123,7 @@ function removePod(turn: KubeletTurn, pod: Pod): void {
   if (worker.phase === "sync") beginTermination(turn, worker, "removed", null);
 }
 
-/** Makes a worker that stops the containers of a pod that is not in the API (kubelet_pods.go, HandlePodCleanups). */
+/** Creates a worker that stops the containers of a pod that is not in the API (kubelet_pods.go, HandlePodCleanups). */
 export function addOrphan(turn: KubeletTurn, snapshot: PodSnapshot): void {
   const { podUid, sandboxes, containers } = snapshot;
   const { podNamespace, podName } = (sandboxes[0] ?? containers[0])!;

@@ -9,7 +9,7 @@ import type { DeleteOptions, Json, KubeObject, LabelSelector, ResourceVersion } 
 
 export type ResourceName = string;
 
-/** Empty: all namespaces, or an object without one. */
+/** The name of a namespace. The empty string means all namespaces, or a cluster-scoped object. */
 export type NamespaceName = string;
 
 /** The user who sends a request: `admin`, `system:node:node-1`, `system:kube-controller-manager`, … */
@@ -36,20 +36,20 @@ export interface Selection {
   readonly fieldSelector: string;
 }
 
-/** What all requests may have. */
+/** The optional fields that all requests share. */
 interface Versioned {
   /**
-   * For a custom resource, a definition or an event: the version in the URL, `example.com/v2`. Left out: objects are
-   * taken and given as they are stored.
+   * The API version in the URL, such as `example.com/v2`, for a custom resource, a CustomResourceDefinition or an
+   * event. If omitted, objects are accepted and returned as they are stored.
    */
   readonly apiVersion?: string;
 }
 
-/** What requests that write an object may have. */
+/** The optional fields of requests that write an object. */
 interface Written extends Versioned {
   /**
-   * What happens to unknown fields. Only requests over http have it; the server decodes their objects as Go does. Left
-   * out: the object is taken as it is.
+   * How the server treats unknown fields. Only HTTP requests set this, and the server then decodes their objects as Go
+   * does. If omitted, the object is accepted as it is.
    */
   readonly fieldValidation?: "Ignore" | "Warn" | "Strict";
 }
@@ -60,7 +60,10 @@ export interface GetRequest extends Versioned {
   readonly namespace: NamespaceName;
   readonly name: string;
   readonly subresource: Subresource;
-  /** Empty: the latest, from the store. `"0"`: any version that the cache has. Else: at least this version. */
+  /**
+   * The version to read. Empty reads the latest version from the store, `"0"` accepts any version that the cache has,
+   * and any other value requires at least that version.
+   */
   readonly resourceVersion: ResourceVersion;
 }
 
@@ -73,7 +76,7 @@ export interface ListRequest extends Selection, Versioned {
   readonly resourceVersionMatch: "" | "Exact" | "NotOlderThan";
   /** The most objects to return; 0: all. */
   readonly limit: number;
-  /** The token from the answer with the page before; empty: the first page. */
+  /** The continue token from the previous page's response, or empty for the first page. */
   readonly continue: string;
 }
 
@@ -87,9 +90,12 @@ export interface CreateRequest extends Written {
   readonly object: KubeObject;
   /** Whether the server does everything except the write (`dryRun=All`). */
   readonly dryRun: boolean;
-  /** The name of the client in `managedFields`. Left out: a component of the cluster, whose new objects have no managers. */
+  /** The client's name in `managedFields`. Cluster components omit it, so their new objects have no managed fields. */
   readonly fieldManager?: string;
-  /** The apply or update that has found no such object, and so creates it. Only the server itself sets it. */
+  /**
+   * The apply or update that was turned into this create because its object did not exist. Only the server itself sets
+   * this field.
+   */
   readonly instead?: PatchRequest | UpdateRequest;
 }
 
@@ -99,7 +105,7 @@ export interface UpdateRequest extends Written {
   readonly namespace: NamespaceName;
   readonly name: string;
   readonly subresource: Subresource;
-  /** If it has a `metadata.resourceVersion`, the stored object must have the same. */
+  /** The new object. If it has a `metadata.resourceVersion`, the stored object must have the same version. */
   readonly object: KubeObject;
   readonly dryRun: boolean;
   /** See {@link CreateRequest}. */
@@ -131,7 +137,7 @@ export interface DeleteRequest extends Versioned {
   readonly namespace: NamespaceName;
   readonly name: string;
   readonly options: DeleteOptions;
-  /** Only requests over http say this. */
+  /** Whether the deletion is a dry run. Only HTTP requests set this field. */
   readonly dryRun?: boolean;
 }
 
@@ -190,10 +196,13 @@ export type StatusReason =
   | "ServiceUnavailable";
 
 export interface StatusCause {
-  /** `FieldValueRequired`, `FieldValueInvalid`, `ResourceVersionTooLarge`, `DisruptionBudget`, … */
+  /**
+   * The type of the cause, such as `FieldValueRequired`, `FieldValueInvalid`, `ResourceVersionTooLarge` or
+   * `DisruptionBudget`.
+   */
   readonly reason?: string;
   readonly message?: string;
-  /** A path: `spec.containers[0].image`. */
+  /** The path of the field that caused the error, such as `spec.containers[0].image`. */
   readonly field?: string;
 }
 
@@ -241,7 +250,7 @@ export interface WatchEvent {
 
 // ---- Messages. They arrive in order and at most once, because client and server have a connection.
 
-/** Unique in a run. */
+/** The id of a watch, which is unique within a run. */
 export type WatchId = string;
 
 /** The call of an admission webhook, which is a program outside the model. */
@@ -249,13 +258,13 @@ export interface ReviewCall {
   /** The name of the webhook. */
   readonly name: string;
   readonly url: string;
-  /** Certificates in PEM and base64, one of which the program must have. */
+  /** The CA certificates against which the webhook's certificate is checked, in PEM and encoded in base64. */
   readonly caBundle?: string;
   readonly timeoutSeconds: number;
 }
 
 export type ReviewOutcome =
-  /** The AdmissionReview with the response. */
+  /** The webhook has either answered, with an AdmissionReview that contains its response, or the call has failed. */
   { readonly kind: "answered"; readonly review: Json } | { readonly kind: "failed"; readonly message: string };
 
 /** A message from a client to a server. */
@@ -263,7 +272,7 @@ export type ApiClientMessage =
   | { readonly kind: "apiCall"; readonly id: RequestId; readonly user: UserName; readonly request: ApiRequest }
   | { readonly kind: "apiWatch"; readonly watchId: WatchId; readonly user: UserName; readonly request: ApiWatchRequest }
   | { readonly kind: "apiWatchStop"; readonly watchId: WatchId }
-  /** What has become of the call of an admission webhook. */
+  /** Reports the outcome of an admission webhook call to the server. */
   | {
       readonly kind: "apiReviewed";
       readonly id: RequestId;
@@ -293,14 +302,14 @@ export type ApiServerMessage =
       readonly sequence: number;
       readonly events: readonly WatchEvent[];
     }
-  /** The last message of a watch. `status` null: its time is over. */
+  /** The last message of a watch. `status` is null if the watch has reached its timeout. */
   | {
       readonly kind: "apiWatchEnd";
       readonly watchId: WatchId;
       readonly sequence: number;
       readonly status: Status | null;
     }
-  /** `sequence` is the number of the next message of the watch. */
+  /** The reply to a ping. `sequence` is the sequence number of the watch's next message. */
   | { readonly kind: "apiPong"; readonly watchId: WatchId; readonly sequence: number }
   | ConnectionMessage;
 

@@ -14,7 +14,7 @@ export interface VolumeAttachment extends KubeObject {
   readonly status?: { readonly attached: boolean };
 }
 
-/** The attacher of volumes that need none, such as directories of a host and shares of a network. */
+/** The attacher name for volumes that need no attacher, such as host directories and network shares. */
 export const NO_ATTACHER = "none";
 
 export function attachmentOf(volume: string, node: string, attacher: string): VolumeAttachment {
@@ -32,7 +32,10 @@ export function attachmentOf(volume: string, node: string, attacher: string): Vo
   };
 }
 
-/** The name follows from the volume and the node (pkg/volume/csi/csi_attacher.go, getAttachmentName). */
+/**
+ * Returns the name of a VolumeAttachment, which is derived from the volume and the node
+ * (pkg/volume/csi/csi_attacher.go, getAttachmentName).
+ */
 export function attachmentName(volume: string, node: string): string {
   return `csi-${nameSuffix(`${volume}/${node}`)}-${nameSuffix(`${node}/${volume}`)}`;
 }

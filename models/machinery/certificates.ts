@@ -1,9 +1,9 @@
 /**
- * Reads as much of certificates (RFC 5280) and requests for them (RFC 2986) as the API server decides by. Signatures are
- * not verified. All texts are PEM in base64, as objects have them.
+ * Parses those parts of certificates (RFC 5280) and certificate requests (RFC 2986) that the API server's decisions
+ * depend on. Signatures are not verified. All inputs are base64-encoded PEM, as in API objects.
  */
 
-/** One value in DER. A character of `content` stands for one byte. */
+/** A DER-encoded value. Each character of `content` represents one byte. */
 interface Element {
   readonly tag: number;
   readonly content: string;
@@ -14,7 +14,7 @@ const SEQUENCE = 0x30;
 /** The object identifier 2.5.4.10. */
 const ORGANIZATION = "\x55\x04\x0a";
 
-/** The organisations in the subject of a request, or why it cannot be read. */
+/** Parses a certificate request, and returns the organizations in its subject, or an error message. */
 export function parseCertificateRequest(encoded: string): { readonly organizations: readonly string[] } | string {
   const [block] = pemBlocks(encoded);
   if (block?.type !== "CERTIFICATE REQUEST") return "PEM block type must be CERTIFICATE REQUEST";
@@ -56,7 +56,10 @@ function decoded(base64: string): string | null {
   }
 }
 
-/** Both kinds are a sequence of the signed fields, an algorithm and a signature. Null: the bytes are not. */
+/**
+ * Returns the signed fields of a certificate or a certificate request. Both are a sequence of the signed fields, an
+ * algorithm and a signature. Returns null if the bytes do not have that form.
+ */
 function signedFields(bytes: string): readonly Element[] | null {
   const [whole] = childrenOf({ tag: SEQUENCE, content: bytes });
   const [signed, algorithm, signature] = whole?.tag === SEQUENCE ? childrenOf(whole) : [];
@@ -64,7 +67,7 @@ function signedFields(bytes: string): readonly Element[] | null {
   return isSigned ? childrenOf(signed) : null;
 }
 
-/** The values in a sequence or a set. None if one of them is cut off. */
+/** Returns the values in a DER sequence or set, or an empty list if one of them is truncated. */
 function childrenOf({ content }: Element): readonly Element[] {
   const children: Element[] = [];
   for (let at = 0; at < content.length; ) {

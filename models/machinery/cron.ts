@@ -2,7 +2,10 @@
 import type { Micros } from "../kernel/index.ts";
 import { parseDuration } from "./duration.ts";
 
-/** The values of each field, and whether day of month and day of week are open. */
+/**
+ * A parsed cron schedule: the allowed values of each field, and whether the day of the month and the day of the week
+ * are unrestricted.
+ */
 export interface Schedule {
   readonly minutes: readonly number[];
   readonly hours: readonly number[];
@@ -45,7 +48,10 @@ const DESCRIPTORS: Readonly<Record<string, string>> = {
   "@hourly": "0 * * * *",
 };
 
-/** Parses five fields or a descriptor such as `@daily`, without a time zone. Returns the schedule, or why it is none. */
+/**
+ * Parses five cron fields or a descriptor such as `@daily`, without a time zone. Returns the schedule, or an error
+ * message.
+ */
 export function parseCron(text: string): Schedule | string {
   if (text === "") return "empty spec string";
   if (text.startsWith("@")) return parseDescriptor(text);

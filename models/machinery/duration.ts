@@ -12,7 +12,7 @@ const UNIT_NS = new Map([
   ["h", 3600e9],
 ]);
 
-/** Go counts nanoseconds in 64 bits: about 292 years. */
+/** The longest duration in nanoseconds, about 292 years, because Go counts them in 64 bits. */
 const NS_MAX = 2 ** 63;
 
 /** The seconds of a duration such as `90s`, `1m30s`, `1.5h` or `-300ms`, or Go's error message. */
@@ -37,7 +37,10 @@ export function parseDuration(text: string): number | string {
   return totalNs === 0 ? 0 : (sign * totalNs) / 1e9;
 }
 
-/** The seconds of a flag or a setting: a duration that is not negative, or a bare number. Null: it is neither. */
+/**
+ * Parses the value of a flag or a setting into seconds. Accepts a non-negative Go duration or a bare number, and
+ * returns null for anything else.
+ */
 export function parseSeconds(text: string): number | null {
   const seconds = /^\d+(\.\d+)?$/.test(text) ? Number(text) : parseDuration(text);
   return typeof seconds === "number" && seconds >= 0 ? seconds : null;

@@ -16,7 +16,10 @@ function matching(pattern: RegExp, lengthMax = Number.POSITIVE_INFINITY): Check 
   return (text) => text.length <= lengthMax && pattern.test(text);
 }
 
-/** `version` and `variant` are the first digits of the third and the fourth group. */
+/**
+ * Creates a check for the UUID format. `version` and `variant` are patterns for the first digits of the third and the
+ * fourth group.
+ */
 function uuid(version = "H", variant = "H"): Check {
   const pattern = `^H{8}-?H{4}-?${version}H{3}-?${variant}H{3}-?H{12}$`;
   return matching(new RegExp(pattern.replaceAll("H", "[\\da-f]"), "i"));
@@ -63,19 +66,25 @@ function isDate(text: string): boolean {
   return day >= 1 && day <= daysInMonth(year, month);
 }
 
-/** January is 1. A month that does not exist has no days. */
+/** Returns the number of days in a month, where January is 1. Returns 0 for a month that does not exist. */
 export function daysInMonth(year: number, month: number): number {
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   return [31, isLeap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1] ?? 0;
 }
 
-/** As upstream, any character may begin the fraction, and nothing after a second `T` is looked at. */
+/**
+ * Whether a string has the `date-time` format. As in upstream, any character may start the fraction, and anything after
+ * a second `T` is ignored.
+ */
 function isDateTime(text: string): boolean {
   const [date = "", time = ""] = text.toLowerCase().split("t");
   return isDate(date) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:[^\n]\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time);
 }
 
-/** A unit is one of the short names, or begins with the long one. */
+/**
+ * The duration units, each with its length in seconds. A unit matches one of its short names exactly, or begins with
+ * its long name.
+ */
 const UNITS: readonly (readonly [names: RegExp, seconds: number])[] = [
   [/^(?:ns$|nano)/, 1e-9],
   [/^(?:[u\u00b5]s$|micro)/, 1e-6],
@@ -87,7 +96,10 @@ const UNITS: readonly (readonly [names: RegExp, seconds: number])[] = [
   [/^(?:wk?$|week)/, 604_800],
 ];
 
-/** The seconds of a duration in Go's form or in words, such as `3 days`. Null: it is none (strfmt.ParseDuration). */
+/**
+ * Parses a duration in Go's syntax or in words, such as `3 days`, into seconds. Returns null if the text is not a
+ * duration (strfmt.ParseDuration).
+ */
 export function parseLooseDuration(text: string): number | null {
   const strict = parseDuration(text);
   if (typeof strict === "number") return strict;
@@ -102,7 +114,10 @@ export function parseLooseDuration(text: string): number | null {
 
 // ---- Names and addresses
 
-/** A name without a dot may have a dash only as its second character. The last label of others has only letters. */
+/**
+ * Whether a string has the `hostname` format. A name without a dot may have a dash only as its second character. In a
+ * name with dots, the last label must consist of letters.
+ */
 function isHostname(text: string): boolean {
   const labels = text.split(".");
   if (utf8Length(text) > 255 || labels.some((label) => utf8Length(label) > 63)) return false;
@@ -110,7 +125,7 @@ function isHostname(text: string): boolean {
   return /^\p{L}{2,}$/u.test(labels.pop()!) && labels.every((label) => /^(?!-)[-\d\p{S}\p{L}]+(?<!-)$/u.test(label));
 }
 
-/** 6, 8 or 20 bytes (net.ParseMAC). */
+/** Whether a string is a MAC address of 6, 8 or 20 bytes (net.ParseMAC). */
 function isMac(text: string): boolean {
   const isWritten = /^[\da-f]{2}([:-])[\da-f]{2}(?:\1[\da-f]{2})*$|^[\da-f]{4}(?:\.[\da-f]{4})+$|^[\da-f]+$/i;
   return text.length < 60 && isWritten.test(text) && [12, 16, 40].includes(text.replace(/[:.-]/g, "").length);
@@ -123,7 +138,10 @@ const ADDRESS = `(?:${DOTTED}|${QUOTED})@[ \\t]*(?:${DOTTED}|\\[([\\da-fA-F:.]+)
 const NAME = `(?:${ATOM}|[. \\t]|${QUOTED}|"")*`;
 const EMAIL = new RegExp(`^(?:[ \\t]*${ADDRESS}|${NAME}<[ \\t]*${ADDRESS}>)(?:[ \\t]|\\([^()]*\\))*$`);
 
-/** An address of RFC 5322, with or without a name, but no group (net/mail, ParseAddress). */
+/**
+ * Whether a string is an RFC 5322 email address, with or without a display name. Groups are not accepted (net/mail,
+ * ParseAddress).
+ */
 function isEmail(text: string): boolean {
   const match = EMAIL.exec(text);
   const literal = match?.[1] ?? match?.[2];
@@ -146,7 +164,7 @@ function isIsbn13(text: string): boolean {
   return /^\d{13}$/.test(digits) && checksum(digits, (digit, index) => digit * (index % 2 === 0 ? 1 : 3)) % 10 === 0;
 }
 
-/** The first digits of each issuer's numbers, and their lengths. */
+/** The prefix of each credit card issuer's numbers, and their valid lengths. */
 const ISSUERS: readonly (readonly [start: RegExp, ...lengths: number[]])[] = [
   [/^4/, 13, 16],
   [/^(?:5[1-5]|6011|65|35)/, 16],
@@ -154,7 +172,10 @@ const ISSUERS: readonly (readonly [start: RegExp, ...lengths: number[]])[] = [
   [/^3(?:0[0-5]|[68])/, 14],
 ];
 
-/** Luhn's algorithm. Characters other than digits do not count. */
+/**
+ * Whether a string is a credit card number of a known issuer that passes the Luhn check. Characters other than digits
+ * are ignored.
+ */
 function isCardNumber(text: string): boolean {
   const digits = text.replace(/\D/g, "");
   if (!ISSUERS.some(([start, ...lengths]) => start.test(digits) && lengths.includes(digits.length))) return false;

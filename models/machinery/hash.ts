@@ -47,7 +47,9 @@ export function uidFrom(text: string): Uid {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20)}`;
 }
 
-/** Makes the five characters that end a generated name from a text (apiserver storage/names, SimpleNameGenerator). */
+/**
+ * Derives the five-character suffix of a generated name from a string (apiserver storage/names, SimpleNameGenerator).
+ */
 export function nameSuffix(text: string): string {
   const [one, two] = mixed(text);
   let rest = (one! * 2 ** 20 + (two! >>> 12)) % ALPHABET.length ** 5;
@@ -59,7 +61,7 @@ export function nameSuffix(text: string): string {
   return suffix;
 }
 
-/** Four words of 32 bits, from the public-domain hash cyrb128. */
+/** Hashes a string into four 32-bit words, with the public-domain hash cyrb128. */
 function mixed(text: string): readonly number[] {
   let a = 1_779_033_703;
   let b = 3_144_134_277;

@@ -20,7 +20,10 @@ export function hostPortsOf({ spec }: Pod): readonly HostPort[] {
   return found.length === 0 ? NO_PORTS : found;
 }
 
-/** 0.0.0.0 stands for every address (types.go, HostPortInfo.CheckConflict). */
+/**
+ * Whether a host port conflicts with one that is in use. The IP 0.0.0.0 conflicts with every address (types.go,
+ * HostPortInfo.CheckConflict).
+ */
 export function portsConflict(wanted: HostPort, used: readonly HostPort[]): boolean {
   for (const { ip, protocol, port } of used)
     if (port === wanted.port && protocol === wanted.protocol)

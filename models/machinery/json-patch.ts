@@ -11,8 +11,8 @@ interface Operation {
 }
 
 /**
- * Applies a JSON patch (RFC 6902). Undefined: an operation cannot be applied, and so none is. The result shares all unchanged
- * parts with the target.
+ * Applies a JSON patch (RFC 6902). Returns undefined if any operation cannot be applied. The result shares all
+ * unchanged parts with the target.
  */
 export function jsonPatch(target: Json, patch: Json): Json | undefined {
   if (!isList(patch)) return undefined;
@@ -69,7 +69,9 @@ function valueAt(document: Json, keys: readonly string[]): Json | undefined {
   return value;
 }
 
-/** The document with another value at a place, or without it. Undefined: there is no such place. */
+/**
+ * Returns the document with the value at a path added, replaced or removed, or undefined if the path does not exist.
+ */
 function withValue(
   holder: Json | undefined,
   [key, ...inner]: readonly string[],

@@ -97,7 +97,10 @@ export function revisionOf(object: KubeObject): number {
   return Number(object.metadata.resourceVersion ?? 0);
 }
 
-/** A field of an object, or undefined. Names are the user's, and may be `constructor`. */
+/**
+ * Returns an object's own property, or undefined. Inherited properties are ignored, because names come from users and
+ * may be `constructor`.
+ */
 export function ownField<T>(object: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
   return object !== undefined && Object.hasOwn(object, name) ? object[name] : undefined;
 }

@@ -15,7 +15,7 @@ export function fitsNode(
   return required === undefined || required.nodeSelectorTerms.some((term) => matchesTerm(term, node, labels));
 }
 
-/** A term without requirements matches nothing. */
+/** Whether a node matches all requirements of a node selector term. A term without requirements matches no node. */
 function matchesTerm({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, node: string, labels: StringMap) {
   if (matchExpressions.length === 0 && matchFields.length === 0) return false;
   const fields: StringMap = { "metadata.name": node };

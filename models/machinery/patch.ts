@@ -76,16 +76,16 @@ export function mergePatchBetween(from: unknown, to: unknown): Json | null {
 
 /**
  * Applies a strategic merge patch (apimachinery util/strategicpatch). It differs from a merge patch in two ways. Lists
- * with a merge key are merged by that key. And it knows directives: `$patch: delete | replace`,
+ * with a merge key are merged by that key. It also supports directives: `$patch: delete | replace`,
  * `$deleteFromPrimitiveList/…`, `$retainKeys`, and `$setElementOrder/…`, which sorts a list.
  *
- * @param type the type of the target. Left out: how lists are merged follows from the names of their fields
+ * @param type the type of the target. If omitted, the merge keys of lists are derived from their field names
  */
 export function strategicMergePatch(target: Json | undefined, patch: Json, type?: FieldType): Json {
   return mergedValue({ name: "", type }, target, patch);
 }
 
-/** A field on the way to a value: its name, and what is known of it. */
+/** The field that is currently being merged: its name, and its type and declaration if they are known. */
 interface Place {
   readonly name: string;
   readonly type: FieldType | undefined;
@@ -98,7 +98,7 @@ function placeIn({ type }: Place, name: string): Place {
   return { name, type: field?.type, field };
 }
 
-/** An element of a list. */
+/** Returns the `Place` that describes the elements of a list field. */
 function elementOf({ type }: Place): Place {
   return { name: "", type: type?.kind === "list" ? type.of : undefined };
 }
@@ -187,11 +187,11 @@ function orderList(object: MutableObject, place: Place, order: Json, before: Jso
 }
 
 /**
- * Sorts a list as the patch says. Elements that only the server has stay in front of those that they were in front of before
- * (strategicpatch, normalizeElementOrder, mergeSortedSlice).
+ * Sorts a list in the order that the patch gives. Elements that only the server's list has stay in front of the
+ * elements that they preceded before (strategicpatch, normalizeElementOrder, mergeSortedSlice).
  *
  * @param server the list before the patch
- * @param key what tells elements apart; null: they are plain values
+ * @param key the merge key that identifies elements, or null if they are primitive values
  */
 function ordered(
   list: readonly Json[],

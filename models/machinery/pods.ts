@@ -83,8 +83,8 @@ export function requestsOfList(list: ResourceList | undefined): PodRequests {
 }
 
 /**
- * The sum over containers and sidecars, or what the start of the pod needs if that is more. Requests of the pod itself
- * replace the sum. The pod's overhead is added.
+ * Returns a pod's effective requests: the sum over its containers and sidecars, or the peak during initialization if
+ * that is higher. Pod-level requests replace the sum. The pod's overhead is added.
  */
 function podAmounts(pod: Pod, missing: ResourceList): Amounts {
   const amounts = containerAmounts(pod, missingFor(pod, missing));
@@ -95,8 +95,8 @@ function podAmounts(pod: Pod, missing: ResourceList): Amounts {
 }
 
 /**
- * Init containers run one after the other, beside the sidecars that have started before them (component-helpers
- * resource/helpers.go, AggregateContainerRequests).
+ * Returns the aggregate requests of a pod's containers. Init containers run one after the other, each alongside the
+ * sidecars that have started before it (component-helpers resource/helpers.go, AggregateContainerRequests).
  */
 function containerAmounts(pod: Pod, missing: ResourceList): Amounts {
   const running: Amounts = {};
@@ -121,8 +121,9 @@ function containerAmounts(pod: Pod, missing: ResourceList): Amounts {
 }
 
 /**
- * The requests that scoring assumes. If the pod has requests of its own, this concerns only resources that neither the
- * pod nor a container requests (scheduler framework/types.go, getNonMissingContainerRequests).
+ * Returns the default requests that scoring assumes for containers without their own. If the pod has pod-level
+ * requests, the defaults apply only to resources that neither the pod nor any container requests (scheduler
+ * framework/types.go, getNonMissingContainerRequests).
  */
 function missingFor(pod: Pod, missing: ResourceList): ResourceList {
   const podLevel = Object.keys(pod.spec.resources?.requests ?? {}).filter(POD_LEVEL);

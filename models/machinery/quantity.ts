@@ -85,7 +85,7 @@ interface WrittenQuantity {
   readonly binary: number;
 }
 
-/** A valid quantity exactly as it is written. */
+/** Splits a valid quantity into its sign, digits and scale, without any rounding. */
 export function writtenQuantity(quantity: string): WrittenQuantity {
   const [, sign, whole = "", fraction = "", suffix = ""] = partsIn(quantity)!;
   const { exponent, binary } = scaleOf(suffix)!;
@@ -159,7 +159,10 @@ export function canonicalQuantity(quantity: Quantity, finest = NANO): string {
   return `${minus}${mantissa}${unit ?? ""}`;
 }
 
-/** Whether the parser takes a text for canonical, and keeps it. That is also true of `1.500`. */
+/**
+ * Whether Go's parser treats a quantity's text as already canonical, and keeps it as written. That includes texts such
+ * as `1.500`.
+ */
 function isKept(digits: string, exponent: number, binary: number): boolean {
   if (binary === 1) return digits.length <= 18 && exponent % 3 === 0 && !digits.endsWith("000") && digits[0] !== "0";
   return exponent === 0 && digits.length <= 14 - (Math.log2(binary) * 3) / 10 && Number(digits) % 8 !== 0;

@@ -1,6 +1,6 @@
 /**
- * What objects count in a ResourceQuota (kubernetes pkg/quota/v1/evaluator/core). The API server and the quota
- * controller share these rules.
+ * Computes how much of a ResourceQuota each object uses (kubernetes pkg/quota/v1/evaluator/core). The API server and
+ * the quota controller share these rules.
  */
 import type { Micros } from "../kernel/index.ts";
 import type { ResourceName } from "./api.ts";
@@ -22,7 +22,7 @@ import { resourceNamed } from "./resources.ts";
 import { meets } from "./selectors.ts";
 import { wallOf } from "./time.ts";
 
-/** Amounts by the names of a quota: CPU in thousandths, everything else in whole units. */
+/** Amounts keyed by the resource names in a quota. CPU is in thousandths, and everything else is in whole units. */
 export type Amounts = Readonly<Record<string, number>>;
 
 const SIZES = /memory|storage$|hugepages-/;
@@ -46,10 +46,10 @@ const COMPUTE: readonly string[] = ["cpu", "memory", "ephemeral-storage"];
 const SERVICES: readonly string[] = ["services", "count/services", "services.loadbalancers", "services.nodeports"];
 const CLAIMS: readonly string[] = ["persistentvolumeclaims", "count/persistentvolumeclaims", "requests.storage"];
 const OF_CLASS = ".storageclass.storage.k8s.io/";
-/** Resources that also count under their plain names. */
+/** The resources whose objects a quota can count under the plain resource name, in addition to `count/<resource>`. */
 const PLAIN: readonly ResourceName[] = ["configmaps", "secrets", "resourcequotas", "replicationcontrollers"];
 
-/** Whether objects of a resource count under a name of a quota (MatchingResources). */
+/** Whether objects of `resource` count against the quota entry `name` (MatchingResources). */
 export function counts(resource: ResourceName, name: string): boolean {
   switch (resource) {
     case "pods":
@@ -75,7 +75,7 @@ function countNameOf(resource: ResourceName): string {
   return group === "" || resource.includes(".") ? `count/${resource}` : `count/${resource}.${group}`;
 }
 
-/** What an object counts (Usage). */
+/** Returns the amounts that an object uses in a ResourceQuota (Usage). */
 export function usageOf(resource: ResourceName, object: KubeObject, wall: Micros): Amounts {
   const own = { [countNameOf(resource)]: 1 };
   switch (resource) {
@@ -90,7 +90,10 @@ export function usageOf(resource: ResourceName, object: KubeObject, wall: Micros
   }
 }
 
-/** A pod that has ended, or should have been gone by now, uses nothing (QuotaV1Pod). */
+/**
+ * Whether a pod's resources count against quotas. They do not once the pod has terminated, or its deletion grace period
+ * has passed (QuotaV1Pod).
+ */
 function isCharged(pod: Pod, wall: Micros): boolean {
   if (isPodTerminal(pod)) return false;
   const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
@@ -116,7 +119,10 @@ function podUsage(pod: Pod): Amounts {
   return usage;
 }
 
-/** The limits of a pod add up like its requests (component-helpers resource/helpers.go, PodLimits), but for overhead. */
+/**
+ * Returns a copy of the pod with its limits as its requests and without overhead, so that limits can be summed in the
+ * same way as requests (component-helpers resource/helpers.go, PodLimits).
+ */
 export function limitsAsRequests(pod: Pod): Pod {
   const swapped = <T extends { readonly resources?: { readonly limits?: ResourceList } }>(part: T): T =>
     part.resources === undefined ? part : { ...part, resources: { requests: part.resources.limits ?? {} } };
@@ -166,7 +172,9 @@ export function isInScope({ spec }: ResourceQuota, resource: ResourceName, objec
   return scopes.every((scope) => resource === "pods" && podIsInScope(object as Pod, scope));
 }
 
-/** Each of the classes of a claim counts (pvcMatchesScopeFunc). */
+/**
+ * Whether a claim matches a quota scope. It does if any of its VolumeAttributesClasses matches (pvcMatchesScopeFunc).
+ */
 function claimIsInScope(claim: PersistentVolumeClaim, { scopeName, operator, values = [] }: ScopeRequirement): boolean {
   if (scopeName !== "VolumeAttributesClass") return false;
   const classes = attributesClassesOf(claim);

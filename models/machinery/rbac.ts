@@ -20,7 +20,7 @@ export interface PolicyRule {
 /** A Role or a ClusterRole. */
 export interface Role extends KubeObject {
   readonly rules?: readonly PolicyRule[] | null;
-  /** Only a ClusterRole has one. */
+  /** The selectors of the roles whose rules this role aggregates. Only a ClusterRole has this field. */
   readonly aggregationRule?: { readonly clusterRoleSelectors?: readonly LabelSelector[] };
 }
 

@@ -6,9 +6,9 @@ export interface ResourceInfo {
   /** The plural, as in a request. For a custom resource, the group follows: `widgets.example.com`. */
   readonly name: ResourceName;
   readonly kind: string;
-  /** `v1`, `apps/v1`. */
+  /** The API version, such as `v1` or `apps/v1`. */
   readonly apiVersion: string;
-  /** Empty for the core group. */
+  /** The API group, which is empty for the core group. */
   readonly group: string;
   readonly namespaced: boolean;
   /**
@@ -90,12 +90,15 @@ export const KNOWN_RESOURCES: readonly ResourceInfo[] = [...RESOURCES, ...OPTION
 const BY_NAME: ReadonlyMap<string, ResourceInfo> = new Map(
   KNOWN_RESOURCES.map((resource) => [resource.name, resource]),
 );
-/** The names of the kinds are unique in this table. */
+/** The known resources by kind. Kind names are unique among them. */
 const BY_KIND: ReadonlyMap<string, ResourceInfo> = new Map(
   KNOWN_RESOURCES.map((resource) => [resource.kind, resource]),
 );
 
-/** The kinds that clients can store besides those of the table, by API version: with a namespace, and without one. */
+/**
+ * The kinds that clients can store in addition to the known resources, by API version. Each entry lists the namespaced
+ * kinds, then the cluster-scoped ones.
+ */
 const OTHER_KINDS: Readonly<Record<string, readonly [namespaced: string, ofCluster: string]>> = {
   v1: ["Endpoints PodTemplate ReplicationController ServiceAccount", ""],
   "apiregistration.k8s.io/v1": ["", "APIService"],
@@ -136,7 +139,7 @@ export const STORED_RESOURCES: readonly ResourceNames[] = [...KNOWN_RESOURCES, .
 /** The resource with the definitions of custom resources. */
 export const DEFINITIONS: ResourceName = "customresourcedefinitions.apiextensions.k8s.io";
 
-/** Resources of Kubernetes without namespaces that are not in the table. */
+/** The cluster-scoped built-in resources that are not among the known resources. */
 const OF_CLUSTER: ReadonlySet<ResourceName> = new Set(
   OTHER_RESOURCES.filter(({ namespaced }) => !namespaced).map(({ name }) => name),
 );
@@ -166,8 +169,8 @@ export function resourceNamed(name: ResourceName): ResourceInfo {
 const SHORT_GROUPS: readonly string[] = ["apps", "autoscaling", "batch", "extensions", "policy"];
 
 /**
- * Whether the store has the objects of a group below this name. Below any other name, it has those of a resource of the core
- * group, such as `serviceaccounts`.
+ * Whether a segment of a store key names an API group. Any other segment names a resource of the core group, such as
+ * `serviceaccounts`.
  */
 export function isGroup(storage: string): boolean {
   return storage.includes(".") || SHORT_GROUPS.includes(storage);
@@ -180,7 +183,10 @@ export function resourceOfKind(apiVersion: string, kind: string): ResourceInfo {
   return { ...resourceNamed(regularResource(apiVersion, kind, true).name), kind, apiVersion };
 }
 
-/** The resource of an object. If its definition is among `others`, that says the plural, which need not be regular. */
+/**
+ * Returns the resource name of an object. If `others` contains the object's CustomResourceDefinition, the plural is
+ * taken from it, because it may be irregular.
+ */
 export function resourceAmong({ apiVersion, kind }: KubeObject, others: readonly KubeObject[]): ResourceName {
   const { name: guess, group } = resourceOfKind(apiVersion, kind);
   if (!group.includes(".")) return guess;
@@ -194,7 +200,10 @@ export function resourceAmong({ apiVersion, kind }: KubeObject, others: readonly
   return defined.includes(guess) ? guess : (defined[0] ?? guess);
 }
 
-/** `apps/v1` has the group `apps`; that of `v1` is empty (apimachinery schema.ParseGroupVersion). */
+/**
+ * Splits an API version into group and version. `apps/v1` has the group `apps`, and `v1` has the empty group
+ * (apimachinery schema.ParseGroupVersion).
+ */
 export function parseApiVersion(apiVersion: string): { readonly group: string; readonly version: string } {
   const slash = apiVersion.indexOf("/");
   return { group: apiVersion.slice(0, Math.max(0, slash)), version: apiVersion.slice(slash + 1) };

@@ -6,7 +6,10 @@ export interface Requirement {
   readonly values: readonly string[];
 }
 
-/** Selects the objects that meet all requirements. `nothing`: it selects no object (apimachinery labels.Nothing). */
+/**
+ * A label selector, which selects the objects that meet all its requirements. If `nothing` is true, it selects no
+ * object (apimachinery labels.Nothing).
+ */
 export interface Selector {
   readonly nothing: boolean;
   readonly requirements: readonly Requirement[];
@@ -15,7 +18,10 @@ export interface Selector {
 export const EVERYTHING: Selector = Object.freeze({ nothing: false, requirements: Object.freeze([]) as readonly [] });
 export const NOTHING: Selector = Object.freeze({ nothing: true, requirements: Object.freeze([]) as readonly [] });
 
-/** A missing selector selects nothing, an empty one everything (apimachinery meta/v1, LabelSelectorAsSelector). */
+/**
+ * Converts an API LabelSelector to a `Selector`. A missing selector selects nothing, and an empty one selects
+ * everything (apimachinery meta/v1, LabelSelectorAsSelector).
+ */
 export function selectorOf(selector: LabelSelector | undefined): Selector {
   if (selector === undefined) return NOTHING;
   const { matchLabels, matchExpressions } = selector;
@@ -47,7 +53,10 @@ export function matchesLabels(selector: Selector, labels: StringMap | undefined)
   return true;
 }
 
-/** NotIn also holds if the label is missing. Gt and Lt compare integers (apimachinery labels.Requirement.Matches). */
+/**
+ * Whether labels meet a selector requirement. NotIn also holds if the label is missing, and Gt and Lt compare integers
+ * (apimachinery labels.Requirement.Matches).
+ */
 export function meets({ key, operator, values }: Requirement, labels: StringMap | undefined): boolean {
   const found = labels !== undefined && Object.hasOwn(labels, key) ? labels[key]! : null;
   switch (operator) {

@@ -134,7 +134,10 @@ export function internalError(message: string): Status {
   return failure("InternalError", 500, `Internal error occurred: ${message}`, { causes: [{ message }] });
 }
 
-/** The server cannot do it at present. It has not happened (NewServerTimeout). */
+/**
+ * Returns the error for a request that the server cannot complete at present. The request has not taken effect
+ * (NewServerTimeout).
+ */
 export function serverTimeout(resource: ResourceName, verb: string, retryAfterSeconds = 0): Status {
   const message = `The ${verb} operation against ${qualifiedName(resource)} could not be completed at this time, please try again.`;
   return failure("ServerTimeout", 500, message, {
@@ -148,7 +151,7 @@ export function serviceUnavailable(message: string): Status {
   return failure("ServiceUnavailable", 503, message);
 }
 
-/** The request has taken too long. It may have happened (NewTimeoutError). */
+/** Returns the error for a request that has timed out. The request may have taken effect (NewTimeoutError). */
 export function timeout(message: string, retryAfterSeconds = 0): Status {
   return failure("Timeout", 504, `Timeout: ${message}`, retryAfterSeconds === 0 ? {} : { retryAfterSeconds });
 }

@@ -7,7 +7,10 @@ export function classOfClaim(claim: PersistentVolumeClaim): string {
   return annotationOf(claim, ANNOTATION) ?? claim.spec.storageClassName ?? "";
 }
 
-/** Whether the claim says which class it wants, if only that it wants none (PersistentVolumeClaimHasClass). */
+/**
+ * Whether a claim specifies a storage class, even if it is the empty one that means "no class"
+ * (PersistentVolumeClaimHasClass).
+ */
 export function hasClass(claim: PersistentVolumeClaim): boolean {
   return annotationOf(claim, ANNOTATION) !== null || claim.spec.storageClassName !== undefined;
 }

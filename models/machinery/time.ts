@@ -30,7 +30,7 @@ export function wallOf(time: Time | MicroTime): Micros {
   return seconds * 1_000_000 + Number((fraction ?? "").padEnd(6, "0").slice(0, 6));
 }
 
-/** The beginning of 1970 on the calendar clock: other systems count from there. */
+/** The Unix epoch (1970-01-01) on the models' calendar clock, for converting to the times that other systems use. */
 export const UNIX_EPOCH_US: Micros = -EPOCH_DAYS * DAY_US;
 
 /** A calendar time in UTC. Months count from 1, weekdays from 0 for Sunday. */

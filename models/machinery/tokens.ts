@@ -12,7 +12,10 @@ export interface TokenKey {
   sign(text: string): string;
 }
 
-/** A key for pure code. Its hash is not a cryptographic one, so the header says that the token is unsigned. */
+/**
+ * Creates a signing key that pure code can use. Its hash is not cryptographic, so the token's header declares it as
+ * unsigned.
+ */
 export function hashKey(secret: string): TokenKey {
   return { algorithm: "none", sign: (text) => uidFrom(`${secret} ${text}`).replaceAll("-", "") };
 }
@@ -29,7 +32,10 @@ function base64Url(text: string): string {
 /** The issuer of the tokens in Secrets. */
 const SECRET_ISSUER = "kubernetes/serviceaccount";
 
-/** What the token in a Secret says (pkg/serviceaccount/legacy.go). It does not expire. */
+/**
+ * The claims of a legacy service account token that is stored in a Secret (pkg/serviceaccount/legacy.go). Such a token
+ * does not expire.
+ */
 export interface SecretToken extends AccountName {
   readonly uid: string;
   readonly secret: string;
@@ -46,7 +52,7 @@ export function claimsOfSecretToken(token: SecretToken): object {
   };
 }
 
-/** The inverse of {@link claimsOfSecretToken}. Null: the claims are of another issuer. */
+/** The inverse of {@link claimsOfSecretToken}. Returns null if the claims have another issuer. */
 export function secretTokenOf(claims: Readonly<Record<string, unknown>>): SecretToken | null {
   if (claims["iss"] !== SECRET_ISSUER) return null;
   const claim = (name: string) => String(claims[`${CLAIM}${name}`]);

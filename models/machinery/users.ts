@@ -1,4 +1,6 @@
-/** Who makes a request (apiserver pkg/authentication/user, pkg/authentication/serviceaccount). */
+/**
+ * The identity of the user who makes a request (apiserver pkg/authentication/user, pkg/authentication/serviceaccount).
+ */
 import type { ApiRequest, UserName } from "./api.ts";
 
 /** A user as authentication has found it (authentication/v1 UserInfo). */
@@ -9,7 +11,7 @@ export interface UserInfo {
   readonly extra?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Its members may do everything, whatever the roles say. */
+/** The group whose members may do everything, regardless of RBAC roles. */
 export const MASTERS_GROUP = "system:masters";
 export const AUTHENTICATED_GROUP = "system:authenticated";
 export const UNAUTHENTICATED_GROUP = "system:unauthenticated";
@@ -29,7 +31,7 @@ export function accountUserName({ namespace, name }: AccountName): UserName {
   return `${ACCOUNT_PREFIX}${namespace}:${name}`;
 }
 
-/** The service account that a user is, or null. */
+/** Returns the service account that a user name refers to, or null if the user is not a service account. */
 export function accountOf(user: UserName): AccountName | null {
   if (!user.startsWith(ACCOUNT_PREFIX)) return null;
   const [namespace, name, more] = user.slice(ACCOUNT_PREFIX.length).split(":");
@@ -42,7 +44,7 @@ export function accountGroups(namespace: string): readonly string[] {
 
 const ADMINISTRATORS: readonly UserName[] = ["admin", "kubernetes-admin", "system:apiserver"];
 
-/** A user of the cluster itself, with the groups that its credentials would name. */
+/** Returns the user info for one of the cluster's own users, with the groups that its credentials would contain. */
 export function userNamed(username: UserName): UserInfo {
   if (username === ANONYMOUS.username) return ANONYMOUS;
   return { username, groups: [...groupsOf(username), AUTHENTICATED_GROUP] };
@@ -57,12 +59,18 @@ function groupsOf(username: UserName): readonly string[] {
 
 type Delegated = ApiRequest & { readonly onBehalfOf?: UserInfo; readonly isImpersonated?: true };
 
-/** A request that the HTTP layer makes for a user whom it has authenticated and authorised. Admission sees that user. */
+/**
+ * Marks a request as made by the HTTP layer on behalf of a user that it has authenticated and authorized. Admission
+ * sees that user.
+ */
 export function onBehalfOf(user: UserInfo, request: ApiRequest): ApiRequest {
   return { ...request, onBehalfOf: user } as Delegated;
 }
 
-/** A request of `kubectl --as`, which the API server still has to authorise. Without a user, it stays as it is. */
+/**
+ * Marks a request as impersonating a user (`kubectl --as`), for whom the API server still has to authorize it. Without
+ * a user name, the request is returned unchanged.
+ */
 export function impersonating(username: UserName | undefined, request: ApiRequest): ApiRequest {
   if (username === undefined) return request;
   return { ...onBehalfOf(userNamed(username), request), isImpersonated: true } as Delegated;
@@ -73,13 +81,19 @@ export function impersonatedUserOf(request: Delegated): UserInfo | undefined {
   return request.isImpersonated ? request.onBehalfOf : undefined;
 }
 
-/** The user for whom the HTTP layer or kubectl makes a request. Undefined: the sender makes it for itself. */
+/**
+ * Returns the user on whose behalf the HTTP layer or kubectl makes a request, or undefined if the sender makes it for
+ * itself.
+ */
 export function delegatedUserOf(request: ApiRequest): UserInfo | undefined {
   const original: Delegated = request.verb === "create" ? (request.instead ?? request) : request;
   return original.onBehalfOf;
 }
 
-/** The user whose request it is. `sender` is the user of the message. */
+/**
+ * Returns the effective user of a request: the delegated user if there is one, or else `sender`, the user who sent the
+ * message.
+ */
 export function userInfoOf(sender: UserName, request: ApiRequest): UserInfo {
   return delegatedUserOf(request) ?? userNamed(sender);
 }

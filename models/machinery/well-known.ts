@@ -87,7 +87,10 @@ export const LOAD_BALANCER_FINALIZER = "service.kubernetes.io/load-balancer-clea
 
 export const DEFAULT_STORAGE_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class";
 export const BETA_DEFAULT_STORAGE_CLASS_ANNOTATION = "storageclass.beta.kubernetes.io/is-default-class";
-/** Deprecated, but it comes before the field (core/v1 BetaStorageClassAnnotation). */
+/**
+ * The deprecated annotation for the storage class, which takes precedence over `storageClassName` (core/v1
+ * BetaStorageClassAnnotation).
+ */
 export const BETA_STORAGE_CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
 /** Names the node on which a claim is to be provisioned (component-helpers storage/volume, AnnSelectedNode). */
 export const SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node";
@@ -100,7 +103,10 @@ export const CLAIM_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
 export const VOLUME_PROTECTION_FINALIZER = "kubernetes.io/pv-protection";
 export const ATTRIBUTES_PROTECTION_FINALIZER = "kubernetes.io/vac-protection";
 export const ATTRIBUTES_CLASSES = "volumeattributesclasses.storage.k8s.io";
-/** For classes without dynamic provisioning (component-helpers storage/volume, NotSupportedProvisioner). */
+/**
+ * The provisioner name of a StorageClass without dynamic provisioning (component-helpers storage/volume,
+ * NotSupportedProvisioner).
+ */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
 // ---- Other objects
@@ -127,9 +133,12 @@ export const MOUNTABLE_SECRETS_ANNOTATION = "kubernetes.io/enforce-mountable-sec
 export const TOKEN_SECRET_TYPE = "kubernetes.io/service-account-token";
 export const ACCOUNT_NAME_ANNOTATION = "kubernetes.io/service-account.name";
 export const ACCOUNT_UID_ANNOTATION = "kubernetes.io/service-account.uid";
-/** The claims of a token in a Secret begin with its issuer. */
+/**
+ * The prefix of the claim names in a service account token that is stored in a Secret. The prefix is the token's
+ * issuer.
+ */
 export const SECRET_TOKEN_CLAIM_PREFIX = "kubernetes.io/serviceaccount/";
-/** The keys of a user's extra values that tell about a token. */
+/** The prefix of the keys in a user's `extra` values that describe the user's token. */
 export const AUTHENTICATION_EXTRA_PREFIX = "authentication.kubernetes.io/";
 export const API_CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
 export const LEGACY_SIGNER = "kubernetes.io/legacy-unknown";
@@ -138,7 +147,7 @@ export const IP_FAMILY_LABEL = "ipaddress.kubernetes.io/ip-family";
 export const INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 
 export const CRITICAL_POD_ANNOTATION = "scheduler.alpha.kubernetes.io/critical-pod";
-/** Kubernetes itself defines the resources whose names have this in them. */
+/** Resources whose names contain this string are native, that is, defined by Kubernetes itself. */
 export const NATIVE_RESOURCE_DOMAIN = "kubernetes.io/";
 
 /** In `autoscaling/v1`, annotations with this prefix carry the fields that only v2 has. */
@@ -147,14 +156,14 @@ export const AUTOSCALER_ANNOTATION_PREFIX = "autoscaling.alpha.kubernetes.io/";
 /** Names the container that kubectl chooses in a pod with several. */
 export const DEFAULT_CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container";
 
-/** Argo Rollouts adds it to a Rollout's pods, and to the selectors of its Services. */
+/** The label that Argo Rollouts adds to a Rollout's pods, and to the selectors of its Services. */
 export const ROLLOUT_HASH_LABEL = "rollouts-pod-template-hash";
 
 /** The type of a Secret with a certificate and its key. */
 export const TLS_SECRET_TYPE = "kubernetes.io/tls";
 
-/** One of the recommended labels of applications. */
+/** The recommended label for the version of an application. */
 export const APP_VERSION = "app.kubernetes.io/version";
 
-/** A label of nodes. */
+/** The node label that excludes a node from the backends of external load balancers. */
 export const EXCLUDE_FROM_LOAD_BALANCERS = "node.kubernetes.io/exclude-from-external-load-balancers";

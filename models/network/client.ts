@@ -32,7 +32,7 @@ import type {
 } from "./types.ts";
 
 const TICK = "tick";
-/** Linux ip_local_port_range. */
+/** The range of source ports, which is Linux's default ip_local_port_range. */
 const FIRST_PORT = 32_768;
 const PORTS = 28_232;
 
@@ -52,7 +52,7 @@ export const TRAFFIC_CLIENT_DEFAULTS = Object.freeze({
 type Types = TrafficClientTypes;
 type Reply = Extract<NetworkMessage, { readonly kind: "netReply" }>;
 
-/** One step of a client in progress. */
+/** The working state of a traffic client during one step. */
 class ClientTurn extends Turn<Types> {
   constructor(clock: ClockReading, state: TrafficClientState) {
     super(clock, copyOf(state));
@@ -137,7 +137,7 @@ function nothingIsWritten(): never {
   throw new ModelBug("a traffic client writes nothing to disk");
 }
 
-/** When a plan begins its next request; 0: it has no more. */
+/** Returns when the plan at index `at` begins its next request, or 0 if it has no requests left. */
 function planDue({ config, begun, bootedAt }: TrafficClientState, at: number): Micros {
   const { startsAfterUs, everyUs, times } = config.plans[at]!;
   const count = begun[at]!;
@@ -284,8 +284,8 @@ function replied(turn: ClientTurn, pending: TrafficPending, { outcome, pod, peer
 }
 
 /**
- * Ends a request and stores its result. The flow is used again if the plan allows more requests on it. A TCP connection
- * must also have answered.
+ * Ends a request and stores its result. The flow is reused if the plan allows more requests on it and, for TCP, the
+ * request was answered.
  */
 function end(turn: ClientTurn, pending: TrafficPending, outcome: TrafficOutcome, pod: string): void {
   const { config } = turn;

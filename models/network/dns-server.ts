@@ -26,7 +26,7 @@ export const DNS_INFORMERS: readonly InformerSpec[] = [
   informer("namespaces"),
 ];
 
-/** One step of a DNS server in progress. */
+/** The working state of a DNS server during one step. */
 class DnsTurn extends ApiClientTurn<DnsTypes> {
   constructor(clock: ClockReading, state: DnsState) {
     super(clock, copyOf(state), state.config.api);

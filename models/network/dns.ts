@@ -79,13 +79,16 @@ function isHeadless({ spec }: Service): boolean {
 }
 
 interface NamedEndpoint {
-  /** Its `hostname`, or its address with dashes instead of dots (endpointHostname). */
+  /** The endpoint's DNS label: its `hostname`, or its address with dashes instead of dots (endpointHostname). */
   readonly label: string;
   readonly address: string;
   readonly ports: NonNullable<EndpointSlice["ports"]>;
 }
 
-/** The ready endpoints, sorted by address and without duplicates. Pods with one address keep their own names. */
+/**
+ * Returns the ready endpoints, sorted by address and without duplicates. Pods that share an address are listed
+ * separately, each under its own name.
+ */
 function readyEndpoints(slices: readonly EndpointSlice[]): readonly NamedEndpoint[] {
   const byAddress = new Map<string, NamedEndpoint>();
   for (const { endpoints, ports = [] } of slices)
@@ -132,7 +135,10 @@ function portRecords(
   );
 }
 
-/** The name of a pod is its address with dashes. The pod need not exist (option `pods insecure`). */
+/**
+ * Answers a query for a pod's DNS name, which is its address with dashes. The pod need not exist (option `pods
+ * insecure`).
+ */
 function ofPod(front: readonly string[], asked: string, type: DnsType): DnsResult {
   const [label = ""] = front;
   const address =

@@ -1,8 +1,10 @@
-/** Which node and pod get a packet for an address, by the nodes' blocks and the sandboxes on them. */
+/**
+ * Determines which node and pod receive a packet for an address, from the nodes' pod CIDRs and the sandboxes on them.
+ */
 import type { Uid } from "../machinery/kinds/index.ts";
 import { cidrContains, cidrsOverlap, parseAddressSloppy, parseCidrSloppy } from "../machinery/net/index.ts";
 
-/** A node and its blocks of pod addresses. */
+/** A node and its pod CIDRs. */
 export interface NetworkNode {
   readonly name: string;
   readonly podCIDRs: readonly string[];
@@ -15,7 +17,7 @@ export interface Holder {
   readonly pod: Uid;
 }
 
-/** All sandboxes by address. More than one for an address is an error of the cluster. */
+/** Groups sandboxes by address. More than one sandbox for an address indicates a bug in the cluster. */
 export function holdersOf(holders: readonly Holder[]): ReadonlyMap<string, readonly Holder[]> {
   const byAddress = new Map<string, Holder[]>();
   for (const holder of holders) {
@@ -26,7 +28,8 @@ export function holdersOf(holders: readonly Holder[]): ReadonlyMap<string, reado
 }
 
 /**
- * The node to which packets for an address are routed; null: none. If two nodes have the block, the first one counts.
+ * Returns the node to which packets for an address are routed, or null. If the pod CIDRs of two nodes contain the
+ * address, the first node wins.
  */
 export function nodeFor(nodes: readonly NetworkNode[], address: string): string | null {
   const parsed = parseAddressSloppy(address);
@@ -40,7 +43,7 @@ export function nodeFor(nodes: readonly NetworkNode[], address: string): string 
   return found?.name ?? null;
 }
 
-/** The pod that gets a packet for an address, if its node is reachable; null: none. */
+/** Returns the pod that receives a packet for an address, or null if there is none or its node is unreachable. */
 export function podAt(
   nodes: readonly NetworkNode[],
   holders: readonly Holder[],
@@ -52,7 +55,7 @@ export function podAt(
   return holders.find((holder) => holder.node === node && holder.address === address) ?? null;
 }
 
-/** Two nodes whose blocks overlap; null: there are none. */
+/** Returns two nodes whose pod CIDRs overlap, or null if there are none. */
 export function overlap(nodes: readonly NetworkNode[]): readonly [one: string, other: string] | null {
   const blocks = nodes.flatMap(({ name, podCIDRs }) =>
     podCIDRs.flatMap((block) => {

@@ -22,13 +22,13 @@ export interface Tuple {
   readonly destinationPort: number;
 }
 
-/** Unique in a run. */
+/** The ID of a packet, unique within a run. */
 export type PacketId = string;
 
 /**
- * `open` begins a connection, `data` is a request on it, and `close` ends it. A datagram is `data`, too. `peer` is the
- * id of the container that accepted a TCP connection. It stands for the sequence numbers, by which another process
- * recognizes that the connection is not its own.
+ * A packet. The step `open` begins a connection, `data` is a request on it or a datagram, and `close` ends it. `peer`
+ * is the ID of the container that accepted a TCP connection. It replaces TCP sequence numbers, by which a different
+ * process would recognize that the connection is not its own.
  */
 export interface Packet {
   readonly id: PacketId;
@@ -43,9 +43,9 @@ export interface Packet {
 export type PacketOutcome = "answered" | "refused" | "reset";
 
 export type NetworkMessage =
-  /** From a client to a proxy. */
+  /** A packet from a client to a proxy. */
   | { readonly kind: "netPacket"; readonly packet: Packet }
-  /** From a proxy to the runtime of the node that has the address. */
+  /** A packet from a proxy to the runtime of the node that has the destination address. */
   | {
       readonly kind: "netDeliver";
       readonly packet: Packet;
@@ -54,8 +54,8 @@ export type NetworkMessage =
       readonly port: number;
     }
   /**
-   * From the runtime back to the proxy: the UID of the pod that has the address, and the id of the container that
-   * answers.
+   * The reply from the runtime to the proxy, with the UID of the pod that has the address and the ID of the container
+   * that answers.
    */
   | {
       readonly kind: "netDelivered";
@@ -65,7 +65,7 @@ export type NetworkMessage =
       readonly pod: Uid;
       readonly peer: string;
     }
-  /** From the proxy back to the client. */
+  /** The reply from the proxy to the client. */
   | {
       readonly kind: "netReply";
       readonly id: PacketId;
@@ -100,7 +100,7 @@ export interface DnsConfig {
   readonly kind: "dns";
   readonly id: ProcessId;
   readonly api: ApiConfig;
-  /** [cluster.local] */
+  /** The DNS domain of the cluster [cluster.local]. */
   readonly domain: string;
 }
 
@@ -138,7 +138,7 @@ export interface TrafficPlan {
   /** When the first request begins, counted from the client's boot. */
   readonly startsAfterUs: Micros;
   readonly everyUs: Micros;
-  /** The number of requests; 0: no limit. */
+  /** The number of requests, or 0 for no limit. */
   readonly times: number;
   /** How many requests use the same connection or flow, and thus the same source port. */
   readonly requestsPerFlow: number;
@@ -148,11 +148,14 @@ export interface TrafficClientConfig {
   readonly kind: "trafficClient";
   readonly id: ProcessId;
   readonly address: string;
-  /** The proxies to which the client sends: that of its own node, or from outside those of several nodes in turn. */
+  /**
+   * The proxies to which the client sends packets. A client inside the cluster uses the proxy of its own node; an
+   * external client uses those of several nodes in turn.
+   */
   readonly networks: readonly { readonly id: ProcessId; readonly address: string }[];
   /** The DNS domain of the cluster [cluster.local]. */
   readonly domain: string;
-  /** The DNS server; empty: the client can only use addresses. */
+  /** The DNS server. If this is empty, the client can only use addresses. */
   readonly dns: ProcessId;
   readonly plans: readonly TrafficPlan[];
   /** How long the client waits for an answer [1 s]. */
@@ -165,28 +168,31 @@ export type TrafficOutcome = PacketOutcome | "timedOut" | "noSuchName";
 
 /** The result of a request. */
 export interface TrafficResult {
-  /** 1 for the first of the client's requests. */
+  /** The sequence number of the request among the client's requests, starting at 1. */
   readonly number: number;
   readonly plan: string;
   readonly sentAt: Micros;
   readonly endedAt: Micros;
   readonly tuple: Tuple;
-  /** The proxy to which the request was sent; empty: it was never sent. */
+  /** The proxy to which the request was sent, or empty if it was never sent. */
   readonly network: ProcessId;
   readonly outcome: TrafficOutcome;
-  /** The UID of the pod that has answered; empty: none. */
+  /** The UID of the pod that answered, or empty if none did. */
   readonly pod: Uid;
 }
 
 /** The connection or flow of datagrams that a plan uses. */
 export interface TrafficFlow {
-  /** The proxy to which its packets go. */
+  /** The proxy to which the flow's packets go. */
   readonly network: ProcessId;
   readonly tuple: Tuple;
-  /** The container that has accepted the TCP connection; empty: none yet, or it is a flow of datagrams. */
+  /** The container that accepted the TCP connection. Empty if none has yet, or if the flow is UDP. */
   readonly peer: string;
   readonly requests: number;
-  /** The last request on it has failed, so the client looks up the service's name again before the next one. */
+  /**
+   * Whether the last request on this flow failed. If so, the client looks up the service's name again before the next
+   * request.
+   */
   readonly failed: boolean;
 }
 
@@ -198,7 +204,10 @@ export interface TrafficPending {
   readonly number: number;
   readonly sentAt: Micros;
   readonly deadline: Micros;
-  /** Null while the client looks up the name, except for a flow that has failed. */
+  /**
+   * The flow that the request uses. Null while the client looks up the name, unless it is repeating the lookup for a
+   * flow that has failed.
+   */
   readonly flow: TrafficFlow | null;
 }
 
@@ -216,7 +225,7 @@ export interface TrafficClientState {
   readonly pending: OrderedMap<TrafficPending>;
   /** The latest results, oldest first. */
   readonly results: readonly TrafficResult[];
-  /** When the timer fires; 0: it is not set. */
+  /** When the timer fires, or 0 if it is not set. */
   readonly wakeAt: Micros;
 }
 

@@ -41,7 +41,7 @@ function whyStale(before: Kernel, kernel: Kernel, config: ProxyConfig, flow: Flo
   return note.blackHole;
 }
 
-/** The rule for the destination of a flow or a packet; null: there is none. */
+/** Returns the service rule for the destination of a flow or packet, or null if there is none. */
 export function ruleFor(kernel: Kernel, nodeAddress: string, { tuple }: Pick<Flow, "tuple">): PortRule | null {
   const { protocol, destination, destinationPort } = tuple;
   const frontend =

@@ -3,10 +3,10 @@ import type { Endpoint, EndpointSlice } from "../machinery/kinds/index.ts";
 import type { Protocol } from "../network/types.ts";
 import type { Target } from "./types.ts";
 
-/** Where a node is. */
+/** The location of a node: its name and its zone. */
 export interface NodeTopology {
   readonly node: string;
-  /** `topology.kubernetes.io/zone`; empty: none. */
+  /** The node's `topology.kubernetes.io/zone` label, or empty if it has none. */
   readonly zone: string;
 }
 
@@ -54,12 +54,15 @@ export function targetKey({ ip, port }: Target): string {
   return `${ip}:${port}`;
 }
 
-/** Ready counts most, then serving, then not terminating. */
+/** Ranks an endpoint by how usable it is: being ready matters most, then serving, then not terminating. */
 function usability({ ready, serving, terminating }: EndpointInfo): number {
   return (ready ? 4 : 0) + (serving ? 2 : 0) + (terminating ? 0 : 1);
 }
 
-/** Missing conditions `ready` and `serving` mean true (newEndpointSliceInfo). */
+/**
+ * Converts an endpoint of a slice, or returns null if it has no address. Missing `ready` and `serving` conditions count
+ * as true (newEndpointSliceInfo).
+ */
 function infoOf(endpoint: Endpoint, port: number, here: NodeTopology): EndpointInfo | null {
   const ip = endpoint.addresses[0];
   if (ip === undefined) return null;
@@ -81,7 +84,7 @@ interface Named {
   readonly name: string;
 }
 
-/** See the fields of the same names in `PortRule`. */
+/** The endpoints of a service port for each traffic policy. See the fields of the same names in `PortRule`. */
 interface Categories {
   readonly cluster: readonly Target[];
   readonly local: readonly Target[];
@@ -120,7 +123,10 @@ function isServingTerminating({ ready, serving, terminating }: EndpointInfo): bo
 
 type TopologyMode = "" | "PreferSameNode" | "PreferSameZone";
 
-/** Hints count only if all ready endpoints have them, and one is for this node or zone (topologyModeFromHints). */
+/**
+ * Returns which topology hints apply. Hints are used only if all ready endpoints have them, and at least one is for
+ * this node or zone (topologyModeFromHints).
+ */
 export function topologyMode(endpoints: readonly EndpointInfo[], { node, zone }: NodeTopology): TopologyMode {
   const ready = endpoints.filter((info) => info.ready);
   if (ready.length === 0) return "";

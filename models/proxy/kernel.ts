@@ -1,4 +1,7 @@
-/** The tables in the kernel of a node. They change only by records, so the disk has the same tables. */
+/**
+ * The rule and flow tables in the kernel of a node. They are changed only by applying disk records, so the simulated
+ * disk always holds the same tables.
+ */
 import {
   type DiskFormat,
   emptyOrderedMap,

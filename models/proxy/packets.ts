@@ -10,7 +10,7 @@ import { note } from "./notes.ts";
 import type { ProxyTurn } from "./turn.ts";
 import type { Flow, PortRule, Target } from "./types.ts";
 
-/** Takes a packet from a client. */
+/** Handles a packet from a client. */
 export function takePacket(turn: ProxyTurn, client: ProcessId, packet: Packet): void {
   const key = flowKey(packet.tuple);
   const known = mapGet(turn.state.kernel.flows, key);
@@ -49,7 +49,9 @@ function begin(turn: ProxyTurn, client: ProcessId, packet: Packet, key: string):
   }
 }
 
-/** No service has the destination, so the packet goes there directly. It may be the address of a pod or a node. */
+/**
+ * Forwards a packet whose destination belongs to no service directly to that address, which may be a pod's or a node's.
+ */
 function forwardWithoutRule(turn: ProxyTurn, client: ProcessId, packet: Packet, key: string): void {
   const { tuple } = packet;
   turn.note(note.noRule);
@@ -68,7 +70,7 @@ type Choice =
   | { readonly kind: "target"; readonly target: Target }
   /** There is no endpoint, and the client gets an error at once (REJECT). */
   | { readonly kind: "reject" }
-  /** Another node may have an endpoint, or the client is not allowed. The client gets no answer. */
+  /** The packet is dropped without an answer, because only other nodes have endpoints or the client is not allowed. */
   | { readonly kind: "drop" };
 
 function choose(turn: ProxyTurn, rule: PortRule, tuple: Tuple, key: string): Choice {
@@ -92,13 +94,19 @@ function choose(turn: ProxyTurn, rule: PortRule, tuple: Tuple, key: string): Cho
   return { kind: "target", target };
 }
 
-/** The cluster IP has the internal traffic policy, and all other addresses have the external one. */
+/**
+ * Whether a connection may only go to endpoints on this node. The internal traffic policy applies to the cluster IP,
+ * and the external policy to all other addresses.
+ */
 function isLocalOnly(turn: ProxyTurn, rule: PortRule, tuple: Tuple): boolean {
   if (tuple.destination === rule.clusterIP && tuple.destinationPort === rule.port) return rule.internalLocal;
   return rule.externalLocal && !isFromWithin(turn, tuple.source);
 }
 
-/** The external policy does not apply to pods and the node itself ("pod traffic for external IPs"). */
+/**
+ * Whether the source is a pod or the node itself, to which the external traffic policy does not apply ("pod traffic for
+ * external IPs").
+ */
 function isFromWithin({ config }: ProxyTurn, source: string): boolean {
   const address = parseAddressSloppy(source);
   return source === config.address || (address !== null && cidrContains(cidrOf(config.clusterCIDR), address));
@@ -115,7 +123,10 @@ function stickyKey({ service, portName }: PortRule, { source }: Tuple): string {
   return `${service}:${portName} ${source}`;
 }
 
-/** The client's last endpoint, if that was recent enough and the endpoint is still usable. */
+/**
+ * Returns the endpoint that session affinity selects: the client's last endpoint, if it was used recently enough and is
+ * still usable. Otherwise returns null.
+ */
 function stickyTarget(turn: ProxyTurn, rule: PortRule, tuple: Tuple, targets: readonly Target[]): Target | null {
   const known = mapGet(turn.state.kernel.sticky, stickyKey(rule, tuple));
   if (known === undefined || turn.now - known.at > rule.affinityUs) return null;

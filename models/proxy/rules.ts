@@ -4,7 +4,7 @@ import type { Protocol } from "../network/types.ts";
 import { categorize, endpointsOf, type NodeTopology, targetKey } from "./endpoints.ts";
 import type { PortRule } from "./types.ts";
 
-/** core/v1 DefaultClientIPServiceAffinitySeconds. */
+/** The default timeout of ClientIP session affinity (core/v1 DefaultClientIPServiceAffinitySeconds). */
 const AFFINITY_SECONDS = 10_800;
 
 /** A service without a cluster IP has no rules: headless services and ExternalName (ShouldSkipService). */
@@ -12,7 +12,7 @@ export function isSkipped({ spec }: Service): boolean {
   return spec.type === "ExternalName" || (spec.clusterIP ?? "") === "" || spec.clusterIP === "None";
 }
 
-/** One rule for each port, in the order of the service's spec. */
+/** Returns one rule for each port of a service, in the order of its spec. */
 export function rulesOf(service: Service, slices: readonly EndpointSlice[], here: NodeTopology): readonly PortRule[] {
   if (isSkipped(service)) return [];
   return (service.spec.ports ?? []).map((port) => ruleOf(service, port, slices, here));
@@ -66,7 +66,10 @@ function affinityOf({ sessionAffinity, sessionAffinityConfig }: Service["spec"])
   return (sessionAffinityConfig?.clientIP?.timeoutSeconds ?? AFFINITY_SECONDS) * 1_000_000;
 }
 
-/** Only addresses of mode VIP reach the nodes (GetLoadBalancerIPs). Those of mode Proxy end at the load balancer. */
+/**
+ * Returns the load balancer IPs of mode VIP, which are the only ones that reach the nodes (GetLoadBalancerIPs). Traffic
+ * to IPs of mode Proxy ends at the load balancer.
+ */
 function ingressIPs(loadBalancer: Json | undefined): readonly string[] {
   const { ingress } = (loadBalancer ?? {}) as { ingress?: readonly { ip?: string; ipMode?: string }[] };
   return (ingress ?? []).flatMap(({ ip = "", ipMode = "VIP" }) => (ip === "" || ipMode !== "VIP" ? [] : [ip]));

@@ -35,7 +35,7 @@ export function proxyInformers(): readonly InformerSpec[] {
   ];
 }
 
-/** Starts with the kernel's rules and flows, unless the host has restarted since. */
+/** Starts a proxy. The kernel still has the previous rules and flows, unless the host has rebooted. */
 export function boot(durable: Kernel, config: ProxyConfig, reading: BootReading): Step<ProxyTypes> {
   const turn = new ProxyTurn(reading, {
     kind: "proxy",

@@ -17,7 +17,7 @@ import type { PortRule } from "./types.ts";
 
 export const SYNC_TIMER = "sync";
 
-/** Takes an event of an informer. It only marks services as changed; the next sync computes their rules. */
+/** Handles an informer event. This only marks services as changed; the next sync computes their rules. */
 export function observe(turn: ProxyTurn, event: InformerEvent): void {
   switch (event.resource) {
     case "services":
@@ -42,8 +42,8 @@ function changed(turn: ProxyTurn, service: string): void {
 }
 
 /**
- * The addresses of all nodes make the routes. The zone of the proxy's own node decides which endpoints are near
- * (config.NodeTopologyConfig).
+ * Handles a change of a node by updating the routes to its addresses. The zone of the proxy's own node also decides
+ * which endpoints are preferred (config.NodeTopologyConfig).
  */
 function nodeChanged(turn: ProxyTurn, { type, old, object }: InformerEvent): void {
   const [before, after] = [old as Node | null, type === "deleted" ? null : (object as Node)];
@@ -59,7 +59,7 @@ function nodeChanged(turn: ProxyTurn, { type, old, object }: InformerEvent): voi
   turn.state.isFullDue = true;
 }
 
-/** The blocks of addresses that are routed to a node: those of its pods, and its own. */
+/** Returns the CIDRs that are routed to a node: its pod CIDRs and its own internal IPs. */
 function blocksOf({ spec, status }: Node): readonly string[] {
   const blocks = spec?.podCIDRs ?? (spec?.podCIDR === undefined ? [] : [spec.podCIDR]);
   const addresses = (status?.addresses ?? []).filter(({ type }) => type === "InternalIP");

@@ -3,7 +3,7 @@ import { ApiClientTurn } from "../machinery/client/turn.ts";
 import { kernelWith } from "./kernel.ts";
 import type { KernelRecord, ProxyConfig, ProxyState, ProxyTypes } from "./types.ts";
 
-/** One step of a proxy in progress. */
+/** The working state of a proxy during one step. */
 export class ProxyTurn extends ApiClientTurn<ProxyTypes> {
   constructor(clock: ClockReading, state: ProxyState) {
     super(clock, copyOf(state), state.config.api);

@@ -10,7 +10,7 @@ export interface ProxyConfig {
   readonly kind: "proxy";
   readonly id: ProcessId;
   readonly node: string;
-  /** With the informers of `proxyInformers`. */
+  /** The configuration of the API client, with the informers from `proxyInformers`. */
   readonly api: ApiConfig;
   /** The node's address, which also serves node ports. */
   readonly address: string;
@@ -29,8 +29,8 @@ export interface ProxyConfig {
   readonly udpTimeoutUs: Micros;
   readonly udpStreamTimeoutUs: Micros;
   /**
-   * The same for TCP: unanswered [nf_conntrack_tcp_timeout_syn_sent, 120 s], and answered [kube-proxy's
-   * tcpEstablishedTimeout, 24 h].
+   * How long the kernel keeps an unused TCP flow: unanswered [nf_conntrack_tcp_timeout_syn_sent, 120 s], and answered
+   * [kube-proxy's tcpEstablishedTimeout, 24 h].
    */
   readonly tcpOpenTimeoutUs: Micros;
   readonly tcpTimeoutUs: Micros;
@@ -46,27 +46,30 @@ export interface Target {
 
 /** The rule for one port of a service on one node. */
 export interface PortRule {
-  /** `namespace/name`. */
+  /** The service, as `namespace/name`. */
   readonly service: string;
   readonly portName: string;
   readonly protocol: Protocol;
   readonly clusterIP: string;
   readonly port: number;
-  /** 0: none. */
+  /** The node port, or 0 if there is none. */
   readonly nodePort: number;
   readonly externalIPs: readonly string[];
   readonly loadBalancerIPs: readonly string[];
-  /** The sources that may use the load balancer's addresses; empty: all. */
+  /** The source CIDRs that may use the load balancer's addresses. Empty means all sources. */
   readonly sourceRanges: readonly string[];
-  /** How long a client stays with its endpoint (session affinity); 0: no affinity. */
+  /** How long session affinity keeps a client with its endpoint, or 0 for no affinity. */
   readonly affinityUs: Micros;
-  /** The traffic policy for the cluster IP, and the one for external addresses, is Local. */
+  /**
+   * Whether the internal traffic policy (for the cluster IP) is Local, and whether the external one (for all other
+   * addresses) is.
+   */
   readonly internalLocal: boolean;
   readonly externalLocal: boolean;
   /** The endpoints under traffic policy Cluster, and under policy Local. */
   readonly cluster: readonly Target[];
   readonly local: readonly Target[];
-  /** Some node has a usable endpoint. */
+  /** Whether any node has a usable endpoint. */
   readonly hasAny: boolean;
   /** All endpoints that serve, as `ip:port`, whatever the traffic policies. Flows to them may continue. */
   readonly serving: readonly string[];
@@ -76,17 +79,18 @@ export interface PortRule {
 export interface Flow {
   readonly tuple: Tuple;
   /**
-   * The endpoint, which never changes. Null: no rule matched at the beginning, so packets go to the address in `tuple`.
+   * The flow's endpoint, which never changes. Null if no rule matched when the flow began; its packets then go to the
+   * address in `tuple`.
    */
   readonly target: Target | null;
   readonly replied: boolean;
-  /** When it was last used, by the monotonic clock. */
+  /** When the flow was last used, by the monotonic clock. */
   readonly at: Micros;
 }
 
 /** The last endpoint of a client (the iptables module `recent`). */
 export interface Sticky {
-  /** `ip:port`. */
+  /** The endpoint, as `ip:port`. */
   readonly target: string;
   readonly at: Micros;
 }
@@ -95,16 +99,16 @@ export interface Sticky {
 export interface Kernel {
   /** The host's boot count at the last write. */
   readonly hostBoots: number;
-  /** By service, `namespace/name`. */
+  /** The rules of each service, by `namespace/name`. */
   readonly rules: OrderedMap<readonly PortRule[]>;
   /**
-   * By `TCP 10.96.0.1:80`, or `TCP *:30080` for node ports: the service that owns the address, and the index of its
-   * rule.
+   * The service that owns each address, and the index of its rule. Keys look like `TCP 10.96.0.1:80`, or `TCP *:30080`
+   * for node ports.
    */
   readonly frontends: OrderedMap<{ readonly service: string; readonly at: number }>;
-  /** By `TCP source:port>destination:port`. */
+  /** The conntrack table, with keys of the form `TCP source:port>destination:port`. */
   readonly flows: OrderedMap<Flow>;
-  /** By `service:port client`. */
+  /** The last endpoint of each client with session affinity, with keys of the form `service:port client`. */
   readonly sticky: OrderedMap<Sticky>;
   readonly routes: Routes;
 }
@@ -129,10 +133,10 @@ export interface ProxyState {
   readonly pending: OrderedMap<true>;
   /** The next sync must write all rules. */
   readonly isFullDue: boolean;
-  /** When the last sync, and the last full one, took place, by the monotonic clock; 0: never. */
+  /** When the last sync and the last full sync took place, by the monotonic clock. 0 means never. */
   readonly syncedAt: Micros;
   readonly fullSyncedAt: Micros;
-  /** When the timer of the next sync fires; 0: it is not set. */
+  /** When the timer of the next sync fires, or 0 if it is not set. */
   readonly syncAt: Micros;
   /** The number of syncs since the boot, and the versions of services and slices at the last one. */
   readonly syncs: number;

@@ -57,9 +57,10 @@ function isAwaited(pending: readonly PendingProposal[], index: Index, term: Term
 }
 
 /**
- * Raft 5.3: "When the entry has been safely replicated, the leader applies the entry to its state machine and returns
- * the result of that execution to the client". If another entry was committed at its index, the proposal never
- * happened. A member says so even if it leads no longer.
+ * Answers the pending proposals at the index of a newly applied entry, and returns the proposals that are still
+ * pending. Raft 5.3: "When the entry has been safely replicated, the leader applies the entry to its state machine and
+ * returns the result of that execution to the client". If a different entry was committed at a proposal's index, the
+ * proposal never took effect. The member reports that even if it is no longer the leader.
  */
 function answerProposals<App>(
   pending: readonly PendingProposal[],

@@ -21,8 +21,8 @@ export const chain: Application<ChainState> = {
 const HEX: readonly string[] = Array.from({ length: 256 }, (_, byte) => (byte + 256).toString(16).slice(1));
 
 /**
- * Eight digits. V8 caches the strings that it makes of numbers, and the garbage collector then has to copy them. A
- * table avoids that.
+ * Formats a hash as eight hexadecimal digits. A lookup table is used because V8 caches the strings that it converts
+ * from numbers, and the garbage collector then has to copy them.
  */
 function hex(hash: number): string {
   return HEX[hash >>> 24]! + HEX[(hash >>> 16) & 255]! + HEX[(hash >>> 8) & 255]! + HEX[hash & 255]!;

@@ -93,7 +93,10 @@ export function enterJoint(configuration: Configuration, changes: readonly Membe
   return { voters: after.voters, votersOutgoing: configuration.voters, learners, learnersNext };
 }
 
-/** Raft 6: "it is then safe for the leader to create a log entry describing C_new". */
+/**
+ * Returns the configuration that follows a joint configuration. Raft 6: "it is then safe for the leader to create a log
+ * entry describing C_new".
+ */
 export function leaveJoint(configuration: Configuration): Configuration {
   const learners = [...configuration.learners, ...configuration.learnersNext];
   return { voters: configuration.voters, votersOutgoing: [], learners, learnersNext: [] };
@@ -139,14 +142,20 @@ export function configurationsWith(
   return result;
 }
 
-/** The configurations after the log was cut behind `index`. One that is no longer in the log is no longer in force. */
+/**
+ * Returns the configurations that remain after the log entries above `index` were truncated. A configuration whose
+ * entry is no longer in the log no longer applies.
+ */
 export function configurationsUpTo(configurations: Configurations, index: Index): Configurations {
   let count = configurations.length;
   while (count > 1 && configurations[count - 1]!.index > index) count--;
   return count === configurations.length ? configurations : configurations.slice(0, count);
 }
 
-/** The configurations after a snapshot at `index`. Of those up to it, only the latest is still needed. */
+/**
+ * Returns the configurations that remain after a snapshot at `index`. Of the configurations up to that index, only the
+ * latest is kept.
+ */
 export function configurationsFrom(configurations: Configurations, index: Index): Configurations {
   let first = 0;
   while (first + 1 < configurations.length && configurations[first + 1]!.index <= index) first++;

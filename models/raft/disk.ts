@@ -29,13 +29,20 @@ function writeEntries(log: Log, record: Extract<RaftRecord<unknown>, { kind: "en
   return replaceFrom(log, log.prevIndex + 1, entries.slice(log.prevIndex + 1 - firstIndex));
 }
 
-/** Raft 7: "Once a server completes writing a snapshot, it may delete all log entries up through the last included index". */
+/**
+ * Returns the part of the log that follows the snapshot, which is empty if the log does not contain the snapshot's last
+ * entry. Raft 7: "Once a server completes writing a snapshot, it may delete all log entries up through the last
+ * included index".
+ */
 function logBehind<App>(log: Log, snapshot: Snapshot<App>): Log {
   if (holds(log, snapshot.index, snapshot.term)) return compactTo(log, snapshot.index);
   return logAfter(snapshot.index, snapshot.term);
 }
 
-/** Entries reach the disk one by one, each with a checksum. Hard state and snapshots reach it whole or not at all. */
+/**
+ * Splits a record into the pieces that reach the disk atomically. Log entries are written one by one, each with a
+ * checksum. Hard state and snapshots are written completely or not at all.
+ */
 function piecesOf<App>(record: RaftRecord<App>): readonly RaftRecord<App>[] {
   if (record.kind !== "entries" || record.entries.length === 1) return [record];
   const pieces: RaftRecord<App>[] = [];

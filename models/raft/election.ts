@@ -33,9 +33,10 @@ export function mayCampaign<App>(state: RaftState<App>): boolean {
 }
 
 /**
- * Thesis 4.2.2: "a server that is not part of its own latest configuration should still start new elections, as it
- * might still be needed until the C_new entry is committed". If only this member has that entry, no other can win an
- * election.
+ * Whether this member must still stand for election because the newest configuration is uncommitted and the member was
+ * a voter in the previous one. Thesis 4.2.2: "a server that is not part of its own latest configuration should still
+ * start new elections, as it might still be needed until the C_new entry is committed". If only this member has that
+ * entry, no other member can win an election.
  */
 export function isStillNeeded<App>(state: RaftState<App>): boolean {
   const { configurations, commitIndex, config } = state;

@@ -39,13 +39,14 @@ export function raft<App>(application: Application<App>): Machine<RaftTypes<App>
 }
 
 /**
- * The rules themselves, for a machine that contains a Raft member and brings another application object to each step.
+ * The Raft rules as plain functions, for a machine that embeds a Raft member and passes a different application object
+ * to each step.
  */
 export const raftRules = {
   boot,
   step,
   disk: raftDisk,
-  /** Replaces the application's state by one that no command and no read can tell from it. */
+  /** Replaces the application's state with an equivalent one: no command or read may be able to tell the two apart. */
   withApplication<App>(state: RaftState<App>, application: App): RaftState<App> {
     return update(state, { application });
   },

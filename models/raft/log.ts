@@ -25,12 +25,12 @@ export function termAt(log: Log, index: Index): Term {
   return entry === undefined ? -1 : entry.term;
 }
 
-/** Whether the log has had an entry of this index and term. The entry may be compacted. */
+/** Whether the log has an entry with this index and term. The last compacted entry counts too. */
 export function holds(log: Log, index: Index, term: Term): boolean {
   return termAt(log, index) === term;
 }
 
-/** Up to `count` entries from `first` on, which must lie above the compaction. */
+/** Returns up to `count` entries starting at index `first`, which must not have been compacted. */
 export function entriesFrom(log: Log, first: Index, count: number): readonly Entry[] {
   const start = first - log.prevIndex - 1;
   return slice(log.entries, start, start + count);
@@ -63,8 +63,9 @@ export function logAfter(index: Index, term: Term): Log {
 }
 
 /**
- * Raft 5.4.1: "If the logs have last entries with different terms, then the log with the later term is more up-to-date.
- * If the logs end with the same term, then whichever log is longer is more up-to-date."
+ * Whether a log that ends at `lastLogIndex` and `lastLogTerm` is at least as up-to-date as `log`. Raft 5.4.1: "If the
+ * logs have last entries with different terms, then the log with the later term is more up-to-date. If the logs end
+ * with the same term, then whichever log is longer is more up-to-date."
  */
 export function logIsUpToDate(log: Log, lastLogIndex: Index, lastLogTerm: Term): boolean {
   const ownTerm = lastTerm(log);
@@ -73,8 +74,8 @@ export function logIsUpToDate(log: Log, lastLogIndex: Index, lastLogTerm: Term):
 }
 
 /**
- * The largest index, up to `index`, at which the term is at most `term`. With what one of two logs knows of the other,
- * this is the last index at which they may agree (etcd raft, log.findConflictByTerm).
+ * Returns the largest index, up to `index`, whose term is at most `term`. Given an index and term from another member's
+ * log, this is the last index at which the two logs may agree (etcd raft, log.findConflictByTerm).
  */
 export function findConflictByTerm(log: Log, index: Index, term: Term): Index {
   let candidate = Math.min(index, lastIndex(log));

@@ -43,7 +43,7 @@ export function requestLeaveJoint<App>(state: RaftState<App>, id: RequestId, eff
   return appendConfiguration(state, leaveJoint(inForce(state)), id, effects);
 }
 
-/** Whether the leader may append a configuration now. If not, this answers the request. */
+/** Whether the leader may append a configuration entry now. If not, the function also rejects the request. */
 function acceptsChanges<App>(state: RaftState<App>, id: RequestId, effects: Effects<App>): boolean {
   // Thesis 4.1: a leader "must not begin another" change while the last configuration entry is uncommitted.
   if (newestConfiguration(state).index > state.commitIndex) {
@@ -61,7 +61,10 @@ function acceptsChanges<App>(state: RaftState<App>, id: RequestId, effects: Effe
   return true;
 }
 
-/** Thesis 4.2.1: the new server must catch up first, so that its addition "does not cause availability gaps". */
+/**
+ * Whether a learner's log is at most `promotionLagMax` entries behind the leader's. Thesis 4.2.1: the new server must
+ * catch up first, so that its addition "does not cause availability gaps".
+ */
 function isCaughtUp<App>(state: RaftState<App>, learner: MemberId): boolean {
   const leader = state.leader!;
   const position = progressPosition(leader, learner);

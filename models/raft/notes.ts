@@ -1,6 +1,6 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** Every note that a member can make, by the rule that makes it. */
+/** All notes that a Raft member can emit, grouped by the rule that emits them. */
 export const note = {
   electionTimeout: define("election/timeout"),
   electionNotPromotable: define("election/not-promotable"),
@@ -88,5 +88,5 @@ export const note = {
   readLeaseForfeited: define("read/lease-forfeited"),
 } as const;
 
-/** The names of all notes, in this order. Coverage shows which of them no run has reached. */
+/** The names of all Raft notes, in declaration order. Coverage reports show which of them no run has emitted. */
 export const RAFT_NOTES: readonly string[] = noteNames(note);

@@ -4,7 +4,9 @@ import type { Effects, Index, LeaderState, Log, MemberId, Progress, RaftConfig, 
 
 const NONE_IN_FLIGHT: readonly Index[] = [];
 
-/** Makes every Progress, so that all have one shape and V8 reads them fast. */
+/**
+ * Creates a Progress. Every Progress is created here, so that all have the same object shape and V8 reads them fast.
+ */
 function progressOf(
   id: MemberId,
   matchIndex: Index,
@@ -66,7 +68,10 @@ export function isPaused(config: RaftConfig, progress: Progress): boolean {
   }
 }
 
-/** The peer has answered a message of `round`. */
+/**
+ * Returns the peer's progress after it has answered a message of heartbeat round `round`: the peer counts as recently
+ * active and as having acknowledged that round.
+ */
 export function heardFrom(progress: Progress, round: number): Progress {
   if (progress.recentActive && round <= progress.ackedRound) return progress;
   const ackedRound = Math.max(progress.ackedRound, round);
@@ -74,7 +79,7 @@ export function heardFrom(progress: Progress, round: number): Progress {
   return progressOf(id, matchIndex, nextIndex, mode, paused, inflight, pendingSnapshot, ackedRound, true);
 }
 
-/** Begins another quorum check: the peer has not been heard from yet. */
+/** Returns the peer's progress with `recentActive` cleared, for the start of the next quorum check. */
 export function notHeardFrom(progress: Progress): Progress {
   if (!progress.recentActive) return progress;
   const { id, matchIndex, nextIndex, mode, paused, inflight, pendingSnapshot, ackedRound } = progress;
@@ -82,8 +87,8 @@ export function notHeardFrom(progress: Progress): Progress {
 }
 
 /**
- * An append with `count` entries was sent. In `probe` the next one waits for its answer; in `replicate` it goes out at
- * once.
+ * Returns the peer's progress after an append with `count` entries was sent to it. In `probe` mode the next append
+ * waits for the response; in `replicate` mode it can be sent immediately.
  */
 export function appendSent(progress: Progress, count: number): Progress {
   const { id, matchIndex, nextIndex, mode, inflight, pendingSnapshot, ackedRound, recentActive } = progress;
@@ -95,15 +100,19 @@ export function appendSent(progress: Progress, count: number): Progress {
   return progressOf(id, matchIndex, next, mode, false, sent, pendingSnapshot, ackedRound, recentActive);
 }
 
-/** A snapshot was sent. No append follows until the peer has installed it (etcd raft, Progress.BecomeSnapshot). */
+/**
+ * Returns the peer's progress after the snapshot at `index` was sent to it. No append is sent until the peer has
+ * installed the snapshot (etcd raft, Progress.BecomeSnapshot).
+ */
 export function snapshotSent(progress: Progress, index: Index): Progress {
   const { id, matchIndex, ackedRound, recentActive } = progress;
   return progressOf(id, matchIndex, index + 1, "snapshot", false, NONE_IN_FLIGHT, index, ackedRound, recentActive);
 }
 
 /**
- * Raft fig. 2, leaders: "If successful: update nextIndex and matchIndex for follower". An answer without news changes
- * nothing, except in `probe`, where it shows that the logs match (etcd raft, stepLeader on MsgAppResp).
+ * Returns the peer's progress after a successful append. Raft fig. 2, leaders: "If successful: update nextIndex and
+ * matchIndex for follower". A response that does not raise matchIndex changes nothing, except in `probe` mode, where it
+ * shows that the logs match (etcd raft, stepLeader on MsgAppResp).
  */
 export function matched<App>(progress: Progress, matchIndex: Index, log: Log, effects: Effects<App>): Progress {
   const { id, mode, paused, ackedRound, recentActive } = progress;
@@ -127,8 +136,9 @@ export function matched<App>(progress: Progress, matchIndex: Index, log: Log, ef
 }
 
 /**
- * Raft fig. 2, leaders: "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry". A refusal
- * of an older append is ignored (etcd raft, Progress.MaybeDecrTo).
+ * Returns the peer's progress after it has rejected an append. Raft fig. 2, leaders: "If AppendEntries fails because of
+ * log inconsistency: decrement nextIndex and retry". A rejection of an outdated append is ignored (etcd raft,
+ * Progress.MaybeDecrTo).
  */
 export function backedUp<App>(
   progress: Progress,
@@ -153,7 +163,8 @@ export function backedUp<App>(
 }
 
 /**
- * Raft 5.3: "the leader can decrement nextIndex to bypass all of the conflicting entries in that term; one
+ * Returns the last index at which the follower's log may match the leader's, based on the hint in the follower's
+ * rejection. Raft 5.3: "the leader can decrement nextIndex to bypass all of the conflicting entries in that term; one
  * AppendEntries RPC will be required for each term with conflicting entries, rather than one RPC per entry". The leader
  * also skips the entries of later terms in its own log (etcd raft, stepLeader on a rejected MsgAppResp).
  */
@@ -180,7 +191,10 @@ function stillInFlight(inflight: readonly Index[], matchIndex: Index): readonly 
   return first === 0 ? inflight : inflight.slice(first);
 }
 
-/** The progress of each other member. It keeps what is known, and probes new members from `lastLogIndex` on. */
+/**
+ * Returns a Progress for every member except `self`. Members in `known` keep theirs; new members are probed starting at
+ * `lastLogIndex`.
+ */
 export function progressFor(
   members: readonly MemberId[],
   self: MemberId,

@@ -9,7 +9,8 @@ import { abortTransferTo } from "./transfer.ts";
 import type { Effects, Entry, Index, PendingProposal, RaftState } from "./types.ts";
 
 /**
- * Raft 5.3: "The leader appends the command to its log as a new entry". Other members name the leader, if they know it.
+ * Handles a client's proposal. Raft 5.3: "The leader appends the command to its log as a new entry". A member that is
+ * not the leader rejects the proposal, and names the leader if it knows it.
  */
 export function requestPropose<App>(
   state: RaftState<App>,
@@ -21,7 +22,7 @@ export function requestPropose<App>(
   return appendAsLeader(state, { kind: "command", term: state.currentTerm, command }, id, effects);
 }
 
-/** Whether this member is a leader that accepts a proposal now. If not, this answers the request. */
+/** Whether this member is a leader that can accept a proposal now. If not, the function also rejects the request. */
 export function acceptsProposals<App>(state: RaftState<App>, id: RequestId, effects: Effects<App>): boolean {
   if (state.leader === null) {
     effects.push(note.proposalNotLeader);
@@ -43,11 +44,12 @@ export function acceptsProposals<App>(state: RaftState<App>, id: RequestId, effe
 }
 
 /**
- * Raft 5.3: the leader "appends the command to its log as a new entry, then issues AppendEntries RPCs in parallel".
+ * Appends an entry to the leader's log and replicates it. Raft 5.3: the leader "appends the command to its log as a new
+ * entry, then issues AppendEntries RPCs in parallel".
  *
  * Thesis 10.2.1: "the leader can write to its disk in parallel with replicating to the followers", so it sends the
- * appends before its own write. It takes answers only after that write is synced, so no answer is counted before. If
- * the write itself may complete a quorum, the leader sends itself an answer behind it.
+ * appends before its own write. It processes responses only after that write is synced, so no response is counted too
+ * early. If the write alone may complete a quorum, the leader sends itself an acknowledgement after the write.
  */
 export function appendAsLeader<App>(
   state: RaftState<App>,
@@ -68,7 +70,10 @@ export function appendAsLeader<App>(
   return next;
 }
 
-/** etcd raft, appendEntry: "The leader needs to self-ack the entries just appended once they have been durably persisted". */
+/**
+ * Makes the leader send itself an acknowledgement of its last entry, which arrives after its own write is durable. etcd
+ * raft, appendEntry: "The leader needs to self-ack the entries just appended once they have been durably persisted".
+ */
 function awaitOwnWrite<App>(state: RaftState<App>, effects: Effects<App>): void {
   const { config, currentTerm, log } = state;
   const matchIndex = lastIndex(log);

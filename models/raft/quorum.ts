@@ -1,6 +1,6 @@
 import type { Configuration, MemberId, Progress } from "./types.ts";
 
-/** `pending`: the votes that are still missing can decide it. */
+/** The state of an election. `pending` means that the result depends on votes that have not arrived yet. */
 export type VoteResult = "won" | "lost" | "pending";
 
 /** The smallest number that is more than half of `count`. */

@@ -20,7 +20,10 @@ type ReadIndexReply = Extract<RaftMessage<unknown>, { kind: "readIndexReply" }>;
 
 const UNKNOWN = -1;
 
-/** A client of this member reads. A follower passes the read on to the leader (thesis 6.4), or names the leader. */
+/**
+ * Handles a read from one of this member's clients. A follower either forwards the read to the leader (thesis 6.4), or
+ * rejects it and names the leader.
+ */
 export function requestRead<App>(
   state: RaftState<App>,
   id: RequestId,
@@ -39,7 +42,10 @@ export function requestRead<App>(
   return update(state, { forwardedReads: remember(state, read, effects) });
 }
 
-/** A forwarded read whose answer was lost stays until the term ends. At the limit, the oldest is refused. */
+/**
+ * Returns the list of forwarded reads with `read` added. If the list is full, its oldest read is rejected. The limit is
+ * needed because a forwarded read whose response was lost stays in the list until the term ends.
+ */
 function remember<App>(state: RaftState<App>, read: PendingRead, effects: Effects<App>): readonly PendingRead[] {
   const { forwardedReads, config } = state;
   if (forwardedReads.length < config.pendingProposalsMax) return [...forwardedReads, read];
@@ -52,7 +58,7 @@ function remember<App>(state: RaftState<App>, read: PendingRead, effects: Effect
   return [...forwardedReads.slice(1), read];
 }
 
-/** A follower has passed on its client's read. Its term is the current one. */
+/** Handles a read that a follower has forwarded for its client. The message's term must be the current term. */
 export function handleReadIndex<App>(
   state: RaftState<App>,
   from: MemberId,
@@ -60,7 +66,8 @@ export function handleReadIndex<App>(
   now: number,
   effects: Effects<App>,
 ): RaftState<App> {
-  // This member does not lead. The follower's read ends when the follower learns of another term or leader.
+  // Ignore the message if this member is not the leader. The follower's read ends when the follower learns of another
+  // term or leader.
   if (state.leader === null) return state;
   return admitRead(state, { id: message.id, from, readIndex: UNKNOWN, round: UNKNOWN }, now, effects);
 }
@@ -89,8 +96,8 @@ function admitRead<App>(state: RaftState<App>, read: PendingRead, now: number, e
 }
 
 /**
- * Whether no other member can lead or vote, so there is nobody to ask (etcd raft, IsSingleton). The leader itself may
- * have no vote.
+ * Whether this member is the only voter, so that it need not ask anyone to confirm its leadership (etcd raft,
+ * IsSingleton). The voter's id is checked because the leader itself may not be a voter.
  */
 function isSoleVoter<App>(state: RaftState<App>): boolean {
   const { voters, votersOutgoing } = inForce(state);
@@ -112,7 +119,7 @@ function pend<App>(state: RaftState<App>, read: PendingRead): RaftState<App> {
   return update(state, { leader: updateLeader(leader, { pendingReads: [...leader.pendingReads, read] }) });
 }
 
-/** Begins the reads that came before the first commit of the term. */
+/** Starts the reads that were postponed because they arrived before the leader's first commit in its term. */
 export function admitWaitingReads<App>(state: RaftState<App>, now: number, effects: Effects<App>): RaftState<App> {
   const { pendingReads } = state.leader!;
   if (!committedInCurrentTerm(state) || !pendingReads.some(isWaiting)) return state;
@@ -131,8 +138,10 @@ function isRunning(read: PendingRead): boolean {
 }
 
 /**
- * Thesis 6.4.1: "the leader would use the normal heartbeat mechanism to maintain a lease". A lease is safe only while
- * members ignore votes (checkQuorum), clocks drift no more than the bound, and no transfer lets a vote through.
+ * Whether the leader's lease is valid now, so that it may serve a read without asking a quorum. Thesis 6.4.1: "the
+ * leader would use the normal heartbeat mechanism to maintain a lease". A lease is safe only if members ignore vote
+ * requests while they hear from a leader (checkQuorum), clock drift stays within the bound, and no leadership transfer
+ * has allowed an election.
  */
 export function leaseHolds<App>(state: RaftState<App>, now: number, effects: Effects<App>): boolean {
   const leader = state.leader!;
@@ -181,7 +190,8 @@ function isAnyConfirmed(reads: readonly PendingRead[], acked: number): boolean {
 }
 
 /**
- * The read is confirmed. One of the leader's own clients waits until `readIndex` is applied; a follower gets the index.
+ * Completes a read whose `readIndex` is confirmed. A read from the leader's own client is answered once `readIndex` is
+ * applied; for a forwarded read, the index is sent back to the follower.
  */
 function answerOrHandBack<App>(
   state: RaftState<App>,
@@ -198,8 +208,8 @@ function answerOrHandBack<App>(
 }
 
 /**
- * The leader still led when it had committed everything up to `readIndex`. This member may answer once it has applied
- * that.
+ * Records the `readIndex` that the leader has confirmed for a forwarded read. This member may answer the read once it
+ * has applied that index.
  */
 export function handleReadIndexReply<App>(state: RaftState<App>, message: ReadIndexReply): RaftState<App> {
   const { id, readIndex } = message;
@@ -210,7 +220,10 @@ export function handleReadIndexReply<App>(state: RaftState<App>, message: ReadIn
   return update(state, { forwardedReads: forwardedReads.with(position, { id, from, readIndex, round: UNKNOWN }) });
 }
 
-/** Thesis 6.4: "waits for its state machine to advance at least as far as the readIndex [...] then issues the query". */
+/**
+ * Answers the reads whose `readIndex` this member has applied. Thesis 6.4: the server "waits for its state machine to
+ * advance at least as far as the readIndex [...] then issues the query".
+ */
 export function answerReads<App>(
   application: Application<App>,
   state: RaftState<App>,
@@ -231,7 +244,10 @@ export function answerReads<App>(
   return left.length === forwardedReads.length ? state : update(state, { forwardedReads: left });
 }
 
-/** A leader that steps down refuses the reads of its own clients. Those of followers end with the term. */
+/**
+ * Rejects the pending reads of the leader's own clients when it steps down. Reads forwarded by followers get no
+ * response; they end with the term.
+ */
 export function refusePendingReads<App>(
   leader: LeaderState,
   self: MemberId,
@@ -243,8 +259,8 @@ export function refusePendingReads<App>(
 }
 
 /**
- * The leader that these reads were passed on to has lost its leadership. Reads with a known index stay, because the
- * index remains valid.
+ * Rejects the reads that were forwarded to a leader that has since lost its leadership, and returns the rest. Reads
+ * whose `readIndex` is already known are kept, because the index remains valid.
  */
 export function dropForwardedReads<App>(
   reads: readonly PendingRead[],

@@ -9,7 +9,10 @@ import type { Application, Effects, Entry, Index, MemberId, RaftMessage, RaftSta
 
 type AppendEntries = Extract<RaftMessage<unknown>, { kind: "appendEntries" }>;
 
-/** Raft fig. 2, AppendEntries 1: "Reply false if term < currentTerm". The answer deposes the sender. */
+/**
+ * Rejects an append from an older term. Raft fig. 2, AppendEntries 1: "Reply false if term < currentTerm". The newer
+ * term in the response makes the sender step down.
+ */
 export function refuseStaleAppend<App>(
   state: RaftState<App>,
   from: MemberId,
@@ -23,7 +26,7 @@ export function refuseStaleAppend<App>(
   return state;
 }
 
-/** Raft fig. 2, AppendEntries. The term is the current one. */
+/** Handles an AppendEntries message whose term is the current term (Raft fig. 2, AppendEntries). */
 export function handleAppendEntries<App>(
   application: Application<App>,
   state: RaftState<App>,
@@ -60,8 +63,8 @@ export function followLeader<App>(state: RaftState<App>, leaderId: MemberId, eff
 }
 
 /**
- * The append is old, and the entries before it are compacted. So they are committed, and match (etcd raft,
- * handleAppendEntries).
+ * Answers an outdated append whose preceding entries this member has already compacted. Compacted entries are
+ * committed, so they are known to match the leader's (etcd raft, handleAppendEntries).
  */
 function replyCommitted<App>(
   state: RaftState<App>,
@@ -100,8 +103,8 @@ function refuseMismatch<App>(
  * Raft fig. 2, AppendEntries 3: "If an existing entry conflicts with a new one (same index but different terms), delete
  * the existing entry and all that follow it". 4: "Append any new entries not already in the log".
  *
- * Only a conflict truncates the log. An append may be old and short, and the entries behind it may be acknowledged and
- * committed.
+ * Only a conflict truncates the log. A delayed append may end before the end of the follower's log, and the later
+ * entries may already be acknowledged and committed.
  */
 export function appendNew<App>(
   state: RaftState<App>,
@@ -130,7 +133,10 @@ export function appendNew<App>(
   return configurations === kept.configurations ? next : update(next, { configurations });
 }
 
-/** A configuration that is cut off is no longer in force. Thesis 4.1: a server "must be prepared to fall back". */
+/**
+ * Drops the configurations whose entries are removed when the log is truncated after `upTo`, so that the previous
+ * configuration applies again. Thesis 4.1: a server "must be prepared to fall back".
+ */
 function truncated<App>(state: RaftState<App>, upTo: Index, effects: Effects<App>): RaftState<App> {
   effects.push(note.appendConflictTruncated);
   const configurations = configurationsUpTo(state.configurations, upTo);
@@ -141,7 +147,7 @@ function truncated<App>(state: RaftState<App>, upTo: Index, effects: Effects<App
 
 /**
  * Raft fig. 2, AppendEntries 5: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new
- * entry)". Entries behind the last new one have not been compared with the leader's log.
+ * entry)". Entries after the last new one have not been compared with the leader's log, so they must not be committed.
  */
 function advanceFollowerCommit<App>(
   application: Application<App>,

@@ -24,14 +24,18 @@ type InstallSnapshotReply = Extract<RaftMessage<unknown>, { kind: "installSnapsh
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** How many rounds without a quorum a leader remembers. A forgotten round extends no lease, which is safe. */
+/**
+ * The maximum number of unconfirmed heartbeat rounds whose send time a leader remembers. Forgetting a round is safe:
+ * that round just does not extend the lease.
+ */
 const ROUNDS_REMEMBERED_MAX = 64;
 
 /**
- * Sends each peer the entries that it lacks. A peer that lacks none gets an empty append, because leaderCommit is news
- * to it (etcd raft, bcastAppend). The state need not have the log and the commit index yet.
+ * Sends each peer the entries that it lacks. A peer that lacks none gets an empty append, so that it learns the new
+ * leaderCommit (etcd raft, bcastAppend). `log` and `commitIndex` are passed separately because `state` may not contain
+ * them yet.
  *
- * @param newest the last entries of the log, if the caller has a list of them: most peers lack just these
+ * @param newest the last entries of the log, if the caller already has them as a list: most peers lack exactly these
  * @returns the leader state after sending
  */
 export function sendToAll<App>(
@@ -149,9 +153,10 @@ function sendSnapshot<App>(
 }
 
 /**
- * Raft 5.2: "Leaders send periodic heartbeats (AppendEntries RPCs that carry no log entries) to all followers". A
- * heartbeat names the position at which the leader takes the follower's log to end. So a lost append shows as a
- * refusal, and a lost answer as a success.
+ * Handles the heartbeat timer by starting a round of heartbeats. Raft 5.2: "Leaders send periodic heartbeats
+ * (AppendEntries RPCs that carry no log entries) to all followers". A heartbeat names the position at which the leader
+ * believes the follower's log ends. The follower therefore rejects it if an append was lost, and accepts it if only a
+ * response was lost.
  */
 export function heartbeatTimeout<App>(state: RaftState<App>, now: number, effects: Effects<App>): RaftState<App> {
   if (state.leader === null) return state;
@@ -159,7 +164,10 @@ export function heartbeatTimeout<App>(state: RaftState<App>, now: number, effect
   return confirmRounds(startRound(state, now, effects), effects);
 }
 
-/** Only leases need to know when a round was sent. */
+/**
+ * Appends `now` to the send times of the heartbeat rounds, dropping the oldest times beyond the limit. Only lease reads
+ * need these times.
+ */
 function remembered(roundSentAt: readonly Micros[], now: Micros): readonly Micros[] {
   if (roundSentAt.length === 0) return [now];
   return [...roundSentAt.slice(Math.max(0, roundSentAt.length + 1 - ROUNDS_REMEMBERED_MAX)), now];
@@ -184,7 +192,7 @@ export function startRound<App>(state: RaftState<App>, now: number, effects: Eff
   return withLeader(state, list === null ? leader : withProgressList(leader, list));
 }
 
-/** The answer to an append or a heartbeat. Its term is the current one. */
+/** Handles a follower's response to an append or a heartbeat. The message's term must be the current term. */
 export function handleAppendEntriesReply<App>(
   state: RaftState<App>,
   from: MemberId,
@@ -211,8 +219,8 @@ export function handleAppendEntriesReply<App>(
 }
 
 /**
- * The leader's own write is durable. It completes a quorum if the leader is the sole voter, or if the configuration has
- * just shrunk.
+ * Advances the commit index, if possible, after the leader's own write has become durable. That write completes a
+ * quorum if the leader is the only voter, or if the configuration has just shrunk.
  */
 export function commitOwnWrite<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   const leader = state.leader!;
@@ -221,8 +229,9 @@ export function commitOwnWrite<App>(state: RaftState<App>, effects: Effects<App>
 }
 
 /**
- * Followers learn of a commit at once, together with the entries that they lack (etcd raft, stepLeader: "committed
- * index has progressed for the term, so it is safe to respond to pending read index requests", and bcastAppend).
+ * Advances the leader's commit index, and immediately sends it to the followers together with the entries that they
+ * lack (etcd raft, stepLeader: "committed index has progressed for the term, so it is safe to respond to pending read
+ * index requests", and bcastAppend).
  */
 function commitAsLeader<App>(
   state: RaftState<App>,
@@ -234,7 +243,7 @@ function commitAsLeader<App>(
   return advanceLeader(state, sent, commitIndex);
 }
 
-/** The answer to a snapshot. Its term is the current one. */
+/** Handles a follower's response to a snapshot. The message's term must be the current term. */
 export function handleInstallSnapshotReply<App>(
   state: RaftState<App>,
   from: MemberId,
@@ -251,8 +260,8 @@ export function handleInstallSnapshotReply<App>(
 }
 
 /**
- * A peer has made progress. That may commit entries, make room for further appends, confirm reads, and let a transfer
- * go on.
+ * Handles a change of a peer's progress from `before` to `after`. The change may commit entries, make room for further
+ * appends, confirm reads, and let a leadership transfer proceed.
  */
 function acknowledged<App>(
   state: RaftState<App>,

@@ -5,11 +5,12 @@ import { CANCEL_CHECK_QUORUM, CANCEL_HEARTBEAT, CANCEL_TRANSFER, electionTimer }
 import type { Effects, MemberId, RaftState, Term } from "./types.ts";
 
 /**
- * Raft fig. 2, all servers: "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
- * follower". Candidates and leaders also step down by this within a term. The caller persists the new term.
+ * Makes the member a follower in `term`. Raft fig. 2, all servers: "If RPC request or response contains term T >
+ * currentTerm: set currentTerm = T, convert to follower". Candidates and leaders also use this function to step down
+ * within a term. The caller persists the new term.
  *
- * The election timer of a follower or candidate goes on: only a message from the leader and granting a vote reset it
- * (Raft fig. 2, followers). A leader has no such timer, so this sets it.
+ * The election timer of a follower or candidate keeps running: only a message from the leader or granting a vote resets
+ * it (Raft fig. 2, followers). A leader has no election timer, so this function starts one for it.
  */
 export function becomeFollower<App>(
   state: RaftState<App>,

@@ -9,9 +9,10 @@ import type { Effects, Index, MemberId, PendingProposal, RaftMessage, RaftState,
 type InstallSnapshot<App> = Extract<RaftMessage<App>, { kind: "installSnapshot" }>;
 
 /**
- * Raft 7: "Each server takes snapshots independently, covering just the committed entries in its log". The snapshot has
- * "the latest configuration in the log as of last included index". The member keeps some entries behind it, so a
- * follower that is a little slow needs no snapshot (etcd, SnapshotCatchUpEntries).
+ * Takes a snapshot if enough entries have been applied since the last one. Raft 7: "Each server takes snapshots
+ * independently, covering just the committed entries in its log". The snapshot has "the latest configuration in the log
+ * as of last included index". The member keeps the last few entries that the snapshot covers, so that a slightly slow
+ * follower needs no snapshot (etcd, SnapshotCatchUpEntries).
  */
 export function takeSnapshotWhenDue<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   const { config, log, lastApplied } = state;
@@ -37,7 +38,7 @@ export function refuseStaleSnapshot<App>(state: RaftState<App>, from: MemberId, 
   return replySnapshot(state, from, 0, 0, effects);
 }
 
-/** Raft fig. 13, InstallSnapshot. The term is the current one. */
+/** Handles an InstallSnapshot message whose term is the current term (Raft fig. 13, InstallSnapshot). */
 export function handleInstallSnapshot<App>(
   state: RaftState<App>,
   from: MemberId,
@@ -83,8 +84,8 @@ function restore<App>(state: RaftState<App>, snapshot: Snapshot<App>, effects: E
 }
 
 /**
- * The snapshot covers the proposal's index, and the entry itself is not in the log. So this member cannot tell its
- * fate.
+ * Answers `unknown` to the pending proposals up to index `upTo`, and returns the rest. An installed snapshot covers
+ * those indexes and the entries are not in the log, so this member cannot tell whether the proposals were committed.
  */
 function answerSkipped<App>(
   pending: readonly PendingProposal[],

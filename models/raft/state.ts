@@ -18,14 +18,17 @@ import type {
  */
 type Changes<App> = Partial<Omit<RaftState<App>, "config">>;
 
-/** Changes any fields. For the rules off the steady path. */
+/** Returns a copy of the state with any fields changed. Meant for rules that are not on the hot path. */
 export function update<App>(state: RaftState<App>, changes: Changes<App>): RaftState<App> {
   const { log, commitIndex, lastApplied, application, leader, pendingProposals, leaderContactAt } = state;
   const copy = advance(state, log, commitIndex, lastApplied, application, leader, pendingProposals, leaderContactAt);
   return Object.assign(copy, changes);
 }
 
-/** Changes the fields that the steady path changes by appending, committing and applying. */
+/**
+ * Returns a copy of the state with new values for the fields that appending, committing and applying change. This is
+ * the fast alternative to `update` for the hot path.
+ */
 export function advance<App>(
   state: RaftState<App>,
   log: Log,
@@ -71,7 +74,7 @@ export function updateLeader(leader: LeaderState, changes: Partial<LeaderState>)
   return Object.assign(withRounds(leader, round, roundSentAt, leaseUntil, pendingReads), changes);
 }
 
-/** Changes the fields of a leader that rounds of heartbeats change. */
+/** Returns a copy of the leader state with new values for the fields that heartbeat rounds change. */
 export function withRounds(
   { progress, leadTransferee, leaseForfeited }: LeaderState,
   round: number,
@@ -107,7 +110,9 @@ export function configurationAt<App>(state: RaftState<App>, index: Index): Confi
   return configurations[position]!.configuration;
 }
 
-/** Whether an entry of the current term is committed. Only then does a leader know which entries are (Raft 8). */
+/**
+ * Whether an entry of the current term is committed. Only then does a leader know which entries are committed (Raft 8).
+ */
 export function committedInCurrentTerm<App>(state: RaftState<App>): boolean {
   return termAt(state.log, state.commitIndex) === state.currentTerm;
 }

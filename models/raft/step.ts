@@ -15,7 +15,7 @@ import { handleTimeoutNow, requestTransfer, transferTimeout } from "./transfer.t
 import type { Application, Effects, MemberId, RaftMessage, RaftRequest, RaftState, RaftTypes } from "./types.ts";
 import { handleRequestPreVote, handleRequestPreVoteReply, handleRequestVote, handleRequestVoteReply } from "./vote.ts";
 
-/** Takes one input. First runs the rule for it, and then everything that follows from the new state. */
+/** Processes one input: runs the rule for that input, and then everything that follows from the new state. */
 export function step<App>(
   application: Application<App>,
   state: RaftState<App>,
@@ -80,9 +80,10 @@ function receive<App>(
 }
 
 /**
- * Raft fig. 2, all servers: "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
- * follower". There are two exceptions. The term of a pre-vote is that of an election that may never be held. A request
- * for a vote may have to be ignored, and its rule writes term and vote together.
+ * Handles a message whose term is higher than the member's. Raft fig. 2, all servers: "If RPC request or response
+ * contains term T > currentTerm: set currentTerm = T, convert to follower". There are two exceptions. A pre-vote
+ * carries the term of an election that may never be held. A vote request may have to be ignored, and its own rule
+ * writes term and vote together.
  */
 export function meetHigherTerm<App>(
   state: RaftState<App>,

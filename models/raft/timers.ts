@@ -1,7 +1,7 @@
 import type { CancelTimer, SetTimer } from "../kernel/index.ts";
 import type { RaftConfig } from "./types.ts";
 
-/** Follower, candidate: no message from a leader has come in time. */
+/** The timer of a follower or candidate that fires when no message from a leader has arrived in time. */
 export const ELECTION_TIMER = "election";
 /** Leader: the next heartbeat is due. */
 export const HEARTBEAT_TIMER = "heartbeat";

@@ -55,7 +55,10 @@ export function transferTimeout<App>(state: RaftState<App>, effects: Effects<App
   return update(state, { leader: updateLeader(leader, { leadTransferee: null }) });
 }
 
-/** The target is not a voter in the new configuration (etcd raft, switchToConfig). */
+/**
+ * Aborts the leadership transfer in progress if its target is not a voter in the new configuration (etcd raft,
+ * switchToConfig).
+ */
 export function abortTransferTo<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   const target = state.leader!.leadTransferee;
   if (target === null || inForce(state).voters.includes(target)) return state;

@@ -7,7 +7,7 @@ export type Term = number;
 export type Index = number;
 
 /**
- * The members of a cluster, and who of them decides. While `votersOutgoing` is not empty the configuration is joint,
+ * The members of a cluster, and which of them may vote. While `votersOutgoing` is not empty the configuration is joint,
  * and "agreement (for elections and entry commitment) requires separate majorities from both the old and new
  * configurations" (Raft 6). The fields are those of etcd's ConfState.
  */
@@ -45,13 +45,13 @@ export interface Snapshot<App> {
   readonly application: App;
 }
 
-/** "Updated on stable storage before responding to RPCs" (Raft fig. 2). */
+/** The part of a member's state that must be "updated on stable storage before responding to RPCs" (Raft fig. 2). */
 export interface HardState {
   readonly currentTerm: Term;
   readonly votedFor: MemberId | null;
 }
 
-/** One record on disk. */
+/** A record that a member writes to its disk. */
 export type RaftRecord<App> =
   | { readonly kind: "hardState"; readonly hardState: HardState }
   /** Replaces everything from `firstIndex` on by these entries. */
@@ -67,14 +67,14 @@ export interface RaftDurable<App> {
   readonly log: Log;
 }
 
-/** What a leader knows of another member (etcd raft, tracker.Progress). */
+/** The leader's view of another member's replication progress (etcd raft, tracker.Progress). */
 export interface Progress {
   readonly id: MemberId;
   readonly matchIndex: Index;
   readonly nextIndex: Index;
   /**
-   * `probe`: the leader sends one append at a time until the logs match. `replicate`: it sends several without waiting.
-   * `snapshot`: it waits until the peer has installed one.
+   * The replication mode. `probe`: the leader sends one append at a time until the logs match. `replicate`: it sends
+   * several appends without waiting. `snapshot`: it waits until the peer has installed a snapshot.
    */
   readonly mode: "probe" | "replicate" | "snapshot";
   /** In `probe`: an append was sent and not yet answered. */
@@ -92,7 +92,7 @@ export interface Progress {
 /** A linearizable read that waits until a quorum confirms the leader, or until this member has applied `readIndex`. */
 export interface PendingRead {
   readonly id: RequestId;
-  /** This member itself if its own client reads, or the follower that has passed the read on. */
+  /** The member whose client issued the read: this member itself, or the follower that forwarded it. */
   readonly from: MemberId;
   /** The leader's commitIndex when the read arrived; -1: not known yet. */
   readonly readIndex: Index;
@@ -138,7 +138,10 @@ export interface RaftState<App> {
   readonly commitIndex: Index;
   readonly lastApplied: Index;
   readonly application: App;
-  /** The snapshot's configuration, and then those in the log behind it, oldest first. The last one is in force. */
+  /**
+   * The snapshot's configuration, followed by the configurations in the log after the snapshot, oldest first. The last
+   * one is the current configuration.
+   */
   readonly configurations: readonly { readonly index: Index; readonly configuration: Configuration }[];
   /** For candidates: the answers to their requests for votes. */
   readonly votes: readonly { readonly from: MemberId; readonly granted: boolean }[];
@@ -179,25 +182,28 @@ export interface RaftConfig {
   readonly inflightAppendsMax: number;
   readonly entriesPerAppendMax: number;
   /**
-   * A follower that refuses an append names a term to skip (Raft 5.3, last paragraph). Else the leader backs up one by
-   * one.
+   * Whether a follower that rejects an append names a term for the leader to skip (Raft 5.3, last paragraph). Otherwise
+   * the leader decrements nextIndex one entry at a time.
    */
   readonly fastBackup: boolean;
   /** How many applied entries make a new snapshot due; 0: never. */
   readonly snapshotEntries: number;
-  /** How many entries stay in the log behind a snapshot, for slow followers. */
+  /** The number of entries covered by a snapshot that stay in the log, so that slow followers can catch up. */
   readonly snapshotCatchUpEntries: number;
   /** How many proposals may wait for their commit. Further ones are refused. */
   readonly pendingProposalsMax: number;
   /** How many of the leader's entries a learner may lack when it is promoted. */
   readonly promotionLagMax: number;
-  /** Followers pass their clients' reads on to the leader, or else refuse them. */
+  /** Whether followers forward their clients' reads to the leader. If false, they reject the reads. */
   readonly forwardReads: boolean;
   /** The leader leaves a joint configuration as soon as that is committed. */
   readonly autoLeave: boolean;
 }
 
-/** Describes the sender's log. `transfer` marks an election that a leader has asked for: members do not ignore it. */
+/**
+ * The fields of a vote or pre-vote request, which describe the end of the candidate's log. `transfer` marks an election
+ * that the leader has asked for; members never ignore such a request.
+ */
 interface VoteRequest {
   readonly term: Term;
   readonly lastLogIndex: Index;

@@ -110,7 +110,9 @@ function grantsVote<App>(state: RaftState<App>, from: MemberId, message: Request
 }
 
 /**
- * Raft fig. 2: "votedFor is null or candidateId". If the leader of the term is known, the election is over (etcd raft).
+ * Whether this member may still vote for `candidate` in the current term. Raft fig. 2: "votedFor is null or
+ * candidateId". A member that already knows the leader of the term gives no new vote, because the election is over
+ * (etcd raft).
  */
 function voteIsFree<App>(state: RaftState<App>, candidate: MemberId): boolean {
   if (state.votedFor === candidate) return true;
@@ -140,8 +142,8 @@ function refused<App>(why: Effects<App>[number], effects: Effects<App>): false {
 }
 
 /**
- * A grant counts if it has the term that was asked for, and a refusal if it has this member's own term.
- * `meetHigherTerm` has handled answers of a higher term.
+ * Handles a response to a pre-vote request. A grant counts if it carries the term that was requested, and a rejection
+ * if it carries this member's own term. `meetHigherTerm` has already handled responses with a higher term.
  */
 export function handleRequestPreVoteReply<App>(
   state: RaftState<App>,
@@ -159,8 +161,8 @@ export function handleRequestPreVoteReply<App>(
 }
 
 /**
- * Raft 5.1: "If a server receives a request with a stale term number, it rejects the request". Stale answers are
- * ignored, too.
+ * Handles a response to a vote request. Responses from an older term are ignored, by analogy with Raft 5.1: "If a
+ * server receives a request with a stale term number, it rejects the request".
  */
 export function handleRequestVoteReply<App>(
   state: RaftState<App>,

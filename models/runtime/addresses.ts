@@ -1,10 +1,11 @@
 import { assert } from "../kernel/index.ts";
 
 /**
- * Finds the next free address of a block. It begins after the address assigned last, and wraps around (CNI plugins
- * ipam/host-local/backend/allocator, RangeIter). Network, gateway (the first address) and broadcast are never assigned.
+ * Finds the next free address in a pod CIDR. The search begins after the address assigned last, and wraps around (CNI
+ * plugins ipam/host-local/backend/allocator, RangeIter). The network, gateway (first) and broadcast addresses are never
+ * assigned.
  *
- * @param last the offset in the block of the address assigned last; 0: none yet
+ * @param last the offset within the CIDR of the address assigned last, or 0 if none has been assigned
  * @returns the address and its offset, or null if all are taken
  */
 export function nextAddress(

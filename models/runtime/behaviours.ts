@@ -14,20 +14,23 @@ export function behaviourOf({ behaviours }: RuntimeConfig, image: ImageName): Be
   return DEFAULT_BEHAVIOUR;
 }
 
-/** A star at the beginning or the end of a pattern stands for any text. */
+/** Whether an image matches a pattern. A `*` at the beginning or the end of the pattern matches any text. */
 function matches(pattern: string, image: ImageName): boolean {
   if (pattern.length > 1 && pattern.startsWith("*"))
     return pattern.endsWith("*") ? image.includes(pattern.slice(1, -1)) : image.endsWith(pattern.slice(1));
   return pattern.endsWith("*") ? image.startsWith(pattern.slice(0, -1)) : pattern === image;
 }
 
-/** How long programs run that nothing is known of, if a pod waits for their end. */
+/**
+ * The default run time of a program that must exit, such as an init container or a Job's container, if nothing else is
+ * known about it.
+ */
 const TASK_US = 1_000_000;
 
 /**
- * When a container that starts now will exit by itself; 0: never. An init container is there to end, whatever its image does
- * elsewhere. The program of a Job ends unless something else is said of its image than of all (`*`).
- * An annotation of the pod says more than anything else.
+ * Returns when a container that starts now will exit by itself, or 0 if it never will. An annotation of the pod takes
+ * precedence over everything else. An init container always exits, even if its image otherwise runs forever. A Job's
+ * container exits unless a behaviour is configured specifically for its image, rather than for all images (`*`).
  */
 export function ownEnd(
   behaviour: Behaviour,
@@ -46,7 +49,7 @@ export function ownExitCode({ exitCode, exitsTimes }: Behaviour, { attempt, must
   return ends?.exitCode ?? (mustEnd === "init" && exitsTimes > 0 && attempt >= exitsTimes ? 0 : exitCode);
 }
 
-/** The outcome of a probe. `hangs`: it gets no answer. */
+/** Returns the outcome of a probe. `hangs` means that the probe gets no answer. */
 export function probeOutcome(
   behaviour: Behaviour,
   container: RuntimeContainer,

@@ -32,7 +32,10 @@ export function boot(durable: RuntimeDurable, config: RuntimeConfig, reading: Bo
   return turn.end();
 }
 
-/** After a restart of the host nothing runs, and nobody knows how the containers ended. */
+/**
+ * Handles a reboot of the host: all containers and sandboxes have stopped, and the containers' real exit codes are
+ * unknown.
+ */
 function hostRestarted(turn: RuntimeTurn): void {
   turn.note(note.hostRestarted);
   for (const container of turn.state.containers)
@@ -41,7 +44,8 @@ function hostRestarted(turn: RuntimeTurn): void {
 }
 
 /**
- * Containers have run on while the daemon was down, and some have ended. The plugin says whether the others survive.
+ * Handles a restart of the daemon. Containers kept running while it was down, and some have exited in the meantime. The
+ * plugin decides whether the others survive the restart.
  */
 function daemonRestarted(turn: RuntimeTurn): void {
   for (const container of turn.state.containers) {

@@ -11,7 +11,7 @@ type RequestOf<K extends CriRequest["kind"]> = CriRequest & { readonly kind: K }
 const SIGKILL_CODE = 137;
 const SIGTERM_CODE = 143;
 
-/** The name of a container is unique on its node (cri-dockerd core/naming.go, makeContainerName). */
+/** Returns the name of a container, which is unique on its node (cri-dockerd core/naming.go, makeContainerName). */
 export function containerName(sandbox: RuntimeSandbox, container: string, attempt: number): string {
   const { podName, podNamespace, podUid } = sandbox;
   return `k8s_${container}_${podName}_${podNamespace}_${podUid}_${attempt}`;
@@ -179,7 +179,7 @@ export function stopContainer(
   ];
 }
 
-/** The grace period of a stop is over. */
+/** Kills a container with SIGKILL if it still runs at the end of its grace period. */
 export function killAfterGrace(turn: RuntimeTurn, { containerId }: RequestOf<"stopContainer">): void {
   const container = turn.container(containerId);
   if (container === null || container.state !== "running") return;
@@ -198,7 +198,10 @@ export function killAllIn(turn: RuntimeTurn, sandboxId: string): void {
   }
 }
 
-/** A container has ended. The answers to its stop calls report that, or else an event. */
+/**
+ * Records that a container has exited. The kubelet learns of it from the responses to its pending stop calls, or from
+ * an event if there are none.
+ */
 export function exit(turn: RuntimeTurn, container: RuntimeContainer, exitCode: number, endedAt = turn.wall): void {
   turn.keepContainer(exited(container, exitCode, endedAt));
   if (!answerStops(turn, container, true)) turn.event(container.podUid);
@@ -220,8 +223,8 @@ export function exited(container: RuntimeContainer, exitCode: number, finishedAt
 }
 
 /**
- * Answers all calls that wait for a container to stop; false: there are none. If `reports`, the first answer carries
- * the pod.
+ * Answers all calls that wait for a container to stop, and returns whether there were any. If `reports` is true, the
+ * first response includes the pod's new snapshot.
  */
 function answerStops(turn: RuntimeTurn, { id, podUid }: RuntimeContainer, reports: boolean): boolean {
   const waiting = turn.state.operations.filter(

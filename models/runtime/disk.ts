@@ -1,7 +1,10 @@
 import { type DiskFormat, unreachable } from "../kernel/index.ts";
 import type { RuntimeDurable, RuntimeRecord, RuntimeTypes } from "./types.ts";
 
-/** The files of the daemon and its shims under /var/lib and /run. A crash never leaves a part of a record. */
+/**
+ * The disk format of a runtime, which models the files of the daemon and its shims under /var/lib and /run. A crash
+ * never leaves a partial record.
+ */
 export const runtimeDisk: DiskFormat<RuntimeTypes> = {
   empty: { hostBoots: 0, sandboxes: [], containers: [], images: [], lastAddress: 0, podCIDR: "" },
   write(durable: RuntimeDurable, record: RuntimeRecord): RuntimeDurable {

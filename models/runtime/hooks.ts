@@ -8,8 +8,8 @@ import type { Behaviour, CriRequest, RuntimeContainer } from "./types.ts";
 export type HookRequest = CriRequest & { readonly kind: "postStart" | "preStop" };
 
 /**
- * Runs a hook in a container. The answer follows its end. A request to a program that does not listen yet is refused,
- * and one to a program that hangs gets no answer.
+ * Runs a lifecycle hook in a container, and responds when the hook ends. An HTTP hook is refused if the program does
+ * not listen yet, and gets no answer if the program hangs.
  */
 export function runHook(turn: RuntimeTurn, from: ProcessId, id: RequestId, request: HookRequest): void {
   const container = turn.container(request.containerId);
@@ -46,13 +46,13 @@ function refusal(
   return behaviour.commandsFail ? `exec: "${program}": executable file not found in $PATH` : null;
 }
 
-/** As long as the scenario says, or else as long as the command sleeps. */
+/** Returns how long a hook takes: the duration that the scenario configures, or else as long as its command sleeps. */
 function durationOf({ postStartUs, preStopUs }: Behaviour, { kind, command }: HookRequest): Micros {
   const stated = kind === "preStop" ? preStopUs : postStartUs;
   return stated > 0 ? stated : sleepOf(command);
 }
 
-/** Hooks end with the container in which they run. */
+/** Fails the hooks that are still running in a container that has exited. */
 export function breakHooks(turn: RuntimeTurn, { id }: RuntimeContainer): void {
   const broken = turn.state.operations.filter(({ request }) => isHook(request) && request.containerId === id);
   if (broken.length === 0) return;

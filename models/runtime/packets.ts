@@ -8,15 +8,15 @@ import type { RuntimeContainer, RuntimeSandbox } from "./types.ts";
 
 type Delivery = Extract<NetworkMessage, { readonly kind: "netDeliver" }>;
 
-/** What is needed to know who listens on a node. */
+/** The parts of a runtime that are needed to find out which container listens on an address and port. */
 export type Listeners = Pick<RuntimeTurn, "state" | "config" | "now">;
 
-/** Who gets packets for an address and port of a node: a sandbox, and the container that listens in it. */
+/** The receiver of packets for an address and port of a node: a sandbox, and the container that listens in it. */
 export interface Listener {
   readonly sandbox: RuntimeSandbox;
-  /** Null: no program of the pod listens. */
+  /** The container that listens, or null if no program of the pod does. */
   readonly container: RuntimeContainer | null;
-  /** No program listens, and one hangs: there is no answer at all. */
+  /** Whether no program listens and one hangs, so that packets get no answer at all. */
   readonly hangs: boolean;
 }
 
@@ -42,7 +42,11 @@ export function takePacket(turn: RuntimeTurn, from: ProcessId, { packet, client,
   turn.send(from, { kind: "netDelivered", packet, client, outcome, pod: listener.sandbox.podUid, peer });
 }
 
-/** @param step whether the packet opens a connection, or belongs to one */
+/**
+ * Returns the sandbox and container that receive packets for an address and port, or null if no sandbox does.
+ *
+ * @param step whether the packet opens a connection, or belongs to one
+ */
 export function listenerAt(node: Listeners, address: string, port: number, step: Packet["step"]): Listener | null {
   const sandbox = sandboxAt(node, address, port);
   if (sandbox === null) return null;
@@ -76,8 +80,8 @@ function isOfPods({ state: { podCIDR } }: Listeners, address: string): boolean {
 }
 
 /**
- * Whether the program of a container listens: if so, its liveness probe passes. Some programs take no new connections
- * after SIGTERM.
+ * Returns whether a container's program accepts a packet, as the outcome of a liveness probe: a program that passes the
+ * probe is listening. Some programs accept no new connections after SIGTERM.
  */
 function liveness(node: Listeners, container: RuntimeContainer, step: Packet["step"]): ReturnType<typeof probeOutcome> {
   const behaviour = behaviourOf(node.config, container.image);

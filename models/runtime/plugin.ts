@@ -6,13 +6,16 @@ import type { RuntimeConfig, RuntimeContainer, RuntimeName } from "./types.ts";
 /** The differences between the runtimes. Each has a small file in `plugins/`. */
 export interface RuntimePlugin {
   readonly name: RuntimeName;
-  /** What the kubelet restarts when one container has ended: that container, or the whole pod. */
+  /** The unit that the kubelet restarts when one container has exited: that container, or the whole pod. */
   readonly restartUnit: "container" | "pod";
   /** Whether running containers survive a restart of the daemon. */
   survivesDaemon(config: RuntimeConfig): boolean;
-  /** A creation that is given up frees its name. */
+  /** Whether cancelling the creation of a container releases the name that it reserved. */
   readonly releasesNameOnCancel: boolean;
-  /** What to do if a new container has the name of one that is not running. */
+  /**
+   * Decides whether to refuse a new container that has the name of an existing container that is not running, or to
+   * replace the existing one.
+   */
   onNameTaken(existing: RuntimeContainer): "refuse" | "replace";
   /** The error if the name is taken. */
   nameTakenMessage(name: string, id: string): string;

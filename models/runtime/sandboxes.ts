@@ -49,8 +49,8 @@ export function runPodSandbox(
 }
 
 /**
- * Sets the block of addresses for new sandboxes. Existing ones keep their addresses (CRI UpdateRuntimeConfig; kindnet
- * writes its node's block into the CNI configuration whenever that changes).
+ * Sets the pod CIDR for new sandboxes. Existing sandboxes keep their addresses (CRI UpdateRuntimeConfig; kindnet writes
+ * its node's CIDR into the CNI configuration whenever that changes).
  */
 export function updateRuntimeConfig(
   turn: RuntimeTurn,

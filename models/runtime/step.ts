@@ -19,7 +19,7 @@ import { removePodSandbox, runPodSandbox, stopPodSandbox, updateRuntimeConfig } 
 import { dueAfter, RUNTIME_TIMER, RuntimeTurn } from "./turn.ts";
 import type { CriRequest, Operation, RuntimeContainer, RuntimeState, RuntimeTypes } from "./types.ts";
 
-/** Does whatever has become due, then takes the input. */
+/** Processes the container exits and operations that have become due, and then handles the input. */
 export function step(state: RuntimeState, input: Input<RuntimeTypes>): Step<RuntimeTypes> {
   const turn = new RuntimeTurn(input, state);
   if (input.kind === "timer" && input.name === RUNTIME_TIMER) turn.state.timerNow = 0;
@@ -186,12 +186,12 @@ function endPull(turn: RuntimeTurn, from: ProcessId, id: RequestId, image: strin
   turn.answer(from, id, { kind: "done" });
 }
 
-/** Gives up all calls of a process that has restarted. */
+/** Cancels all pending calls from a process that has restarted. */
 function cancelAll(turn: RuntimeTurn, caller: ProcessId): void {
   for (const { id, from } of turn.state.operations) if (from === caller) cancel(turn, id);
 }
 
-/** Gives up a call. If it has not taken effect yet, it never will. */
+/** Cancels a pending call. If it has not taken effect yet, it never will. */
 function cancel(turn: RuntimeTurn, id: RequestId): void {
   const operation = turn.state.operations.find((one) => one.id === id);
   if (operation === undefined) return;

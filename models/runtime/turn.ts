@@ -13,10 +13,10 @@ import type {
   RuntimeTypes,
 } from "./types.ts";
 
-/** The only timer of a runtime: the next program exits, or the next operation is due. */
+/** The name of a runtime's only timer, which fires when the next program exits or the next operation is due. */
 export const RUNTIME_TIMER = "runtime";
 
-/** One step of a runtime in progress. */
+/** The working state of a runtime during one step. */
 export class RuntimeTurn extends Turn<RuntimeTypes> {
   readonly plugin: RuntimePlugin;
 
@@ -29,7 +29,7 @@ export class RuntimeTurn extends Turn<RuntimeTypes> {
     return this.state.config;
   }
 
-  /** An id that no other boot of the daemon or the host has made. */
+  /** Returns a new ID that is unique across all boots of the daemon and the host. */
   newId(): string {
     const { state } = this;
     state.ids += 1;
@@ -75,7 +75,7 @@ export class RuntimeTurn extends Turn<RuntimeTypes> {
     this.answer(to, id, { kind: "error", code, message });
   }
 
-  /** Tells the kubelet of a change that no call has made (KEP-3386, GetContainerEvents). */
+  /** Sends the kubelet an event for a change that no call has caused (KEP-3386, GetContainerEvents). */
   event(podUid: Uid): void {
     const { state } = this;
     state.version += 1;

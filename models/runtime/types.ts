@@ -1,14 +1,14 @@
 /**
- * The types of a container runtime: the requests of the kubelet (kubernetes staging/src/k8s.io/cri-api, api.proto),
- * what runs on the host, and how the programs in the containers behave.
+ * The types of a container runtime: the requests of the kubelet (kubernetes staging/src/k8s.io/cri-api, api.proto), the
+ * sandboxes and containers on the host, and the behaviour of the programs in the containers.
  *
- * Times named `…At` are of the calendar clock, as in the real API; `…Now` are of the host's monotonic clock.
+ * Times named `…At` use the wall clock, as in the real API; times named `…Now` use the host's monotonic clock.
  */
 import type { ConnectionMessage, MachineTypes, Micros, ProcessId, RequestId } from "../kernel/index.ts";
 import type { Uid } from "../machinery/kinds/index.ts";
 import type { NetworkMessage } from "../network/types.ts";
 
-/** `docker` is Docker behind cri-dockerd. */
+/** The name of a container runtime. `docker` is Docker behind cri-dockerd. */
 export type RuntimeName = "docker" | "containerd" | "rkt";
 
 export type SandboxId = string;
@@ -23,16 +23,16 @@ export type ImageName = string;
 export interface Behaviour {
   /** The image, or a prefix followed by `*`. The first behaviour that matches applies. */
   readonly image: string;
-  /** Until then, startup and liveness probes fail. */
+  /** How long after the container's start its startup and liveness probes begin to pass. */
   readonly startsAfterUs: Micros;
-  /** Until then, readiness probes fail. */
+  /** How long after the container's start its readiness probes begin to pass. */
   readonly readyAfterUs: Micros;
-  /** When the program exits by itself; 0: never. */
+  /** How long after the container's start the program exits by itself, or 0 if it never does. */
   readonly exitsAfterUs: Micros;
   readonly exitCode: number;
-  /** The program exits by itself only in this many first attempts; 0: in all. */
+  /** The program exits by itself only in the container's first `exitsTimes` attempts. 0 means in all attempts. */
   readonly exitsTimes: number;
-  /** From then on, probes get no answer; 0: never. */
+  /** How long after the container's start the program hangs, so that probes get no answer, or 0 if it never does. */
   readonly hangsAfterUs: Micros;
   /** Only SIGKILL ends the program. */
   readonly ignoresSigterm: boolean;
@@ -42,12 +42,18 @@ export interface Behaviour {
   readonly stopsWithError: boolean;
   /** After SIGTERM, the program refuses new connections. It still answers on those that it has. */
   readonly closesOnSigterm: boolean;
-  /** How long its hooks take; 0: a command takes as long as it sleeps, and a request gets its answer at once. */
+  /**
+   * How long the container's hooks take. With 0, an exec hook takes as long as its command sleeps, and an HTTP hook is
+   * answered at once.
+   */
   readonly postStartUs: Micros;
   readonly preStopUs: Micros;
-  /** The image does not have the programs that hooks start (`sleep` in an image without a shell). */
+  /**
+   * Whether exec hooks fail because the image lacks the programs that they start, such as `sleep` in an image without a
+   * shell.
+   */
   readonly commandsFail: boolean;
-  /** The working set. */
+  /** The memory that the program uses (its working set). */
   readonly memoryBytes: number;
   /** How long a pull of the image takes. */
   readonly pullUs: Micros;
@@ -57,7 +63,7 @@ export interface Behaviour {
   readonly createStalls: number;
 }
 
-/** Durations are in microseconds; brackets hold usual values. */
+/** The configuration of a container runtime. Durations are in microseconds, and values in brackets are typical ones. */
 export interface RuntimeConfig {
   readonly kind: "runtime";
   readonly id: ProcessId;
@@ -67,7 +73,10 @@ export interface RuntimeConfig {
   readonly runtime: RuntimeName;
   /** With docker, containers survive a restart of the daemon [false]. */
   readonly liveRestore: boolean;
-  /** The IPv4 block of pod addresses, `10.244.1.0/24`. Empty: there is no network until the kubelet sends a block. */
+  /**
+   * The node's IPv4 pod CIDR, such as `10.244.1.0/24`. If it is empty, there is no pod network until the kubelet sends
+   * a CIDR.
+   */
   readonly podCIDR: string;
   readonly behaviours: readonly Behaviour[];
   /** How long it takes to create a sandbox with its network [150 ms], to create a container, and to start one. */
@@ -85,24 +94,30 @@ export interface RuntimeSandbox {
   readonly attempt: number;
   readonly state: "ready" | "notReady";
   readonly createdAt: Micros;
-  /** Empty if the sandbox is stopped or on the host's network. */
+  /** The pod's IP. Empty if the sandbox is stopped or on the host's network. */
   readonly ip: string;
   readonly hostPorts: readonly number[];
 }
 
-/** What a pod says about when a program ends by itself. Only the simulation needs this. */
+/** Hints from the pod about when a container's program exits by itself. Only the simulation needs them. */
 export interface ProgramEnd {
-  /** The pod waits for its end: it is an init container, or a task such as that of a Job. */
+  /**
+   * Set if the pod waits for the program to exit: the container is an init container, or runs a task such as that of a
+   * Job.
+   */
   readonly mustEnd?: "init" | "job";
-  /** How long its command sleeps. */
+  /** How long the container's command sleeps. */
   readonly sleepsUs?: Micros;
-  /** Stated by an annotation, whatever the image does elsewhere. `afterUs` 0: never. */
+  /**
+   * The exit that a pod annotation specifies, which overrides the behaviour of the image. An `afterUs` of 0 means that
+   * the program never exits.
+   */
   readonly ends?: { readonly afterUs: Micros; readonly exitCode: number };
 }
 
-/** What a pod says about the probes of a container. Only the simulation needs this. */
+/** Hints from the pod about when a container's probes fail. Only the simulation needs them. */
 export interface ProbeFailures {
-  /** Its probes fail in these spans after its start, whatever the image does. */
+  /** The periods after the container's start in which its probes fail, regardless of the behaviour of the image. */
   readonly probesFail?: readonly { readonly fromUs: Micros; readonly toUs: Micros }[];
 }
 
@@ -123,22 +138,25 @@ export interface RuntimeContainer extends ProgramEnd, ProbeFailures {
   readonly hash: string;
   readonly state: "created" | "running" | "exited";
   readonly createdAt: Micros;
-  /** 0: not started. */
+  /** When the container started, or 0 if it has not. */
   readonly startedAt: Micros;
-  /** 0: not finished. */
+  /** When the container exited, or 0 if it has not. */
   readonly finishedAt: Micros;
   readonly exitCode: number;
-  /** `Completed`, `Error`, `OOMKilled`, `ContainerStatusUnknown`; empty while it has not exited. */
+  /**
+   * The reason for the exit: `Completed`, `Error`, `OOMKilled` or `ContainerStatusUnknown`. Empty until the container
+   * exits.
+   */
   readonly reason: string;
-  /** The working set; 0 unless it runs. */
+  /** The container's memory use (working set), or 0 if it is not running. */
   readonly memoryBytes: number;
   /**
-   * When it was started, and when it will end by itself; 0: never. These are the simulation's, and the kubelet ignores
-   * them.
+   * When the container was started, and when it will exit by itself (0 means never). Only the simulation uses these
+   * times; the kubelet ignores them.
    */
   readonly startedNow: Micros;
   readonly endsNow: Micros;
-  /** Its exit code when it ends by itself. */
+  /** The exit code with which the container will exit by itself. */
   readonly endsWith: number;
 }
 
@@ -153,9 +171,9 @@ export interface PodSnapshot {
 
 export type CriRequest =
   | { readonly kind: "status" }
-  /** Sets the block of addresses for new pods (CRI UpdateRuntimeConfig). */
+  /** Sets the CIDR from which new pods get their IPs (CRI UpdateRuntimeConfig). */
   | { readonly kind: "updateRuntimeConfig"; readonly podCIDR: string }
-  /** Lists everything, unless the runtime's version is still this one. */
+  /** Lists all pods and images, unless the runtime's version is still `sinceVersion`. */
   | { readonly kind: "list"; readonly sinceVersion: number }
   | { readonly kind: "pullImage"; readonly podUid: Uid; readonly image: ImageName }
   | {
@@ -192,8 +210,8 @@ export type CriRequest =
     }
   | { readonly kind: "removeContainer"; readonly podUid: Uid; readonly containerId: ContainerId }
   /**
-   * Runs a hook in a container: a command (CRI ExecSync), or without one a request to its program. The answer follows
-   * the hook's end.
+   * Runs a hook in a container: a command (CRI ExecSync), or an HTTP request to its program if `command` is empty. The
+   * response is sent when the hook ends.
    */
   | {
       readonly kind: "postStart" | "preStop";
@@ -219,11 +237,14 @@ export type CriResult =
   | {
       readonly kind: "list";
       readonly runtime: RuntimeName;
-      /** What the kubelet restarts when one container has to be restarted; with rkt it is the pod. */
+      /**
+       * The unit that the kubelet restarts when one container has to be restarted: the container, or with rkt the whole
+       * pod.
+       */
       readonly restartUnit: "container" | "pod";
       readonly pods: readonly PodSnapshot[];
       readonly images: readonly ImageName[];
-      /** The block of addresses for new pods; empty: there is no network yet. */
+      /** The CIDR from which new pods get their IPs, or empty if there is no pod network yet. */
       readonly podCIDR: string;
     }
   | { readonly kind: "sandbox"; readonly sandboxId: SandboxId }
@@ -253,7 +274,7 @@ export type CriServerMessage =
       readonly incarnation: number;
       readonly version: number;
       readonly result: CriResult;
-      /** The pod that the call has changed; null: none. */
+      /** The pod that the call has changed, or null if it changed none. */
       readonly pod: PodSnapshot | null;
     }
   | {
@@ -271,20 +292,26 @@ export interface Operation {
   readonly id: RequestId;
   readonly from: ProcessId;
   readonly request: CriRequest;
-  /** 0: it never finishes. For `stopContainer`, the time of SIGKILL. */
+  /** When the call takes effect, or 0 if it never finishes. For `stopContainer`, this is the time of SIGKILL. */
   readonly dueNow: Micros;
 }
 
-/** What is on disk, and what runs on the host even while the daemon is down. */
+/**
+ * The state that outlives the daemon: its files on disk, and the sandboxes and containers that keep running on the host
+ * while it is down.
+ */
 export interface RuntimeDurable {
-  /** The host's boot count when the daemon last started; 0: it never did. */
+  /** The host's boot count when the daemon last started, or 0 if it has never started. */
   readonly hostBoots: number;
   readonly sandboxes: readonly RuntimeSandbox[];
   readonly containers: readonly RuntimeContainer[];
   readonly images: readonly ImageName[];
-  /** The offset in the block of the address assigned last (host-local's last reserved IP); 0: none yet. */
+  /**
+   * The offset within the pod CIDR of the address assigned last (host-local's last reserved IP), or 0 if none has been
+   * assigned.
+   */
   readonly lastAddress: number;
-  /** The block of addresses that the kubelet has set; empty: none. */
+  /** The pod CIDR that the kubelet has set, or empty if it has set none. */
   readonly podCIDR: string;
 }
 
@@ -310,14 +337,14 @@ export interface RuntimeState {
   /** The number of ids given to sandboxes and containers since the boot. */
   readonly ids: number;
   readonly lastAddress: number;
-  /** The block of addresses for new sandboxes; empty: there is no network yet. */
+  /** The CIDR from which new sandboxes get their IPs, or empty if there is no pod network yet. */
   readonly podCIDR: string;
   readonly operations: readonly Operation[];
   /** The names of containers whose creation is in progress. */
   readonly reserved: readonly string[];
   /** How many creations of each container have stalled, for {@link Behaviour.createStalls}. */
   readonly stalled: readonly { readonly podUid: Uid; readonly container: string; readonly times: number }[];
-  /** When the timer fires; 0: it is not set. */
+  /** When the timer fires, or 0 if it is not set. */
   readonly timerNow: Micros;
 }
 
@@ -331,7 +358,7 @@ export interface RuntimeTypes extends MachineTypes {
   readonly config: RuntimeConfig;
 }
 
-/** The program is ready at once, runs for ever, and stops soon after SIGTERM. */
+/** The default behaviour of an image: the program is ready at once, runs forever, and stops soon after SIGTERM. */
 export const DEFAULT_BEHAVIOUR: Behaviour = Object.freeze({
   image: "*",
   startsAfterUs: 0,

@@ -1,4 +1,7 @@
-/** One attempt to schedule a pod: it finds a node, or the reasons why there is none (kubernetes pkg/scheduler/schedule_one.go). */
+/**
+ * A single attempt to schedule a pod, which finds a node or the reasons why there is none (kubernetes
+ * pkg/scheduler/schedule_one.go).
+ */
 import { mapEntries } from "../kernel/index.ts";
 import type { Pod } from "../machinery/kinds/index.ts";
 import { startBinding } from "./binding.ts";
@@ -18,7 +21,7 @@ import { type Written, withAssumed } from "./storage.ts";
 import type { SchedulerTurn } from "./turn.ts";
 import type { Decision, Nominator, QueuedPod } from "./types.ts";
 
-/** Fires when the attempt under way ends. */
+/** The name of the timer that fires when the current scheduling attempt ends. */
 export const ATTEMPT_TIMER = "attempt";
 
 /** Pops the next pod and takes a snapshot (ScheduleOne). The decision follows when the timer fires. */
@@ -41,13 +44,16 @@ export function startAttempt(turn: SchedulerTurn): void {
   }
 }
 
-/** A pod that is being deleted, or has a node already, is not tried (skipPodSchedule). */
+/** Whether to skip a pod because it is being deleted, or is already bound or assumed (skipPodSchedule). */
 function isSkipped(turn: SchedulerTurn, pod: Pod): boolean {
   if (pod.metadata.deletionTimestamp !== undefined) return true;
   return (pod.spec.nodeName ?? "") !== "" || isAssumed(turn.state.cache, pod.metadata.uid ?? "");
 }
 
-/** Decides on the snapshot that was taken, and acts on the decision (schedulingCycle). */
+/**
+ * Runs the scheduling cycle on the snapshot taken at the start of the attempt, and acts on its result
+ * (schedulingCycle).
+ */
 export function endAttempt(turn: SchedulerTurn): void {
   const { attempt, snapshot, nextStart, queue, lastDecision, storage } = turn.state;
   if (attempt === null) return;
@@ -103,7 +109,7 @@ function rejectingPlugins({ preFiltered, filtered }: CycleResult): readonly stri
   return [...names].sort();
 }
 
-/** Counts the pod and its volumes on the node from now on, and starts the binding. */
+/** Assumes the pod and its volumes on the chosen node, and starts the binding cycle. */
 function scheduled(turn: SchedulerTurn, profile: Profile, queued: QueuedPod, pod: PodInfo, result: CycleResult): void {
   const node = result.node!;
   const cache = assumePod(turn.state.cache, pod, node.name);

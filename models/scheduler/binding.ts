@@ -71,7 +71,10 @@ export function bindingAnswered(turn: SchedulerTurn, uid: string, { response }: 
   emit(turn, cycle.pod.pod, "Normal", "Scheduled", `Successfully assigned ${cycle.queued.key} to ${cycle.node}`);
 }
 
-/** When all claims and volumes are written, the cycle waits until they are bound (binder.go, BindPodVolumes). */
+/**
+ * Handles the successful write of a claim or volume. After the last one, the cycle waits until they are bound
+ * (binder.go, BindPodVolumes).
+ */
 function volumeWritten(turn: SchedulerTurn, cycle: BindingCycle, object: Written): void {
   const next: BindingCycle = { ...cycle, toWrite: cycle.toWrite.slice(1), written: [...cycle.written, object] };
   if (next.toWrite.length > 0) {
@@ -84,7 +87,10 @@ function volumeWritten(turn: SchedulerTurn, cycle: BindingCycle, object: Written
   checkVolumes(turn, waiting);
 }
 
-/** Whether a claim or volume that was written for a pod is bound; the flaw if it never will be. */
+/**
+ * The binding state of a claim or volume that was written for a pod: bound, pending, or the reason why it will never be
+ * bound.
+ */
 type Progress = "bound" | "pending" | { readonly flaw: string };
 
 /** Binds the pod if all its volumes are bound, and gives up if one never will be (binder.go, checkBindings). */
@@ -156,12 +162,15 @@ function claimProgress(turn: SchedulerTurn, written: PersistentVolumeClaim, node
   return isClaimBound(claim) ? "bound" : "pending";
 }
 
-/** Looks at the volumes of all waiting cycles again, after the informers have brought something. */
+/** Rechecks the volumes of all waiting binding cycles after an informer update. */
 export function checkWaiting(turn: SchedulerTurn): void {
   for (const [, cycle] of mapEntries(turn.state.waiting)) checkVolumes(turn, cycle);
 }
 
-/** A pod whose volumes are not bound within 10 min is scheduled again (binder.go, BindPodVolumes). */
+/**
+ * Fails the binding of each pod whose volumes are not bound within 10 min, so that it is scheduled again (binder.go,
+ * BindPodVolumes).
+ */
 export function giveUpWaiting(turn: SchedulerTurn): void {
   for (const [uid, cycle] of mapEntries(turn.state.waiting)) {
     if (cycle.deadline > turn.now) continue;
@@ -171,7 +180,10 @@ export function giveUpWaiting(turn: SchedulerTurn): void {
   }
 }
 
-/** Forgets what was assumed for the pod, lets others have its room, and tries the pod again (handleBindingCycleError). */
+/**
+ * Handles a failed binding: forgets the assumed pod and volumes, lets other pods use the freed capacity, and requeues
+ * the pod (handleBindingCycleError).
+ */
 function bindingFailed(turn: SchedulerTurn, cycle: BindingCycle, message: string): void {
   const { queued, node, pod } = cycle;
   unreserveVolumes(turn, cycle);
@@ -187,7 +199,10 @@ function bindingFailed(turn: SchedulerTurn, cycle: BindingCycle, message: string
   failWithError(turn, queued, pod.pod, message);
 }
 
-/** The claims and volumes of the pod count again as the informers show them (binder.go, RevertAssumedPodVolumes). */
+/**
+ * Reverts the pod's assumed claims and volumes to the versions that the informers show (binder.go,
+ * RevertAssumedPodVolumes).
+ */
 function unreserveVolumes({ state }: SchedulerTurn, { toWrite, written }: BindingCycle): void {
   for (const object of [...toWrite, ...written]) state.storage = withoutAssumed(state.storage, storageKeyOf(object));
 }

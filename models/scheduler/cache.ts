@@ -1,6 +1,6 @@
 /**
- * The nodes and their pods, as the scheduler knows them (kubernetes pkg/scheduler/backend/cache/cache.go). A pod counts
- * from the moment it is assumed, so that two decisions do not take the same room.
+ * The scheduler's cache of nodes and their pods (kubernetes pkg/scheduler/backend/cache/cache.go). A pod counts from
+ * the moment it is assumed, so that two decisions do not use the same capacity.
  */
 import { copyWith, emptyOrderedMap, mapDelete, mapGet, mapSet } from "../kernel/index.ts";
 import { deepEqual } from "../machinery/equality.ts";
@@ -119,7 +119,10 @@ function changeKey({ generation, name }: CachedNode): string {
   return `${padded(generation)} ${name}`;
 }
 
-/** The info for a changed pod. Most changes are of the status, for which nothing needs to be computed again. */
+/**
+ * Returns the PodInfo for a new version of a pod. Most updates change only the status, and need nothing to be
+ * recomputed.
+ */
 function infoWith(info: PodInfo, pod: Pod): PodInfo {
   const { pod: old } = info;
   if (old === pod) return info;

@@ -8,7 +8,10 @@ import type { Node, Pod, StringMap } from "../machinery/kinds/index.ts";
 import { podRequests } from "../machinery/pods.ts";
 import type { ClusterEvent, EventAction } from "./types.ts";
 
-/** What has changed of a node; heartbeats are no event (NodeSchedulingPropertiesChange). */
+/**
+ * Returns the cluster events for the changes between two versions of a node. Heartbeats cause no event
+ * (NodeSchedulingPropertiesChange).
+ */
 export function nodeEvents(old: Node, node: Node): readonly ClusterEvent[] {
   if (old === node) return [];
   const actions: EventAction[] = [];
@@ -30,8 +33,8 @@ function statuses({ status }: Node): StringMap {
 }
 
 /**
- * What has changed of a pod. Other changes are `updateOther`, for which no plugin registers
- * (PodSchedulingPropertiesChange).
+ * Returns the cluster events for the changes between two versions of a pod. Changes that do not affect scheduling are
+ * `updateOther`, for which no plugin registers (PodSchedulingPropertiesChange).
  */
 export function podEvents(old: Pod, pod: Pod): readonly ClusterEvent[] {
   const resource = (pod.spec.nodeName ?? "") === "" ? "unscheduledPod" : "assignedPod";
@@ -60,8 +63,8 @@ function isScaledDown(old: Pod, pod: Pod): boolean {
 }
 
 /**
- * The resources that containers hold, which count along with their requests while a pod is resized. Null if there are
- * none.
+ * Returns the resources that the container statuses report, which count along with the requests during an in-place
+ * resize. Returns null if there are none.
  */
 export function resourcesHeld({ status }: Pod): unknown {
   const { containerStatuses = [], initContainerStatuses = [], conditions } = status ?? {};

@@ -1,4 +1,7 @@
-/** What changes of objects mean for the cache and the queue (kubernetes pkg/scheduler/eventhandlers.go). */
+/**
+ * The event handlers that update the scheduler's cache and queue when objects change (kubernetes
+ * pkg/scheduler/eventhandlers.go).
+ */
 import { mapGet } from "../kernel/index.ts";
 import type { InformerEvent } from "../machinery/client/types.ts";
 import type { Node, Pod } from "../machinery/kinds/index.ts";
@@ -51,7 +54,10 @@ function observePod(turn: SchedulerTurn, event: InformerEvent): void {
   else podAssigned(turn, pod);
 }
 
-/** A pod has its node, whether or not it was assumed there: it leaves the queue (addAssignedPod). */
+/**
+ * Handles a pod that now has a node, whether or not it was assumed there: adds it to the cache and removes it from the
+ * queue (addAssignedPod).
+ */
 function podAssigned(turn: SchedulerTurn, pod: Pod): void {
   const uid = pod.metadata.uid ?? "";
   const known = mapGet(turn.state.cache.pods, uid);
@@ -70,7 +76,10 @@ function assignedPodChanged(turn: SchedulerTurn, old: Pod, pod: Pod): void {
   for (const event of podEvents(old, pod)) retryPods(turn, event, old, pod);
 }
 
-/** A pod without a node is queued if it names this scheduler (addPodToSchedulingQueue, updatePodInSchedulingQueue). */
+/**
+ * Adds or updates a pod without a node in the queue, if it names this scheduler (addPodToSchedulingQueue,
+ * updatePodInSchedulingQueue).
+ */
 function unassignedPodChanged(turn: SchedulerTurn, old: Pod | null, pod: Pod): void {
   if (turn.profileFor(pod.spec.schedulerName ?? "default-scheduler") === null) return;
   if (old === pod || isAssumed(turn.state.cache, pod.metadata.uid ?? "")) return;
@@ -85,13 +94,19 @@ function unassignedPodChanged(turn: SchedulerTurn, old: Pod | null, pod: Pod): v
   if (before !== "" && before !== (pod.status?.nominatedNodeName ?? "")) nominatedRoomFreed(turn, old);
 }
 
-/** A nominated pod kept its room from pods of no higher priority. These are tried again when it gives up the room. */
+/**
+ * Retries the pods of equal or lower priority when a nominated pod gives up its node, because the nomination kept them
+ * from using that capacity.
+ */
 function nominatedRoomFreed(turn: SchedulerTurn, pod: Pod): void {
   const { priority = 0 } = pod.spec;
   retryPods(turn, POD_DELETED, pod, null, (queued) => queued.priority <= priority && queued.uid !== pod.metadata.uid);
 }
 
-/** A deleted pod frees its room, even if it was only assumed or nominated (deleteAssignedPod, deletePodFromSchedulingQueue). */
+/**
+ * Handles a deleted pod and frees its capacity, even if it was only assumed or nominated (deleteAssignedPod,
+ * deletePodFromSchedulingQueue).
+ */
 function podDeleted(turn: SchedulerTurn, pod: Pod): void {
   const uid = pod.metadata.uid ?? "";
   const { cache, queue } = turn.state;

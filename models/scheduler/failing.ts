@@ -1,4 +1,4 @@
-/** What becomes of a pod that was not scheduled (kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure). */
+/** Handles a pod that could not be scheduled (kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure). */
 import type { Pod } from "../machinery/kinds/index.ts";
 import { note } from "./notes.ts";
 import { nominate } from "./queue/nominator.ts";
@@ -20,17 +20,18 @@ export interface AttemptFailure {
 export function fail(turn: SchedulerTurn, queued: QueuedPod, tried: Pod, failure: AttemptFailure): void {
   const { reason, message, unschedulablePlugins, nominated } = failure;
   const pod = turn.pod(queued.key, queued.uid);
-  // It may have been bound although the answer was lost.
+  // Do not requeue a pod that has a node: its binding may have succeeded although the response was lost.
   if (pod !== null && (pod.spec.nodeName ?? "") === "") returnPod(turn, { ...queued, unschedulablePlugins });
   else finishPod(turn, queued.uid);
-  // Its status does not say so yet: without this, another pod could take the room before this one is tried again.
+  // Record the nomination now, before the pod's status shows it. Otherwise another pod could take the capacity before
+  // this one is retried.
   nominate(turn, tried, nominated);
   if (nominated !== null && nominated !== "") turn.note(note.nominated);
   emit(turn, tried, "Warning", "FailedScheduling", message);
   reportUnscheduled(turn, pod ?? tried, reason, message, nominated);
 }
 
-/** As {@link fail}, for a pod that no plugin has rejected: something went wrong. */
+/** Like {@link fail}, but for a scheduler error rather than a rejection by a plugin. */
 export function failWithError(turn: SchedulerTurn, queued: QueuedPod, tried: Pod, message: string): void {
   fail(turn, queued, tried, { reason: "SchedulerError", message, unschedulablePlugins: [], nominated: "" });
 }

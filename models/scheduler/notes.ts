@@ -1,6 +1,6 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** The notes of a scheduler, grouped by the rules that make them. */
+/** The notes that a scheduler records when one of its rules applies, grouped by rule. */
 export const note = {
   leads: define("scheduler/leads"),
   exited: define("scheduler/exited"),

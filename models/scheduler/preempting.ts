@@ -1,6 +1,7 @@
 /**
- * Makes room for a pod while other pods are scheduled (kubernetes pkg/scheduler/framework/preemption/executor.go,
- * prepareCandidateAsync): first it clears nominations of lower priority, then it deletes the victims one by one.
+ * Carries out a preemption asynchronously, while other pods are scheduled (kubernetes
+ * pkg/scheduler/framework/preemption/executor.go, prepareCandidateAsync). First it clears the nominations of
+ * lower-priority pods, then it deletes the victims one by one.
  */
 import { mapDelete, mapGet, mapSet } from "../kernel/index.ts";
 import { deleteRequest } from "../machinery/client/requests.ts";
@@ -32,7 +33,8 @@ export function startPreemption(
     uid,
     node,
     schedulerName: preemptor.pod.spec.schedulerName ?? "default-scheduler",
-    // They may not fit any more, and should look for another node (getLowerPriorityNominatedPods).
+    // Nominated pods of lower priority may no longer fit, and should look for another node
+    // (getLowerPriorityNominatedPods).
     toClear: nominated.filter(({ priority, pod }) => priority < preemptor.priority && hasNominatedNode(pod)),
     victims,
     marked: false,
@@ -66,7 +68,9 @@ function sendNext(turn: SchedulerTurn, preemption: Preemption): void {
   else turn.api.call(deleteRequest("pods", namespace, name, { preconditions: { uid: victimUid } }), tag);
 }
 
-/** The condition that tells why a victim is deleted; null if the victim has it already. */
+/**
+ * Returns the status patch that adds the DisruptionTarget condition to a victim, or null if the victim already has it.
+ */
 function disruptionPatch(turn: SchedulerTurn, { schedulerName }: Preemption, victim: Pod): Json | null {
   return conditionPatch(turn, turn.pod(keyOf(victim), victim.metadata.uid ?? "") ?? victim, {
     type: "DisruptionTarget",
@@ -112,8 +116,9 @@ export function preemptionAnswered(
 }
 
 /**
- * Tries the preemptor again at once if its preemption has failed. Otherwise the preemptor waits for the deletion of a victim,
- * even if the last victim was deleted while the preemptor was still held back, as in 1.36 (kubernetes#141694).
+ * Ends a preemption, and retries the preemptor at once if it failed. Otherwise the preemptor waits for a victim's
+ * deletion event, even if the last victim was deleted while the preemptor was still gated, as in Kubernetes 1.36
+ * (kubernetes#141694).
  */
 function endPreemption(turn: SchedulerTurn, { key, uid, failed }: Preemption): void {
   turn.state.preemptions = mapDelete(turn.state.preemptions, uid);

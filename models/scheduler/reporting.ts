@@ -1,14 +1,17 @@
-/** What a scheduler writes about pods: conditions, nominations and Events (kubernetes pkg/scheduler/schedule_one.go). */
+/** The scheduler's writes about pods: conditions, nominations and Events (kubernetes pkg/scheduler/schedule_one.go). */
 import { createRequest, patchRequest } from "../machinery/client/requests.ts";
 import { findCondition, withCondition } from "../machinery/conditions.ts";
 import type { Condition, Event, Json, Pod } from "../machinery/kinds/index.ts";
 import { timeOf } from "../machinery/time.ts";
 import type { SchedulerTurn } from "./turn.ts";
 
-/** Comes back with an answer, and says what waits for it. */
+/**
+ * The tag of an API request. It comes back with the response, and identifies the binding or preemption that waits for
+ * it.
+ */
 export type RequestTag = {
   readonly of: "binding" | "preemption" | "nobody";
-  /** The pod that is bound, or the preemptor. */
+  /** The UID of the pod that is being bound, or of the preemptor. */
   readonly uid: string;
   /** The number of the decision that has caused a preemption. */
   readonly number: number;
@@ -16,7 +19,7 @@ export type RequestTag = {
 
 const NOBODY: RequestTag = Object.freeze({ of: "nobody", uid: "", number: 0 });
 
-/** The status with one condition changed; null if the pod has the condition already (util.PatchPodStatus). */
+/** Returns the status patch that sets one condition, or null if the pod already has it (util.PatchPodStatus). */
 export function conditionPatch(turn: SchedulerTurn, pod: Pod, condition: Condition): Json | null {
   const conditions = pod.status?.conditions;
   const updated = withCondition(conditions, condition, timeOf(turn.wall));
@@ -72,7 +75,7 @@ export function emit(turn: SchedulerTurn, pod: Pod, type: "Normal" | "Warning", 
   turn.api.call(createRequest(event), NOBODY);
 }
 
-/** The note of an Event has at most 1,024 bytes (truncateMessage). */
+/** Truncates a message to 1,024 characters, because an Event's note may have at most 1,024 bytes (truncateMessage). */
 function truncated(message: string): string {
   return message.length <= 1024 ? message : `${message.slice(0, 1020)} ...`;
 }

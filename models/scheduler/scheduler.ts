@@ -27,7 +27,9 @@ import { SchedulerTurn } from "./turn.ts";
 import type { BindingCycle, Preemption, SchedulerConfig, SchedulerState, SchedulerTypes } from "./types.ts";
 import { informersOf } from "./views.ts";
 
-/** Fires when a pod of the queue, or a binding that waits for its volumes, is due. */
+/**
+ * The name of the timer that fires when a queued pod is due, or when a binding that waits for its volumes times out.
+ */
 const QUEUE_TIMER = "queue";
 const RESTART_TIMER = "restart";
 
@@ -50,7 +52,7 @@ export const SCHEDULER_DEFAULTS: Omit<SchedulerConfig, "id" | "api"> = Object.fr
   restartUs: 1_000_000,
 });
 
-/** What a scheduler learns and decides while it runs, as it is at the start of the process. */
+/** The initial values of the state that a scheduler builds up while it runs, such as its queue and cache. */
 const NOTHING_KNOWN = Object.freeze({
   runsSince: 0,
   queue: EMPTY_SCHEDULING_QUEUE,
@@ -138,7 +140,10 @@ function takeAnswer(turn: SchedulerTurn, answer: Answer): void {
   else if (tag.of === "preemption") preemptionAnswered(turn, tag, answer);
 }
 
-/** If the timer is set for an earlier time, it stays: it is set again when it fires. */
+/**
+ * Sets the timer for the next queue flush or volume binding deadline. A timer that is already set for an earlier time
+ * is kept, and set again when it fires.
+ */
 function setQueueTimer(turn: SchedulerTurn): void {
   const { waiting, wakeAt } = turn.state;
   let due = queueDue(turn);
@@ -154,7 +159,10 @@ function lead(turn: SchedulerTurn): void {
   turn.api.start();
 }
 
-/** A scheduler that loses the lead exits (cmd/kube-scheduler/app/server.go). Requests that it has sent may still arrive. */
+/**
+ * Exits after losing leadership, as kube-scheduler does (cmd/kube-scheduler/app/server.go). Requests that the scheduler
+ * has already sent may still arrive.
+ */
 function exit(turn: SchedulerTurn): Step<SchedulerTypes> {
   const { wakeAt, attempt, config } = turn.state;
   turn.note(note.exited);
@@ -167,7 +175,7 @@ function exit(turn: SchedulerTurn): Step<SchedulerTypes> {
   return turn.end();
 }
 
-/** The new process is a candidate again, under another identity. */
+/** Restarts a scheduler that has exited. The new process joins the leader election under a new identity. */
 function restart(clock: ClockReading, state: SchedulerState): Step<SchedulerTypes> {
   const election = bootElection(state.config.id, clock);
   const turn = new SchedulerTurn(clock, { ...state, phase: "standby", election });

@@ -22,7 +22,10 @@ export function updatedSnapshot(snapshot: CachedSnapshot, cache: SchedulerCache)
   };
 }
 
-/** The deleted nodes, looked for only if the snapshot has too many (removeDeletedNodesFromSnapshot). */
+/**
+ * Returns the nodes of the snapshot that have been deleted. Searches for them only if the snapshot has more nodes than
+ * the cache (removeDeletedNodesFromSnapshot).
+ */
 function goneFrom({ nodes }: CachedSnapshot, cache: SchedulerCache, changed: readonly Placed[]): readonly string[] {
   const fresh = changed.filter(({ node }) => !Object.hasOwn(nodes.slots, node.metadata.name)).length;
   if (nodes.nodes.length + fresh === cache.present) return [];

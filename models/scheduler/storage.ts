@@ -1,6 +1,7 @@
 /**
- * Claims and volumes as the scheduler will write them (kubernetes pkg/scheduler/util/assumecache,
- * plugins/volumebinding/binder.go). They count before they are written, so that two pods do not take the same volume.
+ * The assume cache: claims and volumes as the scheduler will write them (kubernetes pkg/scheduler/util/assumecache,
+ * plugins/volumebinding/binder.go). They take effect before they are written, so that two pods do not take the same
+ * volume.
  */
 import { emptyOrderedMap, mapDelete, mapGet, mapSet, type OrderedMap } from "../kernel/index.ts";
 import type { InformerEvent } from "../machinery/client/types.ts";
@@ -16,14 +17,14 @@ export const NO_STORAGE: AssumedStorage = Object.freeze({
   volumes: emptyOrderedMap<PersistentVolume>(),
 });
 
-/** Counts an object as it will be written (Assume). */
+/** Adds the version of a claim or volume that the scheduler is about to write (Assume). */
 export function withAssumed({ claims, volumes }: AssumedStorage, object: Written): AssumedStorage {
   return object.kind === "PersistentVolume"
     ? { claims, volumes: mapSet(volumes, keyOf(object), object) }
     : { claims: mapSet(claims, keyOf(object), object), volumes };
 }
 
-/** Counts an object as the informer shows it again (Restore). */
+/** Drops the assumed version of a claim or volume, so that the informer's version applies again (Restore). */
 export function withoutAssumed({ claims, volumes }: AssumedStorage, { kind, key }: StorageKey): AssumedStorage {
   return kind === "PersistentVolume"
     ? { claims, volumes: mapDelete(volumes, key) }

@@ -10,7 +10,7 @@ import { listersOf } from "./views.ts";
 
 const DEFAULT_PROFILES: readonly Profile[] = Object.freeze([defaultProfile()]);
 
-/** One step of a scheduler in progress, with its side of the API and its election. */
+/** The context of one step of a scheduler, with its API client and its leader election. */
 export class SchedulerTurn extends ApiClientTurn<SchedulerTypes> {
   readonly election: Election<SchedulerTypes>;
   #profiles: readonly Profile[] | null = null;
@@ -25,14 +25,17 @@ export class SchedulerTurn extends ApiClientTurn<SchedulerTypes> {
     return super.end();
   }
 
-  /** The profile for pods that name this scheduler; null if they belong to another one. */
+  /** Returns the profile for a pod's `schedulerName`, or null if the pod belongs to another scheduler. */
   profileFor(schedulerName: string): Profile | null {
     const { profiles } = this.state.config;
     this.#profiles ??= profiles.length === 0 ? DEFAULT_PROFILES : profiles.map(profileOf);
     return this.#profiles.find((profile) => profile.schedulerName === schedulerName) ?? null;
   }
 
-  /** What plugins can look up: the informers' objects, with assumed claims and volumes in place of the stored ones. */
+  /**
+   * Returns the listers that plugins read: the informers' objects, with assumed claims and volumes in place of the
+   * stored ones.
+   */
   listers(): Listers {
     return listersOf(this.api, this.state.storage, this.state.config.csi);
   }

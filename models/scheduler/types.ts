@@ -13,27 +13,30 @@ import type { ProfileSpec } from "./plugins/profiles.ts";
 export interface SchedulerConfig {
   readonly kind: "scheduler";
   readonly id: ProcessId;
-  /** The scheduler adds its informers. */
+  /** The settings of the API client. The scheduler adds its own informers. */
   readonly api: Omit<ApiConfig, "informers">;
-  /** The lease `kube-scheduler` in `kube-system`. */
+  /** The leader election settings, for the Lease `kube-scheduler` in `kube-system`. */
   readonly election: ElectionConfig;
   /**
-   * It schedules pods that name one of these profiles. If there are none, it schedules pods that name
+   * The scheduler's profiles. It schedules the pods that name one of them, or, if there are none, those that name
    * `default-scheduler`.
    */
   readonly profiles: readonly ProfileSpec[];
-  /** The duration of an attempt is drawn between these two [some ms]. Cache and queue go on changing meanwhile. */
+  /**
+   * The minimum and maximum of the random duration of a scheduling attempt [a few ms]. The cache and the queue keep
+   * changing during an attempt.
+   */
   readonly attemptMinUs: Micros;
   readonly attemptMaxUs: Micros;
   /**
-   * How long a pod waits before it is tried again: from the first value [1 s], doubled with each failure, up to the
-   * second [10 s].
+   * The backoff before a pod is retried. It starts at `podInitialBackoffUs` [1 s], and doubles with each failure up to
+   * `podMaxBackoffUs` [10 s].
    */
   readonly podInitialBackoffUs: Micros;
   readonly podMaxBackoffUs: Micros;
   /**
-   * An unschedulable pod is tried again after the first duration [5 min]. The queue looks for such pods at intervals of
-   * the second [30 s].
+   * The time after which an unschedulable pod is retried anyway [5 min]. The queue checks for such pods every
+   * `flushEveryUs` [30 s].
    */
   readonly unschedulableFlushUs: Micros;
   readonly flushEveryUs: Micros;
@@ -41,13 +44,16 @@ export interface SchedulerConfig {
   readonly bindTimeoutUs: Micros;
   /** The number of bindings that may be under way at the same time [unlimited]. */
   readonly bindingsMax: number;
-  /** Whether it considers what CSI drivers publish: volume limits, free capacity, and attachments [true]. */
+  /**
+   * Whether the scheduler considers the data that CSI drivers publish: volume limits, free capacity, and attachments
+   * [true].
+   */
   readonly csi: boolean;
-  /** Whether it creates Event objects [true]. */
+  /** Whether the scheduler creates Event objects [true]. */
   readonly emitsEvents: boolean;
   /** Whether only the leader runs informers [false, so that a new leader is ready at once] (DelayCacheUntilActive). */
   readonly delayCacheUntilActive: boolean;
-  /** How long after losing the lead, and so exiting, the scheduler restarts [the kubelet's backoff]. */
+  /** The delay before the scheduler restarts after it has lost leadership and exited [the kubelet's backoff]. */
   readonly restartUs: Micros;
 }
 
@@ -55,24 +61,30 @@ export interface SchedulerConfig {
 
 /** A pod that waits to be scheduled (framework/types.go, QueuedPodInfo). */
 export interface QueuedPod {
-  /** `namespace/name`. */
+  /** The pod's key, `namespace/name`. */
   readonly key: string;
   readonly uid: Uid;
   readonly schedulerName: string;
   readonly priority: number;
   /** How often the pod was popped. */
   readonly attempts: number;
-  /** The number of rejections, and of errors in a row. They determine the backoff. */
+  /**
+   * The number of times the pod was rejected (`unschedulableCount`), and the number of errors in a row
+   * (`consecutiveErrors`). They determine the backoff.
+   */
   readonly unschedulableCount: number;
   readonly consecutiveErrors: number;
-  /** The plugins that rejected it in its last attempt, sorted; only their hints are asked. Empty after an error. */
+  /**
+   * The plugins that rejected the pod in its last attempt, sorted. Only their queueing hints are consulted. Empty after
+   * an error.
+   */
   readonly unschedulablePlugins: readonly string[];
-  /** The plugin that keeps it out of the active queue (PreEnqueue), or an empty name. */
+  /** The PreEnqueue plugin that keeps the pod out of the active queue, or an empty string. */
   readonly gatingPlugin: string;
   readonly place: "active" | "backoff" | "unschedulable";
-  /** Its key in the map of its place. */
+  /** The pod's sort key in the active, backoff or unschedulable queue. */
   readonly order: string;
-  /** When it entered the queue, or returned to it, by the local monotonic clock. */
+  /** The time at which the pod entered the queue or returned to it, by the local monotonic clock. */
   readonly since: Micros;
   readonly backoffUntil: Micros;
 }
@@ -95,7 +107,7 @@ export type EventResource =
   | "csiDriver"
   | "csiStorageCapacity"
   | "volumeAttachment"
-  /** Helps any pod, whatever plugin has rejected it. */
+  /** An event that requeues any pod, whichever plugin has rejected it. */
   | "wildcard";
 
 export type EventAction =
@@ -112,7 +124,10 @@ export type EventAction =
   | "updateGatesEliminated"
   | "updateOther";
 
-/** A pod that is being tried, or an event since the first of them was popped (active_queue.go, inFlightEvents). */
+/**
+ * An entry of the in-flight list: a pod that is being scheduled, or a cluster event since the oldest such pod was
+ * popped (active_queue.go, inFlightEvents).
+ */
 export type InFlight =
   | { readonly kind: "pod"; readonly uid: Uid }
   | {
@@ -122,9 +137,12 @@ export type InFlight =
       readonly object: KubeObject | null;
     };
 
-/** Waiting pods, each in one of three places; and pods that are being tried. */
+/**
+ * The scheduling queue: the waiting pods, each in the active, backoff or unschedulable queue, and the pods that are
+ * being scheduled.
+ */
 export interface SchedulingQueue {
-  /** By `namespace/name`. */
+  /** All waiting pods, by `namespace/name`. */
   readonly pods: OrderedMap<QueuedPod>;
   /** Keys of pods, the highest priority first, then the longest wait. */
   readonly active: OrderedMap<string>;
@@ -136,12 +154,12 @@ export interface SchedulingQueue {
   readonly inFlight: OrderedMap<InFlight>;
   /** The sequence number in `inFlight` of each pod that is being tried, by UID. */
   readonly inFlightPods: OrderedMap<string>;
-  /** The last sequence number. */
+  /** The last sequence number that was assigned in `inFlight`. */
   readonly sequence: number;
   readonly nominator: Nominator;
 }
 
-/** A pod for which other pods make room on a node. */
+/** A pod that is nominated to a node, where it waits for its preemption victims to be deleted. */
 export interface Nomination {
   readonly node: string;
   readonly pod: PodInfo;
@@ -149,9 +167,9 @@ export interface Nomination {
 
 /** Nominated pods (backend/queue/nominator.go). */
 export interface Nominator {
-  /** By the UID of the pod. */
+  /** The nominations, by pod UID. */
   readonly byPod: OrderedMap<Nomination>;
-  /** By the name of the node, in the order of their nomination. */
+  /** The nominated pods by node name, in the order of their nomination. */
   readonly byNode: OrderedMap<readonly PodInfo[]>;
 }
 
@@ -159,7 +177,7 @@ export interface Nominator {
 
 /** A pod that counts on a node, because it is bound to it or assumed to be (cache.go, podState). */
 export interface CachedPod {
-  /** `namespace/name`. */
+  /** The pod's key, `namespace/name`. */
   readonly key: string;
   readonly uid: Uid;
   readonly node: string;
@@ -173,9 +191,12 @@ export interface CachedPod {
 /** A node and its pods (framework/types.go, NodeInfo). */
 export interface CachedNode {
   readonly name: string;
-  /** Null if the informer shows pods on the node, but not the node itself. */
+  /** The Node object, or null if the informer shows pods on the node but not the node itself. */
   readonly node: Node | null;
-  /** Grows with each change. A snapshot takes over the nodes whose generation is above its own. */
+  /**
+   * The cache's generation at the last change of this node. A snapshot update copies the nodes whose generation is
+   * above the snapshot's.
+   */
   readonly generation: number;
   readonly pods: readonly PodInfo[];
 }
@@ -186,9 +207,9 @@ export interface SchedulerCache {
   readonly nodes: OrderedMap<CachedNode>;
   /** Names of nodes by generation, so that the last one to change is last. */
   readonly changes: OrderedMap<string>;
-  /** By UID. */
+  /** The bound and assumed pods, by UID. */
   readonly pods: OrderedMap<CachedPod>;
-  /** The last generation. */
+  /** The latest generation, which increases with each change of a node. */
   readonly generation: number;
   /** The number of nodes that exist: `nodes` also has deleted ones that still have pods. */
   readonly present: number;
@@ -218,9 +239,9 @@ export interface Attempt {
   readonly pod: PodInfo;
 }
 
-/** The last decision, with all that it depends on: the same snapshot gives the same decision. */
+/** The last scheduling decision, with all the inputs that determine it, so that it can be recomputed. */
 export interface Decision {
-  /** Counts the decisions since the start. */
+  /** The sequence number of this decision since the scheduler started. */
   readonly number: number;
   readonly pod: PodInfo;
   readonly schedulerName: string;
@@ -235,10 +256,10 @@ export interface Decision {
   readonly scores: readonly { readonly node: string; readonly total: number }[];
   /** The chosen node; empty if there is none. */
   readonly node: string;
-  /** Why there is no node, or empty. */
+  /** The reason why no node was found, or an empty string. */
   readonly message: string;
   readonly unschedulablePlugins: readonly string[];
-  /** The node on which victims make room for the pod, or empty. */
+  /** The node that preemption has nominated for the pod, or an empty string. */
   readonly nominated: string;
   readonly victims: readonly PodInfo[];
 }
@@ -257,9 +278,11 @@ export interface BindingCycle {
   readonly deadline: Micros;
 }
 
-/** Makes room for a pod, one request after the other (framework/preemption, prepareCandidateAsync). */
+/**
+ * A preemption in progress, which sends one API request after the other (framework/preemption, prepareCandidateAsync).
+ */
 export interface Preemption {
-  /** The number of the decision that has caused it. */
+  /** The number of the scheduling decision that has caused this preemption. */
   readonly number: number;
   /** The preemptor: `namespace/name`, and UID. */
   readonly key: string;
@@ -268,11 +291,11 @@ export interface Preemption {
   readonly schedulerName: string;
   /** Pods of lower priority whose nomination to the node must still be cleared. */
   readonly toClear: readonly PodInfo[];
-  /** Victims that must still be deleted; the first one is under way. */
+  /** The victims that must still be deleted. The first one is being processed. */
   readonly victims: readonly PodInfo[];
-  /** The first victim has got the condition that says why it is deleted. */
+  /** Whether the first victim has been given the DisruptionTarget condition. */
   readonly marked: boolean;
-  /** A request has failed, so the preemptor is tried again at once. */
+  /** Whether a request has failed, in which case the preemptor is retried at once. */
   readonly failed: boolean;
 }
 
@@ -285,8 +308,8 @@ export interface SchedulerState {
   readonly apiConfig: ApiConfig;
   readonly phase: SchedulerPhase;
   /**
-   * When it began to schedule, as leader with synced informers; 0 if it has not. Looks for unschedulable pods are timed
-   * from here.
+   * The time at which the scheduler began scheduling, as leader with synced informers; 0 if it has not. The periodic
+   * flushes of unschedulable pods are timed from here.
    */
   readonly runsSince: Micros;
   readonly api: ApiState;
@@ -295,16 +318,19 @@ export interface SchedulerState {
   readonly cache: SchedulerCache;
   readonly snapshot: CachedSnapshot;
   readonly storage: AssumedStorage;
-  /** Null if no attempt is under way. */
+  /** The current scheduling attempt, or null if there is none. */
   readonly attempt: Attempt | null;
-  /** Null before the first decision since the start. */
+  /** The last scheduling decision, or null if there has been none since the scheduler started. */
   readonly lastDecision: Decision | null;
-  /** Where the next search for nodes begins. */
+  /** The index of the node at which the next search for feasible nodes begins. */
   readonly nextStart: number;
-  /** Pods by UID: in `bindings` if a request is under way, in `waiting` if they wait for their claims. */
+  /**
+   * The binding cycles by pod UID: in `bindings` while a request is in progress, and in `waiting` while they wait for
+   * their claims.
+   */
   readonly bindings: OrderedMap<BindingCycle>;
   readonly waiting: OrderedMap<BindingCycle>;
-  /** By the UID of the preemptor. */
+  /** The preemptions in progress, by the UID of the preemptor. */
   readonly preemptions: OrderedMap<Preemption>;
   /** The number of Events created so far. */
   readonly events: number;

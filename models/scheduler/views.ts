@@ -13,7 +13,7 @@ function informer(resource: string, fieldSelector = ""): InformerSpec {
   return { resource, labelSelector: "", fieldSelector, indexes: [], resyncUs: 0 };
 }
 
-/** Pods that have succeeded or failed take no room, and are left out. */
+/** The scheduler's informers. Pods that have succeeded or failed use no capacity, and are filtered out. */
 const INFORMERS: readonly InformerSpec[] = [
   informer("pods", "status.phase!=Succeeded,status.phase!=Failed"),
   informer("nodes"),
@@ -27,7 +27,10 @@ const INFORMERS: readonly InformerSpec[] = [
   informer("poddisruptionbudgets"),
 ];
 
-/** Objects of CSI drivers. The modelled API server does not know these kinds, and treats them as plain objects. */
+/**
+ * The informers for the objects of CSI drivers. The modelled API server does not know these kinds, and treats them as
+ * plain objects.
+ */
 const CSI_INFORMERS: readonly InformerSpec[] = [
   informer("csinodes.storage.k8s.io"),
   informer("csidrivers.storage.k8s.io"),
@@ -73,7 +76,10 @@ export function listersOf(api: Api<SchedulerTypes>, storage: AssumedStorage, csi
   };
 }
 
-/** The modelled API server puts objects of kinds that it does not know into namespaces, even cluster-scoped ones. */
+/**
+ * Wraps a lister so that `get` ignores the namespace. The modelled API server puts objects of unknown kinds into
+ * namespaces, even cluster-scoped ones.
+ */
 function anyNamespace<O extends KubeObject>(lister: Lister<O>): Lister<O> {
   return {
     get: (_, name) => lister.list().find(({ metadata }) => metadata.name === name) ?? null,

@@ -6,22 +6,23 @@ import { applyTxn } from "./txn.ts";
 import type { Command, StoreResponse, StoreState } from "./types.ts";
 import { applyDeleteRange, applyPut } from "./write.ts";
 
-/** The content after a command, and the response to whoever asked for it. */
+/** The result of applying a command: the store's new state, and the response for the caller. */
 export interface Applied {
   readonly state: StoreState;
   readonly response: StoreResponse;
 }
 
 /**
- * Applies a command of the log. The index of the last command is part of the content, so each command is applied
- * exactly once, wherever a restart begins (etcd#13766).
+ * Applies a command from the log to the store. The store's state includes the index of the last applied command, so
+ * each command is applied exactly once, no matter where replay starts after a restart (etcd#13766).
  *
- * @returns for a command that is in the content already: the same state, and `timeout`, because its response is lost
+ * @returns for a command that was already applied: the unchanged state, and a `timeout` error, because the original
+ *   response is lost
  */
 export function applyCommand(state: StoreState, { op }: Command, index: number): Applied {
   if (index <= state.consistentIndex) return { state, response: errorResponse("timeout") };
   const store = copyOfStore(state);
-  // This holds for a command that is refused, too.
+  // The consistent index advances even if the command is rejected.
   store.consistentIndex = index;
   const response = apply(store, op);
   return { state: store, response };

@@ -19,9 +19,9 @@ const NO_LEASES: readonly LeaseId[] = [];
 export class Applying implements Application<StoreState> {
   readonly initial: StoreState = INITIAL_STORE;
   outcomes: readonly Outcome[] = NONE;
-  /** The content after the last command; null while none was applied. */
+  /** The store's state after the last command applied in this step. Null if none has been applied yet. */
   latest: StoreState | null = null;
-  /** The leases that were granted, oldest first. Some may be revoked again. */
+  /** The leases granted in this step, oldest first. Some of them may already have been revoked. */
   granted: readonly LeaseId[] = NO_LEASES;
   readonly #rules: MemberRules;
   readonly #waits: readonly Wait[];
@@ -41,14 +41,15 @@ export class Applying implements Application<StoreState> {
     return { state: applied.state, result: "" };
   }
 
-  /** Members read the content themselves once Raft has confirmed the read. */
+  /** Returns an empty result, because the member reads the store directly once Raft has confirmed the read. */
   read(): string {
     return "";
   }
 
   /**
-   * The call that waits for this command. The leader may propose a command under the id of a lease call that this
-   * member has passed on to it; such a call waits for the leader's answer instead.
+   * Returns the call that is waiting for the command with this id, or null. Lease calls that this member has forwarded
+   * to the leader are skipped: the leader may propose a command under the same id, but such a call waits for the
+   * leader's response instead.
    */
   #waitFor(id: string): Wait | null {
     for (const wait of this.#waits)

@@ -18,7 +18,7 @@ export function isAttachable(leases: OrderedMap<Lease>, id: LeaseId): boolean {
   return id === NO_LEASE || leaseOf(leases, id) !== undefined;
 }
 
-/** etcd, lessor.Attach: the end of the lease will delete the key. */
+/** Attaches a key to a lease, so that the key is deleted when the lease ends (etcd, lessor.Attach). */
 export function attach(leases: OrderedMap<Lease>, id: LeaseId, key: Key): OrderedMap<Lease> {
   const lease = id === NO_LEASE ? undefined : leaseOf(leases, id);
   if (lease === undefined) return leases;
@@ -27,7 +27,7 @@ export function attach(leases: OrderedMap<Lease>, id: LeaseId, key: Key): Ordere
   return mapSet(leases, leaseKey(id), withKeys(lease, lease.keys.toSpliced(position, 0, key)));
 }
 
-/** etcd, lessor.Detach: the end of the lease no longer deletes the key. */
+/** Detaches a key from a lease, so that the key is no longer deleted when the lease ends (etcd, lessor.Detach). */
 export function detach(leases: OrderedMap<Lease>, id: LeaseId, key: Key): OrderedMap<Lease> {
   const lease = id === NO_LEASE ? undefined : leaseOf(leases, id);
   if (lease === undefined) return leases;

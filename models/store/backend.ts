@@ -9,7 +9,7 @@ import type { MemberTypes, RaftRules, StoreDurable, StoreRecord, StoreState } fr
 export const BACKEND_TIMER = "backend";
 export const SCRUB_TIMER = "scrub";
 
-/** A member's disk holds that of its Raft, and the last commit of the backend. */
+/** Returns the disk format of a store member: the Raft state, plus the last commit of the backend. */
 export function storeDisk(rules: RaftRules): DiskFormat<MemberTypes> {
   const raft = rules.disk<StoreState>();
   return {
@@ -26,8 +26,9 @@ export function storeDisk(rules: RaftRules): DiskFormat<MemberTypes> {
 }
 
 /**
- * Raft after a restart, with the store's content from the last commit of the backend, unless Raft's snapshot is newer.
- * Raft applies the log again from its snapshot on; the consistent index tells which commands the backend has already.
+ * Returns the Raft state after a restart, with the store's content taken from the backend's last commit unless Raft's
+ * snapshot is newer. Raft reapplies the log from its snapshot on; the consistent index tells which commands the backend
+ * already contains.
  */
 export function restoreBackend(
   rules: RaftRules,
@@ -62,7 +63,10 @@ export function backendTimer(turn: MemberTurn): void {
   if (turn.store.consistentIndex > turn.state.server.committedIndex) commitBackend(turn, false);
 }
 
-/** The store was compacted. Each member removes the old history later, in its own time. */
+/**
+ * Handles an applied compaction by scheduling the removal of the old history. Each member removes it after its own
+ * random delay.
+ */
 export function compactionApplied(turn: MemberTurn): void {
   const { scrubDelayUs } = turn.state.config;
   turn.note(note.compacted);

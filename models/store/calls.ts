@@ -17,7 +17,7 @@ export const OPERATOR: Asker = { kind: "operator", process: "" };
 
 type Forward = Extract<PeerMessage, { kind: "forward" }>;
 
-/** A request of a client or of the operator (etcd, v3_server.go). */
+/** Handles a request from a client or the operator (etcd, v3_server.go). */
 export function call(turn: MemberTurn, asker: Asker, id: RequestId, request: StoreRequest): void {
   const { config } = turn.state;
   const flaw = flawOf(request, config.txnOpsMax);
@@ -61,7 +61,10 @@ export function call(turn: MemberTurn, asker: Asker, id: RequestId, request: Sto
   }
 }
 
-/** etcd, EtcdServer.MoveLeader: the call ends when the target leads, for whatever reason, or when it times out. */
+/**
+ * Handles a request to transfer leadership to `to` (etcd, EtcdServer.MoveLeader). The call ends when the target becomes
+ * leader, for whatever reason, or when it times out.
+ */
 function moveLeader(turn: MemberTurn, asker: Asker, id: RequestId, to: MemberId): void {
   const { config, raft } = turn.state;
   if (raft.leader === null) {
@@ -73,7 +76,7 @@ function moveLeader(turn: MemberTurn, asker: Asker, id: RequestId, to: MemberId)
   else turn.ask(id, { kind: "transferLeadership", to });
 }
 
-/** Answers the calls that wait for the present leader to take over. */
+/** Answers the pending `moveLeader` calls whose target is now the leader. */
 export function transfersEnded(turn: MemberTurn): void {
   const { raft, server } = turn.state;
   if (raft.leaderId === null) return;
@@ -123,7 +126,7 @@ export function refuseWithoutLeadership(turn: MemberTurn, asker: Asker, id: Requ
   turn.refuse(asker, id, known ? "notLeader" : "noLeader");
 }
 
-/** Remembers a call that is answered later. {@link Wait} has the parameters. */
+/** Registers a call that will be answered later. See {@link Wait} for the parameters. */
 export function wait(
   turn: MemberTurn,
   asker: Asker,
@@ -139,12 +142,13 @@ export function wait(
 }
 
 /**
- * The second copy of a message comes soon after the first. So a leader remembers at least this many ids, and at most
- * twice as many, however long its term.
+ * The number of forwarded request ids that a leader remembers in order to detect duplicates. It keeps at least this
+ * many and at most twice as many, however long its term lasts. That is enough because a duplicate arrives soon after
+ * the original.
  */
 const FORWARDED_KEPT = 1000;
 
-/** A follower has sent the command of its client. */
+/** Handles a command that a follower has forwarded for its client, by proposing it. */
 export function handleForward(turn: MemberTurn, { term, id, command }: Forward): void {
   if (!takesOnce(turn, term, id)) return;
   turn.note(note.forwardTaken);
@@ -152,8 +156,8 @@ export function handleForward(turn: MemberTurn, { term, id, command }: Forward):
 }
 
 /**
- * Whether this member carries out a request that another has passed on. It does so only as the leader of the term in
- * which the request was sent, and only once, because the network may copy messages between members.
+ * Whether this member should execute a request that another member has forwarded. It does so only as the leader of the
+ * term in which the request was sent, and only once, because the network may duplicate messages between members.
  */
 export function takesOnce(turn: MemberTurn, term: Term, id: RequestId): boolean {
   const { raft, server } = turn.state;
@@ -172,7 +176,7 @@ export function takesOnce(turn: MemberTurn, term: Term, id: RequestId): boolean 
   return true;
 }
 
-/** Forgets a call that waits, and returns it. Null: no call with this id waits. */
+/** Removes the waiting call with this id and returns it. Returns null if there is no such call. */
 export function takeWait({ state: { server } }: MemberTurn, id: RequestId): Wait | null {
   const found = server.waits.find((waiting) => waiting.id === id);
   if (found === undefined) return null;
@@ -180,7 +184,7 @@ export function takeWait({ state: { server } }: MemberTurn, id: RequestId): Wait
   return found;
 }
 
-/** Refuses a call that waits. */
+/** Fails the waiting call with this id, if there is one, with the error `code`. */
 export function failWait(turn: MemberTurn, id: RequestId, code: ErrorCode): void {
   const waited = takeWait(turn, id);
   if (waited !== null) turn.refuse(waited.asker, id, code);

@@ -4,8 +4,8 @@ import type { CompactRequest, Key, KeyValue, Revision, StoreResponse, StoreState
 import { isTombstone, positionAt } from "./versions.ts";
 
 /**
- * etcd, mvcc.store.updateCompactRev: the store refuses requests for older revisions. {@link scrub} removes the history
- * later.
+ * Applies a compaction: from now on the store rejects requests for older revisions (etcd, mvcc.store.updateCompactRev).
+ * {@link scrub} removes the history later.
  */
 export function applyCompact(store: StoreDraft, { revision }: CompactRequest): StoreResponse {
   if (revision <= store.compactRevision) return errorResponse("compacted");

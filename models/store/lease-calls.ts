@@ -12,10 +12,11 @@ type LeaseCall = Extract<PeerMessage, { kind: "leaseCall" }>;
 type LeaseAnswer = Extract<PeerMessage, { kind: "leaseAnswer" }>;
 
 /**
- * Only the leader counts down leases, so followers pass these calls on to it (etcd, LeaseRenew and LeaseTimeToLive).
+ * Handles a lease renewal or a time-to-live query. Only the leader counts down leases, so followers forward these calls
+ * to it (etcd, LeaseRenew and LeaseTimeToLive).
  *
- * Before a renewal, the leader asks a quorum only if it has not ticked for a while (etcd, ensureLeadership). So a
- * leader that runs but is cut off renews leases until it steps down.
+ * Before a renewal, the leader confirms its leadership with a quorum only if it has not ticked for a while (etcd,
+ * ensureLeadership). A leader that is running but partitioned therefore keeps renewing leases until it steps down.
  */
 export function askAboutLease(turn: MemberTurn, asker: Asker, id: RequestId, request: LeaseRequest): void {
   const { config, raft } = turn.state;
@@ -33,7 +34,10 @@ export function askAboutLease(turn: MemberTurn, asker: Asker, id: RequestId, req
   turn.send(raft.leaderId, { kind: "leaseCall", term: raft.currentTerm, id, request });
 }
 
-/** Another member has passed a call on (etcd, leasehttp). For these the leader never asks a quorum. */
+/**
+ * Handles a lease call that another member has forwarded (etcd, leasehttp). For forwarded calls the leader never
+ * confirms its leadership with a quorum.
+ */
 export function handleLeaseCall(turn: MemberTurn, from: MemberId, { term, id, request }: LeaseCall): void {
   if (takesOnce(turn, term, id)) answerLeaseCall(turn, { kind: "member", process: from }, id, request);
 }
@@ -48,13 +52,16 @@ function answerLeaseCall(turn: MemberTurn, asker: Asker, id: RequestId, request:
   else tellTimeToLive(turn, asker, id, request.id);
 }
 
-/** A quorum has confirmed that this member led when the renewal came. It may have lost its leadership since. */
+/**
+ * Continues a lease renewal after a quorum has confirmed that this member was the leader when the renewal arrived. The
+ * member may have lost its leadership since.
+ */
 export function renewConfirmed(turn: MemberTurn, asker: Asker, id: RequestId, request: LeaseKeepAliveRequest): void {
   if (turn.state.raft.leader === null) askAboutLease(turn, asker, id, request);
   else renew(turn, asker, id, request.id);
 }
 
-/** etcd, EtcdServer.leaseTimeToLive. */
+/** Answers a query for a lease's remaining TTL (etcd, EtcdServer.leaseTimeToLive). */
 function tellTimeToLive(turn: MemberTurn, asker: Asker, id: RequestId, leaseId: LeaseId): void {
   const { revision, leases } = turn.store;
   const lease = leaseOf(leases, leaseId);
@@ -64,7 +71,7 @@ function tellTimeToLive(turn: MemberTurn, asker: Asker, id: RequestId, leaseId: 
     return;
   }
   const clock = clockOf(turn, leaseId);
-  // This leader has not taken over the leases yet.
+  // The leader has not yet started counting down the leases.
   if (clock === undefined) {
     turn.refuse(asker, id, "leaderChanged");
     return;
@@ -75,8 +82,8 @@ function tellTimeToLive(turn: MemberTurn, asker: Asker, id: RequestId, leaseId: 
 }
 
 /**
- * Renews a lease (etcd, lessor.Renew). The renewal waits until this leader has taken over the leases. That of an
- * expired lease waits until the lease is revoked.
+ * Renews a lease (etcd, lessor.Renew). The renewal is postponed until this leader has taken over the leases. The
+ * renewal of an expired lease is postponed until the lease has been revoked.
  */
 function renew(turn: MemberTurn, asker: Asker, id: RequestId, leaseId: LeaseId): void {
   if (!isPrimary(turn)) {
@@ -106,7 +113,10 @@ function renew(turn: MemberTurn, asker: Asker, id: RequestId, leaseId: LeaseId):
   renewed(turn, asker, id, leaseId);
 }
 
-/** The command that clears a lease's checkpoint is applied. The lease, or this leader's term, may have ended since. */
+/**
+ * Completes a renewal after the command that clears the lease's checkpoint has been applied. The renewal fails if the
+ * lease or this member's leadership has ended in the meantime.
+ */
 export function renewAfterCheckpoint(turn: MemberTurn, { asker, id, lease }: Wait): void {
   if (!isPrimary(turn)) turn.refuse(asker, id, "leaderChanged");
   else if (leaseOf(turn.store.leases, lease) === undefined) turn.refuse(asker, id, "leaseNotFound");
@@ -122,8 +132,8 @@ function renewed(turn: MemberTurn, asker: Asker, id: RequestId, leaseId: LeaseId
 }
 
 /**
- * Looks again at renewals that wait: the leader may have taken over the leases, the expired lease may be gone, or
- * another member may lead.
+ * Retries the postponed lease renewals, because the leader may have taken over the leases, an expired lease may have
+ * been revoked, or another member may have become leader.
  */
 export function retryPostponed(turn: MemberTurn): void {
   const { raft, server } = turn.state;

@@ -4,12 +4,12 @@ import { errorResponse, type StoreDraft } from "./state.ts";
 import type { LeaseCheckpoint, LeaseGrantRequest, LeaseRevokeRequest, StoreResponse } from "./types.ts";
 import { beginWriting, deleteKeys, endWriting } from "./write.ts";
 
-/** etcd, lease.MaxLeaseTTL: 9,000,000,000 seconds. */
+/** The maximum TTL of a lease: 9,000,000,000 seconds (etcd, lease.MaxLeaseTTL). */
 export const LEASE_TTL_MAX_US: Micros = 9_000_000_000 * 1_000_000;
 
 /**
- * etcd, lessor.Grant. The client has chosen the id, and the member that proposed the grant has raised a TTL that was
- * too short.
+ * Applies a lease grant (etcd, lessor.Grant). The id was chosen by the client. A TTL below the minimum was already
+ * raised by the member that proposed the grant.
  */
 export function applyLeaseGrant(store: StoreDraft, { id, ttlUs }: LeaseGrantRequest): StoreResponse {
   if (ttlUs > LEASE_TTL_MAX_US) return errorResponse("leaseTtlTooLarge");

@@ -22,7 +22,7 @@ export function isActive({ now, state: { config, tickedAt } }: MemberTurn): bool
   return now - tickedAt < 3 * config.raft.heartbeatIntervalUs;
 }
 
-/** This member, or another, has become leader or has ceased to lead. */
+/** Resets this member's lease tracking after any member has gained or lost leadership. */
 export function leadershipChanged(turn: MemberTurn): void {
   const { state } = turn;
   if (state.server.lessor.primaryTerm !== 0) turn.note(note.leaseDemoted);
@@ -52,21 +52,23 @@ function confirm(turn: MemberTurn): void {
   turn.ask(id, { kind: "read" });
 }
 
-/** A quorum has confirmed that this member led when it asked. */
+/**
+ * Handles a quorum's confirmation of this member's leadership, by revoking or checkpointing the leases that are due.
+ */
 export function leadershipConfirmed(turn: MemberTurn): void {
   const { server } = turn.state;
   server.lessor = { ...server.lessor, confirming: null };
   if (isPrimary(turn)) actOnClocks(turn);
 }
 
-/** No quorum has confirmed it. The next check of the leases asks again. */
+/** Handles a failure to confirm this member's leadership with a quorum. The next lease check tries again. */
 export function leadershipDoubted({ state: { server } }: MemberTurn): void {
   server.lessor = { ...server.lessor, confirming: null };
 }
 
 /**
- * etcd, lessor.Promote: the new leader counts from the time that each lease had left at its last checkpoint. It adds an
- * election timeout, because its predecessor may have renewed the lease since.
+ * Starts counting down all leases on a new leader (etcd, lessor.Promote). Each lease gets the time that it had left at
+ * its last checkpoint, plus one election timeout, because the previous leader may have renewed it since.
  */
 function promote(turn: MemberTurn): void {
   const { config, raft, server } = turn.state;
@@ -88,7 +90,7 @@ function newClock(turn: MemberTurn, id: LeaseId, leftUs: number): LeaseClock {
   return { id, expiresAt: turn.now + leftUs, revokingUntil: 0, checkpointAt: nextCheckpoint(turn) };
 }
 
-/** The clock of a lease; undefined if this member does not count it down. */
+/** Returns the expiry countdown of a lease, or undefined if this member is not tracking that lease. */
 export function clockOf({ state }: MemberTurn, lease: LeaseId): LeaseClock | undefined {
   return state.server.lessor.clocks.find(({ id }) => id === lease);
 }
@@ -98,7 +100,10 @@ export function hasExpired(turn: MemberTurn, lease: LeaseId): boolean {
   return clock !== undefined && clock.expiresAt <= turn.now;
 }
 
-/** etcd, Lease.refresh: the lease gets the time that its last applied checkpoint left it, or else its whole TTL. */
+/**
+ * Restarts a lease's countdown with the remaining TTL of its last applied checkpoint, or else with its full TTL (etcd,
+ * Lease.refresh).
+ */
 export function refresh(turn: MemberTurn, lease: Lease): void {
   const { server } = turn.state;
   const clocks = server.lessor.clocks.map((clock) =>
@@ -117,8 +122,9 @@ function inOrder(clocks: LeaseClock[]): readonly LeaseClock[] {
 }
 
 /**
- * Commands have granted or revoked leases: the leader counts down the new ones, and forgets those that are gone. A
- * lease counts as new even if another with its id was revoked just before.
+ * Updates the leader's lease countdowns after commands have granted or revoked leases: it starts one for each new lease
+ * and drops those of revoked leases. A lease counts as new even if another lease with the same id was revoked just
+ * before.
  */
 export function leasesApplied(
   turn: MemberTurn,
@@ -158,8 +164,8 @@ function isDue({ expiresAt, revokingUntil, checkpointAt }: LeaseClock, now: numb
 }
 
 /**
- * Proposes to revoke leases that have expired, and checkpoints (etcd, revokeExpiredLeases and
- * checkpointScheduledLeases).
+ * Proposes revoking the leases that have expired, and proposes checkpoints for those that are due for one (etcd,
+ * revokeExpiredLeases and checkpointScheduledLeases).
  */
 function actOnClocks(turn: MemberTurn): void {
   const { now } = turn;

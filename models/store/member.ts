@@ -84,7 +84,7 @@ export function boot(
   return finish(turn);
 }
 
-/** Takes one input. Most inputs are for Raft, and most of those change nothing else. */
+/** Processes one input. Most inputs go to Raft, and most of those change nothing outside Raft's state. */
 export function step(rules: MemberRules, state: MemberState, input: Input<MemberTypes>): Step<MemberTypes> {
   const forRaft = raftInput(input);
   if (forRaft === null) {
@@ -231,7 +231,10 @@ function timerFired(turn: MemberTurn, name: string): void {
   }
 }
 
-/** Runs the rules that follow from each step of Raft. They may put requests to Raft, and so add further steps. */
+/**
+ * Runs the store's follow-up rules for each Raft step of this turn, and ends the turn. Those rules may send requests to
+ * Raft, which add further steps.
+ */
 function finish(turn: MemberTurn): Step<MemberTypes> {
   for (let i = 0; i < turn.raftSteps.length; i++) followUp(turn, turn.raftSteps[i]!);
   return turn.end();
@@ -294,8 +297,8 @@ function raftReplied(turn: MemberTurn, id: string, response: RaftResponse): void
 }
 
 /**
- * Why a follower that knows a leader cannot read: it passed the read on and has lost that leader, or it passes no reads
- * on.
+ * Returns the error code for a read that a follower cannot serve although it knows a leader: `leaderChanged` if it
+ * forwarded the read and then lost that leader, `notLeader` if it does not forward reads.
  */
 function readRefusal({ state }: MemberTurn): ErrorCode {
   return state.config.raft.forwardReads ? "leaderChanged" : "notLeader";

@@ -1,6 +1,6 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** Every note that a member can make beside Raft's, by the rule that makes it. */
+/** All notes that a store member can emit in addition to Raft's, grouped by the rule that emits them. */
 export const note = {
   callRefused: define("store/call/refused"),
   callForwarded: define("store/call/forwarded"),

@@ -13,9 +13,9 @@ export function range(state: StoreState, request: RangeRequest): RangeResponse |
 }
 
 /**
- * Why the store cannot read at a revision, or null (etcd, mvcc rangeKeys and txn checkRange). It depends on
- * `compactRevision`, on which all members agree, and not on how much history a member has removed: else members would
- * carry out the same transaction differently (etcd#18667).
+ * Returns the error for a read at a compacted or future revision, or null if the read is allowed (etcd, mvcc rangeKeys
+ * and txn checkRange). The check uses `compactRevision`, on which all members agree, and not the history that this
+ * member has actually removed. Otherwise members could execute the same transaction differently (etcd#18667).
  */
 export function rangeRefusal(state: StoreState, revision: Revision): ErrorCode | null {
   if (revision <= 0) return null;

@@ -10,8 +10,8 @@ import type { Asker, ErrorCode, StoreResponse, WaitingRead } from "./types.ts";
 const NONE: readonly WaitingRead[] = [];
 
 /**
- * A linearizable read. While Raft confirms a batch of earlier reads, it waits for the next batch, because it may have
- * to see later writes (etcd, linearizableReadLoop; etcd#20418).
+ * Queues a linearizable read until Raft confirms it. If Raft is already confirming a batch of earlier reads, the new
+ * read waits for the next batch, because it may have to see later writes (etcd, linearizableReadLoop; etcd#20418).
  */
 export function awaitRead(turn: MemberTurn, asker: Asker, id: RequestId, request: WaitingRead["request"]): void {
   const { config, server } = turn.state;
@@ -33,7 +33,10 @@ function startBatch(turn: MemberTurn, reads: readonly WaitingRead[]): void {
   turn.ask(id, { kind: "read" });
 }
 
-/** Raft has confirmed that this member's content is recent enough for the reads of the batch. */
+/**
+ * Answers the reads of a batch after Raft has confirmed that this member's state is recent enough for them, and starts
+ * the next batch.
+ */
 export function batchConfirmed(turn: MemberTurn, id: RequestId): void {
   const { server } = turn.state;
   const { asked, waiting } = server.reads;
@@ -43,7 +46,7 @@ export function batchConfirmed(turn: MemberTurn, id: RequestId): void {
   if (waiting.length > 0) startBatch(turn, waiting);
 }
 
-/** Raft could not confirm the batch. */
+/** Fails the reads of a batch that Raft could not confirm, and starts the next batch. */
 export function batchRefused(turn: MemberTurn, id: RequestId, code: ErrorCode): void {
   const { server } = turn.state;
   const { asked, waiting } = server.reads;

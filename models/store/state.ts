@@ -13,7 +13,7 @@ export const INITIAL_STORE: StoreState = Object.freeze({
   leases: emptyOrderedMap<Lease>(),
 });
 
-/** The content while a command changes it: its fields can be assigned. */
+/** A mutable copy of the store's state, used while a command is applied. */
 export type StoreDraft = Draft<StoreState>;
 
 export function copyOfStore(state: StoreState): StoreDraft {
@@ -29,7 +29,7 @@ export function copyOfStore(state: StoreState): StoreDraft {
   };
 }
 
-/** An error for a client. The member adds who leads. */
+/** Creates an error response without a leader hint. The member adds the hint later. */
 export function errorResponse(code: ErrorCode): ErrorResponse {
   return { kind: "error", code, leaderHint: null };
 }

@@ -23,22 +23,25 @@ import type {
   Watcher,
 } from "./types.ts";
 
-/** What a step of Raft has done, for the rules that follow from it. */
+/** The result of one Raft step, passed to the store's follow-up rules. */
 export interface RaftStep {
   readonly before: RaftState<StoreState>;
   readonly after: RaftState<StoreState>;
   readonly replies: readonly { readonly id: RequestId; readonly response: RaftResponse }[];
   readonly outcomes: readonly Outcome[];
-  /** The leases that it granted, oldest first. It may have revoked some of them again. */
+  /** The leases granted in this step, oldest first. Some of them may also have been revoked in it. */
   readonly granted: readonly LeaseId[];
-  /** The store's content came from a snapshot, and not from commands. */
+  /** Whether the store's content was installed from a snapshot in this step, instead of resulting from commands. */
   readonly installed: boolean;
 }
 
-/** A member in the middle of a step: its fields can be assigned, and so can those of its server. */
+/** A mutable copy of a member's state, used during a step. The fields of its `server` are mutable too. */
 export type MemberDraft = Draft<Omit<MemberState, "server">> & { readonly server: Draft<ServerState> };
 
-/** One step of a member. The state of Raft in it is not to be changed: rules put requests to Raft. */
+/**
+ * The mutable context of one step of a member. Rules must not change its Raft state directly; they send requests to
+ * Raft instead.
+ */
 export class MemberTurn extends Turn<MemberTypes> {
   declare readonly state: MemberDraft;
   declare readonly rules: MemberRules;
@@ -63,7 +66,7 @@ export class MemberTurn extends Turn<MemberTypes> {
     this.state.raft = this.rules.withApplication(this.state.raft, store);
   }
 
-  /** Puts a request to Raft. */
+  /** Submits a request to this member's Raft, and runs the resulting Raft step. */
   ask(id: RequestId, body: RaftRequest): void {
     const { raft, server } = this.state;
     const applying = new Applying(this.rules, server.waits);
@@ -72,7 +75,7 @@ export class MemberTurn extends Turn<MemberTypes> {
     this.raftStepped(raft, state, effects, applying);
   }
 
-  /** Takes over the state and the effects of a step of Raft. */
+  /** Records the new state and the effects of a Raft step in this turn. */
   raftStepped(
     before: RaftState<StoreState>,
     after: RaftState<StoreState>,
@@ -89,14 +92,14 @@ export class MemberTurn extends Turn<MemberTypes> {
     this.raftSteps.push({ before, after, replies, outcomes, granted, installed });
   }
 
-  /** A watcher, to be changed. */
+  /** Returns a mutable draft of the watcher at `index`. */
   watcher(index: number): Draft<Watcher> {
     const { server } = this.state;
     server.watchers = withDraft(this.#watchers, server.watchers, index, copyOfWatcher);
     return server.watchers[index]!;
   }
 
-  /** Sets a timer, unless it is set. */
+  /** Sets a timer, unless it is already set. */
   arm(name: TimerName, minUs: Micros, maxUs: Micros = minUs): void {
     const { server } = this.state;
     if (server.timers.includes(name)) return;
@@ -117,7 +120,10 @@ export class MemberTurn extends Turn<MemberTypes> {
     super.cancelTimer(name);
   }
 
-  /** Makes an id for a request of the member itself. It is unique in a run: no member boots twice at the same time. */
+  /**
+   * Returns a new id for a request that the member itself issues. The id is unique within a run because it includes the
+   * boot time, and no member boots twice at the same time.
+   */
   newId(prefix: string): RequestId {
     const { config, server } = this.state;
     server.ids++;

@@ -17,9 +17,9 @@ import { latest } from "./versions.ts";
 import { beginWriting, deleteRange, endWriting, put, revisionWithin, type Writing } from "./write.ts";
 
 /**
- * etcd, rpc.proto: "If the guard evaluates to true, then the success operations are applied; else the failure
- * operations". They are carried out in order and at one revision, and each sees the effects of those before it. All are
- * checked before the first is carried out, so an error changes nothing (etcd, txn.checkTxn).
+ * Applies a transaction. etcd, rpc.proto: "If the guard evaluates to true, then the success operations are applied;
+ * else the failure operations". The operations run in order at a single revision, and each sees the effects of the
+ * earlier ones. All of them are validated before the first one runs, so an error changes nothing (etcd, txn.checkTxn).
  */
 export function applyTxn(store: StoreDraft, request: TxnRequest): TxnResponse | ErrorResponse {
   const succeeded = comparesHold(store, request.compare);
@@ -64,8 +64,8 @@ function comparesHold(state: StoreState, compares: readonly Compare[]): boolean 
 }
 
 /**
- * etcd, txn.applyCompare: "Always fail if comparing a value on a key/keys that doesn't exist". The numbers of a missing
- * key count as 0.
+ * Evaluates one transaction condition against a key's current version. etcd, txn.applyCompare: "Always fail if
+ * comparing a value on a key/keys that doesn't exist". The numeric fields of a missing key count as 0.
  */
 function compareHolds(kv: KeyValue | null, compare: Compare): boolean {
   const { operand } = compare;

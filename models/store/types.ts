@@ -28,7 +28,7 @@ export type Key = string;
 /** Grows by one with each write transaction that changes something. An empty store has revision 1. */
 export type Revision = number;
 
-/** The id of a lease. Whoever grants the lease chooses it. 0 stands for no lease. */
+/** The id of a lease, chosen by the client that requests the grant. 0 means no lease. */
 export type LeaseId = number;
 
 /** A version of a key (etcd, mvccpb.KeyValue). A tombstone has version 0, an empty value and create revision 0. */
@@ -78,7 +78,7 @@ export interface RangeRequest extends KeyRange {
   readonly limit: number;
   /** The revision at which to read; 0: the current one. */
   readonly revision: Revision;
-  /** The member answers from its own content, which may be stale. */
+  /** If true, the member answers from its local state, which may be stale. */
   readonly serializable: boolean;
   readonly keysOnly: boolean;
   readonly countOnly: boolean;
@@ -162,7 +162,7 @@ export type LeaseRequest = LeaseKeepAliveRequest | LeaseTimeToLiveRequest;
 
 export type StoreRequest = WriteRequest | RangeRequest | LeaseRequest | DefragmentRequest | MoveLeaderRequest;
 
-/** `revision` is etcd's header.revision: that of the store when it carried out the request. */
+/** The response to a put. `revision` is etcd's header.revision: the store's revision when it executed the request. */
 export interface PutResponse {
   readonly kind: "put";
   readonly revision: Revision;
@@ -215,7 +215,7 @@ export type ErrorCode =
   | "badTransferee"
   /** The member lost its leader, or its leadership, while the request was under way. */
   | "leaderChanged"
-  /** The outcome was not known in time. */
+  /** The request timed out before its outcome was known. */
   | "timeout"
   /** A client's own error: no member accepts a connection, so nothing was sent. */
   | "noConnection";
@@ -257,16 +257,16 @@ export type StoreResponse =
 
 // ---- Watches. Each watch is a stream of its own, and its client chooses the id.
 
-/** Unique in a run. */
+/** The id of a watch stream, unique within a run. */
 export type WatchId = string;
 
 export interface WatchCreate extends KeyRange {
   /** The first revision to be sent, which may be compacted or in the future; 0: the next one. */
   readonly startRevision: Revision;
   readonly prevKv: boolean;
-  /** Do not send these events. */
+  /** The types of events that the watch must not receive. */
   readonly filters: readonly ("noPut" | "noDelete")[];
-  /** Tell now and then up to which revision all events were sent. */
+  /** Whether the member periodically reports the revision up to which it has sent all events. */
   readonly progressNotify: boolean;
   /** Split a response with many events into fragments. */
   readonly fragment: boolean;
@@ -281,13 +281,15 @@ export interface WatchResponse {
   readonly kind: "watchResponse";
   readonly watchId: WatchId;
   readonly sequence: number;
-  /** This is the first response of the stream. */
+  /** Whether this is the first response of the stream. */
   readonly created: boolean;
-  /** This is the last response of the stream. */
+  /** Whether this is the last response of the stream. */
   readonly canceled: boolean;
   /** The oldest revision that is left, if the watch was canceled because the next one it needs is compacted. Else 0. */
   readonly compactRevision: Revision;
-  /** header.revision. A response without events says that all events up to it were sent before. */
+  /**
+   * etcd's header.revision. A response without events means that all events up to this revision have already been sent.
+   */
   readonly revision: Revision;
   readonly events: readonly StoreEvent[];
   readonly fragment: boolean;
@@ -295,13 +297,13 @@ export interface WatchResponse {
 
 /** Messages from clients to members. */
 export type ClientMessage =
-  /** `id` is unique in a run: each attempt has its own. */
+  /** A request to the store. `id` is unique within a run: every attempt has a new one. */
   | { readonly kind: "call"; readonly id: RequestId; readonly request: StoreRequest }
   | { readonly kind: "watchCreate"; readonly watchId: WatchId; readonly create: WatchCreate }
   | { readonly kind: "watchCancel"; readonly watchId: WatchId }
   /** Asks up to which revision all events were sent (etcd, WatchProgressRequest). */
   | { readonly kind: "watchProgress"; readonly watchId: WatchId }
-  /** The client has taken in a response, so the stream has room for another (flow control). */
+  /** Acknowledges a watch response, which makes room on the stream for another (flow control). */
   | { readonly kind: "watchAck"; readonly watchId: WatchId; readonly sequence: number };
 
 /** Messages from members to clients. */
@@ -310,7 +312,7 @@ export type ServerMessage =
   | WatchResponse
   | ConnectionMessage;
 
-/** Messages between members, beside Raft's. Only the leader of `term` takes a request. */
+/** Messages between members, other than Raft's. A forwarded request is accepted only by the leader of `term`. */
 export type PeerMessage =
   /** A command of a follower's client, for the leader's log (etcd raft, a forwarded MsgProp). */
   | { readonly kind: "forward"; readonly term: Term; readonly id: RequestId; readonly command: string }
@@ -328,7 +330,10 @@ export interface Command {
   readonly op: WriteRequest | LeaseCheckpoint;
 }
 
-/** The time that leases have left, recorded by their leader for the next one. 0: the full TTL. */
+/**
+ * A command with which the leader records the remaining TTL of leases for its successor. A remaining TTL of 0 means the
+ * full TTL.
+ */
 export interface LeaseCheckpoint {
   readonly kind: "leaseCheckpoint";
   readonly checkpoints: readonly { readonly id: LeaseId; readonly remainingTtlUs: Micros }[];
@@ -337,7 +342,7 @@ export interface LeaseCheckpoint {
 export interface Lease {
   readonly id: LeaseId;
   readonly ttlUs: Micros;
-  /** The time that it had left at its last checkpoint; 0: the full TTL. */
+  /** The lease's remaining TTL at its last checkpoint. 0 means the full TTL. */
   readonly remainingTtlUs: Micros;
   /** The keys attached to the lease, in order. */
   readonly keys: readonly Key[];
@@ -361,13 +366,13 @@ export interface StoreState {
   /** The changes of each revision, from `eventsFrom` on: `events[i]` belongs to revision `eventsFrom + i`. */
   readonly events: Vector<readonly KeyValue[]>;
   readonly eventsFrom: Revision;
-  /** By the lease's id, as text. */
+  /** All leases, keyed by their id as a string. */
   readonly leases: OrderedMap<Lease>;
 }
 
 // ---- A member
 
-/** One record on disk: one of Raft's, or a commit of the backend. */
+/** A record on a member's disk: either a Raft record or a commit of the backend. */
 export type StoreRecord =
   | RaftRecord<StoreState>
   | { readonly kind: "backend"; readonly consistentIndex: number; readonly content: StoreState };
@@ -378,10 +383,13 @@ export interface StoreDurable {
   readonly backend: { readonly consistentIndex: number; readonly content: StoreState } | null;
 }
 
-/** Who gets the answer. `member`: another member, which has passed on its client's request about a lease. */
+/**
+ * The recipient of a call's response. The kind `member` is another member that has forwarded its client's lease
+ * request.
+ */
 export interface Asker {
   readonly kind: "client" | "member" | "operator" | "nobody";
-  /** Empty for the operator and for nobody. */
+  /** The recipient's process id. Empty for the kinds `operator` and `nobody`. */
   readonly process: ProcessId;
 }
 
@@ -389,15 +397,16 @@ export interface Asker {
 export interface Wait {
   readonly id: RequestId;
   readonly asker: Asker;
-  /** Local monotonic time. */
+  /** The local monotonic time at which the call times out. */
   readonly deadline: Micros;
   readonly what: "command" | "leaseCall" | "transfer" | "renewal" | "postponed";
   /**
-   * For `renewal` (which waits for the command that clears the lease's checkpoint) and `postponed` (a renewal that
-   * waits until the leader has taken over the leases, or until the expired lease is revoked): the lease. Else 0.
+   * The lease to renew if `what` is `renewal` or `postponed`, and 0 otherwise. A `renewal` waits for the command that
+   * clears the lease's checkpoint. A `postponed` renewal waits until the leader has taken over the leases, or until the
+   * expired lease is revoked.
    */
   readonly lease: LeaseId;
-  /** For `transfer`: the member that is to lead. Else null. */
+  /** The member that is to become leader if `what` is `transfer`, and null otherwise. */
   readonly transferee: MemberId | null;
 }
 
@@ -409,36 +418,39 @@ export interface WaitingRead {
   readonly deadline: Micros;
 }
 
-/** Raft confirms linearizable reads in batches (etcd, linearizableReadLoop). */
+/** The pending linearizable reads, which Raft confirms in batches (etcd, linearizableReadLoop). */
 export interface ReadBatches {
   /**
-   * The batch that Raft is confirming: the id of Raft's read, when it was asked (local monotonic time), and the reads.
-   * Null: there is none.
+   * The batch that Raft is confirming: the id of the Raft read, the local monotonic time at which it was issued, and
+   * the reads in the batch. Null if no batch is being confirmed.
    */
   readonly asked: { readonly id: RequestId; readonly at: Micros; readonly reads: readonly WaitingRead[] } | null;
-  /** Reads that came since. They form the next batch. */
+  /** Reads that arrived after the current batch was started. They form the next batch. */
   readonly waiting: readonly WaitingRead[];
 }
 
-/** The leader's clock for a lease. All times are local monotonic time. */
+/** The leader's expiry countdown for one lease. All times are local monotonic time. */
 export interface LeaseClock {
   readonly id: LeaseId;
   readonly expiresAt: Micros;
   /** The leader has proposed to revoke the lease, and does not propose it again before this time. */
   readonly revokingUntil: Micros;
-  /** When the leader records the time that the lease has left. */
+  /** The time at which the leader next checkpoints the lease's remaining TTL. */
   readonly checkpointAt: Micros;
 }
 
 /** The part of a leader that counts down leases (etcd, lessor). */
 export interface Lessor {
-  /** The term in which this member leads and has taken over the leases. 0: it has not. */
+  /** The term in which this member is the leader and has taken over the leases, or 0 if it has not. */
   readonly primaryTerm: Term;
-  /** In the order of the leases' ids. Empty unless this member has taken them over. */
+  /**
+   * The countdown of each lease, ordered by lease id. Empty unless this member is the leader and has taken over the
+   * leases.
+   */
   readonly clocks: readonly LeaseClock[];
   /**
-   * The id of a read by which Raft confirms that this member leads, before it revokes leases or makes checkpoints.
-   * Null: there is none.
+   * The id of the Raft read with which this member is confirming its leadership before it revokes or checkpoints
+   * leases. Null if no such read is in flight.
    */
   readonly confirming: RequestId | null;
 }
@@ -448,21 +460,27 @@ export interface Watcher {
   readonly watchId: WatchId;
   readonly client: ProcessId;
   readonly create: WatchCreate;
-  /** Whether it gets events as soon as they are applied. If not, it is behind, and catches up in the background. */
+  /**
+   * Whether the watcher receives events as soon as they are applied. If not, it is behind, and catches up in the
+   * background.
+   */
   readonly synced: boolean;
-  /** It gets no events from before this revision. A synced watcher gets none that were applied before, either. */
+  /**
+   * The first revision whose events the watcher may still receive. A synced watcher also receives no events that have
+   * already been applied.
+   */
   readonly nextRevision: Revision;
-  /** The number of its next response. */
+  /** The sequence number of the next response on the watcher's stream. */
   readonly sequence: number;
-  /** The number of the last response that the client has taken in. */
+  /** The sequence number of the last response that the client has acknowledged. */
   readonly acked: number;
   /** When the client last gave a sign of life (local monotonic time). */
   readonly heardAt: Micros;
-  /** The client has asked for progress, and has had no answer yet. */
+  /** Whether the client has sent a progress request that has not been answered yet. */
   readonly progressWanted: boolean;
 }
 
-/** What a member has in memory beside Raft's state. */
+/** A member's in-memory state, apart from Raft's. */
 export interface ServerState {
   /** Local monotonic time of the boot. It makes ids unique over restarts. */
   readonly bootedAt: Micros;
@@ -473,8 +491,8 @@ export interface ServerState {
   readonly lessor: Lessor;
   readonly watchers: readonly Watcher[];
   /**
-   * The ids of requests that others have passed on to this member as the leader of `term`. `ids` has the latest,
-   * `earlier` those before.
+   * The ids of requests that were forwarded to this member as the leader of `term`, kept to detect duplicates. `ids`
+   * holds the most recent ones, and `earlier` the ones before those.
    */
   readonly forwarded: { readonly term: Term; readonly ids: OrderedMap<true>; readonly earlier: OrderedMap<true> };
   /** The consistent index of the last commit of the backend. */
@@ -516,19 +534,17 @@ export interface MemberConfig {
   readonly leaseCheckpointIntervalUs: Micros;
   /** The shortest TTL. A shorter one is raised to it [3/2 election timeouts, in whole seconds]. */
   readonly leaseTtlMinUs: Micros;
-  /** How often watchers that are behind get a batch [100 ms]. */
+  /** The interval at which watchers that are behind are sent a batch of past events [100 ms]. */
   readonly watchSyncIntervalUs: Micros;
   /** How often watchers that asked for it are told of progress [10 min]. */
   readonly watchProgressIntervalUs: Micros;
-  /**
-   * How many responses a stream carries before the client has taken in the first [128, and what the connection holds].
-   */
+  /** The maximum number of unacknowledged responses on a watch stream [128, plus what the connection buffers]. */
   readonly watchWindow: number;
-  /** How many revisions a batch has for a watcher that is behind [1,000]. */
+  /** The maximum number of revisions in one catch-up batch for a watcher that is behind [1,000]. */
   readonly watchBatchRevisionsMax: number;
   /** How many events one fragment has. etcd goes by bytes [1.5 MB]. */
   readonly watchFragmentEvents: number;
-  /** A stream is closed if its client takes in nothing for this long. */
+  /** A watch stream is closed if its client acknowledges nothing for this long. */
   readonly watchStreamTimeoutUs: Micros;
   /** The maximum number of operations in a branch of a transaction [128]. */
   readonly txnOpsMax: number;
@@ -546,7 +562,8 @@ export interface MemberTypes extends MachineTypes {
 }
 
 /**
- * What the store needs of Raft. The suite hands it in, so a member can stand on any implementation with these rules.
+ * The Raft functions that the store needs. The suite passes them in, so that a member can run on any Raft
+ * implementation with this interface.
  */
 export interface RaftRules {
   boot<App>(
@@ -556,21 +573,24 @@ export interface RaftRules {
     clock: ClockReading,
   ): Step<RaftTypes<App>>;
   step<App>(application: Application<App>, state: RaftState<App>, input: Input<RaftTypes<App>>): Step<RaftTypes<App>>;
-  /** The same state with another state of its application. The two must answer every request in the same way. */
+  /**
+   * Returns the Raft state with its application state replaced. The old and the new application state must answer every
+   * request in the same way.
+   */
   withApplication<App>(state: RaftState<App>, application: App): RaftState<App>;
   disk<App>(): DiskFormat<RaftTypes<App>>;
 }
 
 /**
- * How commands are written in the log: as JSON. An implementation may remember texts, so that a world of many members
- * reads each only once.
+ * Converts commands to and from their JSON text in the log. An implementation may cache the results, so that a
+ * simulation with many members parses each text only once.
  */
 export interface CommandText {
   read(text: string): Command;
   write(command: Command): string;
 }
 
-/** What a member is built on: Raft, and how to read the commands in its log. */
+/** The dependencies of a store member: the Raft functions, and the codec for the commands in the log. */
 export interface MemberRules extends RaftRules {
   readonly commands: CommandText;
 }

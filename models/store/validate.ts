@@ -1,7 +1,10 @@
 import { covers } from "./key-range.ts";
 import type { DeleteRangeRequest, ErrorCode, Key, StoreRequest, TxnOp, TxnRequest } from "./types.ts";
 
-/** Why the store refuses a request whatever it holds, or null (etcd, v3rpc/key.go). */
+/**
+ * Validates a request without looking at the store's content (etcd, v3rpc/key.go). Returns the error code, or null if
+ * the request is valid.
+ */
 export function flawOf(request: StoreRequest, txnOpsMax: number): ErrorCode | null {
   switch (request.kind) {
     case "put":
@@ -24,9 +27,9 @@ function flawOfTxn({ compare, success, failure }: TxnRequest, txnOpsMax: number)
 }
 
 /**
- * etcd, checkIntervals: a branch must not put a key twice, or put and delete the same key, in any order. Two deletions
- * may overlap, because the second finds nothing. etcd ignores deletions with an open end, so there a key can change
- * twice at one revision (etcd#22445); here they count.
+ * Whether a transaction branch puts a key twice, or both puts and deletes it in either order, which is not allowed
+ * (etcd, checkIntervals). Two deletions may overlap, because the second finds nothing. etcd's check ignores open-ended
+ * deletions, so in etcd a key can change twice in one revision (etcd#22445); this check includes them.
  */
 function changesKeyTwice(ops: readonly TxnOp[]): boolean {
   const deletions: DeleteRangeRequest[] = [];

@@ -20,7 +20,7 @@ export const PROGRESS_TIMER = "watchProgress";
 
 const NO_EVENTS: readonly StoreEvent[] = [];
 
-/** A client opens a stream (etcd, watchServer and watchableStore). */
+/** Handles a client's request to open a watch stream (etcd, watchServer and watchableStore). */
 export function createWatch(turn: MemberTurn, client: ProcessId, watchId: WatchId, create: WatchCreate): void {
   const { config, server } = turn.state;
   if (server.watchers.some((watcher) => watcher.watchId === watchId)) return;
@@ -81,14 +81,15 @@ export function handleWatchMessage(
 }
 
 /**
- * The member has restarted since the client opened the stream, or has closed it. The client sees a connection reset.
+ * Answers a message about an unknown watch stream with a cancellation, which the client sees as a connection reset. A
+ * stream is unknown if the member has closed it, or has restarted since it was opened.
  */
 function unknownStream(turn: MemberTurn, client: ProcessId, watchId: WatchId): void {
   turn.note(note.watchUnknown);
   turn.send(client, response(watchId, 0, turn.store.revision, { canceled: true }));
 }
 
-/** Commands were applied: synced watchers get their events at once. */
+/** Sends the events of newly applied commands to all synced watchers. */
 export function eventsApplied(turn: MemberTurn, before: StoreState, after: StoreState): void {
   const { server } = turn.state;
   if (after.revision === before.revision) return;
@@ -116,14 +117,17 @@ function tell(turn: MemberTurn, index: number, store: StoreState, revision: Revi
   watcher.nextRevision = revision + 1;
 }
 
-/** Whether the flow control of the stream lets no response through until the client has taken one in. */
+/**
+ * Whether the stream's flow-control window is full, so that no response can be sent until the client acknowledges one.
+ */
 function isFull({ state }: MemberTurn, { sequence, acked }: Watcher): boolean {
   return sequence - 1 - acked >= state.config.watchWindow;
 }
 
 /**
- * The store's content came from a snapshot. Synced watchers get what they have missed from its history (etcd, Restore:
- * "synced watchers are moved to unsynced"), beginning after the last revision that they were sent (etcd#15271).
+ * Marks the synced watchers as behind after the store's content was installed from a snapshot (etcd, Restore: "synced
+ * watchers are moved to unsynced"). They then catch up from the store's history, starting after the last revision that
+ * they were sent (etcd#15271).
  */
 export function stateInstalled(turn: MemberTurn, before: StoreState): void {
   const { server } = turn.state;
@@ -165,7 +169,11 @@ export function syncTimer(turn: MemberTurn): void {
   else if (behind) armSync(turn);
 }
 
-/** Sends one batch. @returns false if the watch has ended, because the history that it needs is compacted */
+/**
+ * Sends one batch of past events to a watcher that is behind.
+ *
+ * @returns false if the watch was canceled because the history that it needs is compacted
+ */
 function catchUp(turn: MemberTurn, watcher: Draft<Watcher>): boolean {
   const { store } = turn;
   const { nextRevision } = watcher;
@@ -187,7 +195,7 @@ function catchUp(turn: MemberTurn, watcher: Draft<Watcher>): boolean {
   return true;
 }
 
-/** The changes of one revision that a watch has asked for. */
+/** Returns the events for those changes of one revision that match the watch's key range and filters. */
 function matching(create: WatchCreate, store: StoreState, changes: readonly KeyValue[]): readonly StoreEvent[] {
   let events: StoreEvent[] | null = null;
   for (const kv of changes) {
@@ -220,8 +228,9 @@ export function progressTimer(turn: MemberTurn): void {
 }
 
 /**
- * Sends a response without events, which says that all events up to its revision were sent. Only a synced watcher may
- * get one (etcd#15220). A client that has asked for it gets it when its watcher has caught up and the stream has room.
+ * Sends a progress notification: a response without events, which means that all events up to its revision have been
+ * sent. Only a synced watcher may receive one (etcd#15220). A requested notification is delayed until the watcher has
+ * caught up and the stream has room.
  */
 function notifyProgress(turn: MemberTurn, watcher: Draft<Watcher>): void {
   if (!watcher.synced || isFull(turn, watcher)) {
@@ -234,11 +243,10 @@ function notifyProgress(turn: MemberTurn, watcher: Draft<Watcher>): void {
 }
 
 /**
- * Sends events, and splits many of them into fragments if the watch takes fragments.
+ * Sends events to a watcher, split into fragments if there are many and the watch allows fragments.
  *
- * @param revision the revision of the header: that of the events if they have just happened (etcd,
- * watchableStore.notify),
- *   else that of the store
+ * @param revision the revision for the response header: the events' revision if they have just happened (etcd,
+ *   watchableStore.notify), otherwise the store's revision
  */
 function respondWith(
   turn: MemberTurn,

@@ -18,7 +18,10 @@ import { latest, withVersion } from "./versions.ts";
 
 const NO_KVS: readonly KeyValue[] = [];
 
-/** Writes that all get the same revision (etcd, mvcc.storeTxnWrite). The store has the old revision until they end. */
+/**
+ * A write transaction in progress: all of its writes get the same revision (etcd, mvcc.storeTxnWrite). The store keeps
+ * its old revision until the transaction ends.
+ */
 export interface Writing {
   readonly store: StoreDraft;
   /** The versions that were written, in this order; null: none. */

@@ -8,7 +8,10 @@ import { type Admission, admissionListenersOf } from "./admissions.ts";
 import { versionsSince } from "./history.ts";
 import { isRefusedByPodSecurity } from "./pod-security-is-enforced.ts";
 
-/** `apiserver/quotas-are-charged` says what a quota must refuse. */
+/**
+ * Checks that admission forbids a new object only when it has a reason to, and does so when it must.
+ * `apiserver/quotas-are-charged` checks which objects a quota must refuse.
+ */
 export const admissionRefusesWhenDue: ClusterProperty = {
   id: "apiserver/admission-refuses-when-due",
   kind: "always",
@@ -43,7 +46,11 @@ export const admissionRefusesWhenDue: ClusterProperty = {
   },
 };
 
-/** A kubelet may create only some objects, and a pod that states its priority must agree with its class. */
+/**
+ * Whether a create was refused with 403 for a reason that this property must explain. Requests of kubelets are
+ * excluded, because they may create only some objects. So are pods that state a priority, because it must agree with
+ * their priority class.
+ */
 function isForbiddenByPolicy({ call, request, response }: Admission): boolean {
   if (response.kind !== "status" || response.status.code !== 403 || call.user.startsWith("system:node:")) return false;
   if (isRefusedByPodSecurity(response) || isJudgedRefusal(response.status.message)) return false;

@@ -65,7 +65,10 @@ function podDifference({ priorityClasses }: Policies, due: Pod, stored: Pod): st
     : "other default tolerations than are due";
 }
 
-/** The selectors of terms and constraints get a requirement for each of their label keys that the pod has. */
+/**
+ * Describes the first wrong label selector in a stored pod, or returns null. Admission must add a requirement to the
+ * selector of each affinity term and spread constraint for each of its label keys that the pod has.
+ */
 function selectorDifference(sent: Pod, stored: Pod): string | null {
   const { labels = {} } = stored.metadata;
   const added = (operator: string, keys: readonly string[] = []) =>

@@ -31,7 +31,10 @@ export interface Admission {
   readonly policies: readonly Policies[];
 }
 
-/** Listeners of the admissions of a run. Their monitor must feed the ledger of calls. Clusters with webhooks have none. */
+/**
+ * Returns the run's shared list of listeners, which are called for each answered create in a namespace. A monitor that
+ * adds a listener must forward its events to the call ledger. Listeners are never called in clusters with webhooks.
+ */
 export const admissionListenersOf: (context: ClusterContext) => ((admission: Admission) => void)[] = sharedByRun(
   (context) => {
     const listeners: ((admission: Admission) => void)[] = [];
@@ -59,8 +62,9 @@ export const admissionListenersOf: (context: ClusterContext) => ((admission: Adm
 );
 
 /**
- * Gives the oldest revision that a server's caches can have shown when it admitted a pod that is stored just now. A write
- * may take any time, so the pod may have been admitted long ago. Its monitor must feed the ledger of calls.
+ * Returns a function that gives, for a pod that has just been stored, the oldest revision that the server's caches can
+ * have had when it admitted the pod. A write may take arbitrarily long, so the pod may have been admitted long ago. A
+ * monitor that uses it must forward its events to the call ledger.
  */
 export const admittedFromOf: (context: ClusterContext) => (pod: KubeObject) => Revision = sharedByRun((context) => {
   const calls = callLedgerOf(context);
@@ -90,7 +94,10 @@ function createdBy(request: ApiRequest): Pick<ObjectMeta, "name" | "generateName
   return request.verb === "patch" && request.type === "apply" ? request : null;
 }
 
-/** Null: the ledger has forgotten some of them. */
+/**
+ * Returns the admission policies of a namespace at each revision since `from`, or null if the ledger has discarded some
+ * of them.
+ */
 function policiesSince(ledger: ClusterLedger, namespace: string, from: Revision): readonly Policies[] | null {
   if (from > 0 && from < ledger.knownFrom - 1) return null;
   const changes = POLICIES.flatMap((resource) => ledger.changesBetween(resource, from, ledger.revision));

@@ -3,20 +3,26 @@ import { type Micros, mapGet } from "../../models/kernel/index.ts";
 import type { Revision, StoreRequest } from "../../models/store/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** What one server has done since its start. */
+/** The compaction history of one API server since its start. */
 interface Rounds {
-  /** When its next round is due, as last seen. */
+  /** When the server's next compaction round is due, as last observed. */
   dueAt: Micros;
-  /** Whether it has competed since then. */
+  /** Whether the server has competed for the right to compact since `dueAt` last changed. */
   hasCompeted: boolean;
-  /** The revision of the store in its last round; 0: it has had none. */
+  /** The store's revision in the server's last compaction round, or 0 if it has had none. */
   revision: Revision;
-  /** The revisions that it has won the right to compact, and those that it has not asked for yet. */
+  /**
+   * The revisions that the server has won the right to compact, and those of them for which it has not yet sent the
+   * request.
+   */
   readonly won: Set<Revision>;
   readonly owed: Set<Revision>;
 }
 
-/** A server is judged when the store answers it, by its own clock, so that a pause does not count against it. */
+/**
+ * Checks that the API servers compact the store on schedule. A server is checked only when the store answers it, and by
+ * its own clock, so that a pause of the process does not count as a delay.
+ */
 export const compactionsAreDue: ClusterProperty = {
   id: "apiserver/compactions-are-due",
   kind: "always",

@@ -6,13 +6,17 @@ import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { cachedDefinitionOf, versionsSince } from "./history.ts";
 
-/** Why an answer is wrong if the request has met this version of its object (null: none), or null. */
+/**
+ * Returns why a response is wrong if the request was applied to the version `before` (null if the object did not
+ * exist), or null if the response is correct.
+ */
 type Judge = (request: ApiRequest, before: KubeObject | null, response: ApiResponse) => string | null;
 
 /**
- * A monitor that wants each answer to be right for some version of the object since the request was sent.
+ * Returns a monitor that requires the response to each ConfigMap write to be correct for some version of the object
+ * since the request was sent.
  *
- * @param custom custom resources without defaults, whose writes it judges too
+ * @param custom custom resources without defaults, whose writes are checked too
  */
 export function judgeConfigMapWrites(context: ClusterContext, judge: Judge, custom: readonly ResourceName[] = []) {
   const calls = callLedgerOf(context);

@@ -9,7 +9,10 @@ import type { ClusterLedger } from "../cluster/ledger.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { type Version, versionsSince } from "./history.ts";
 
-/** The cache of a server may be old, but only the store can refuse a write. */
+/**
+ * Checks that NotFound, AlreadyExists and Conflict errors of writes are justified. A server's cache may be stale, but
+ * these errors must reflect the state of the store.
+ */
 export const conflictsAreDue: ClusterProperty = {
   id: "apiserver/conflicts-are-due",
   kind: "always",
@@ -52,7 +55,10 @@ function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response:
   return `with ${reason}, which fits no version of the object since revision ${sentAt}`;
 }
 
-/** A server whose cache lacks the namespace of a new object asks the store (admission/plugin/namespace/lifecycle). */
+/**
+ * Whether a create was refused because its namespace does not exist. A server whose cache lacks the namespace confirms
+ * that in the store (admission/plugin/namespace/lifecycle).
+ */
 function missesNamespace(request: ApiRequest, response: ApiResponse): boolean {
   if (request.verb !== "create" || request.subresource !== "" || response.kind !== "status") return false;
   const { reason, details } = response.status;
@@ -80,14 +86,20 @@ function whyWrongWithoutVersion(request: ApiRequest, response: ApiResponse, reas
   return isAllowed === false && isMissing && reason === "Success" ? "with Success, although it names no version" : null;
 }
 
-/** A user's update of a binding is not found if the role is not (pkg/registry/rbac/rolebinding/policybased, Update). */
+/**
+ * Whether the NotFound error of a user's update of a role binding refers to the missing role, and not to the binding
+ * (pkg/registry/rbac/rolebinding/policybased, Update).
+ */
 function isAboutItsRole(request: ApiRequest, response: ApiResponse, { object }: Version): boolean {
   const role = (object as RoleBinding | null)?.roleRef?.name;
   if (role === undefined || request.verb === "delete" || delegatedUserOf(request) === undefined) return false;
   return response.kind === "status" && response.status.reason === "NotFound" && response.status.details?.name === role;
 }
 
-/** The versions of the object that explain an answer. Null: the answer is about something else. */
+/**
+ * Returns a predicate for the versions of the object that would justify a response with this reason. Returns null if
+ * the response does not depend on the object's version.
+ */
 function explanationOf(request: ApiRequest, reason: string): ((version: Version) => boolean) | null {
   if (request.verb === "create") {
     const isNamed = request.subresource === "" && request.object.metadata.name !== "";
@@ -106,7 +118,10 @@ function explanationOf(request: ApiRequest, reason: string): ((version: Version)
   return reason === "Success" ? holds : null;
 }
 
-/** Null: an apply may create its object, or conflict with another manager of a field. */
+/**
+ * Returns the UID and resourceVersion that a write requires, or null for requests that are not checked. Server-side
+ * apply is one of those, because it may create its object or conflict with another field manager.
+ */
 function preconditionsOf(request: ApiRequest): Pick<ObjectMeta, "uid" | "resourceVersion"> | null {
   if (request.verb === "delete") return request.options.preconditions ?? {};
   if (request.verb === "update") return request.object.metadata;

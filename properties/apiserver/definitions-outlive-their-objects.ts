@@ -3,10 +3,13 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
 
-/** The finalizer that a server gives a deleted definition, and takes away by itself. */
+/** The finalizer that the API server adds to a deleted CustomResourceDefinition, and later removes itself. */
 export const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 
-/** A create that races with the deletion may leave an object behind, as in Kubernetes. */
+/**
+ * Checks that a deleted CustomResourceDefinition stays until its objects are gone. As in Kubernetes, a create that
+ * races with the deletion may leave an object behind.
+ */
 export const definitionsOutliveTheirObjects: ClusterProperty = {
   id: "apiserver/definitions-outlive-their-objects",
   kind: "always",
@@ -14,7 +17,7 @@ export const definitionsOutliveTheirObjects: ClusterProperty = {
   source: "kubernetes apiextensions-apiserver pkg/controller/finalizer/crd_finalizer.go, deleteInstances",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** By definition: the UIDs of its objects when its deletion began. */
+    /** For each definition, the UIDs of its objects when its deletion began. */
     const had = new Map<string, ReadonlySet<string | undefined>>();
     ledger.on(DEFINITIONS, ({ key, before, after, revision }) => {
       const objects = [...ledger.all(key).values()];

@@ -50,7 +50,10 @@ export const definitionsSettle: ClusterProperty = {
   },
 };
 
-/** Definitions may share categories. */
+/**
+ * Returns the names of a CustomResourceDefinition that must be unique. Categories are omitted, because definitions may
+ * share them.
+ */
 function namesIn({ categories: _, ...names }: Names = {}): readonly string[] {
   return Object.values(names).flat();
 }

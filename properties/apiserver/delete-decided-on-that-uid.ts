@@ -12,10 +12,12 @@ import { cachedObject } from "../cluster/informers.ts";
 const DELETED_BY_NAME = ["pods", "replicasets", "controllerrevisions", "endpoints", "volumeattachments.storage.k8s.io"];
 
 /**
- * Deletes by a person at kubectl are exempt, because a person means the name.
+ * Checks that a delete removes the object that its author meant, and not a new one with the same name. Deletes through
+ * kubectl are exempt, because a person means whichever object has the name.
  *
- * So are deletes by name of the resources above. They may hit an object that was created again under its name, like a pod
- * of a StatefulSet. `workloads/sometimes/delete-hit-another-uid` counts that for pods.
+ * Deletes by name of the resources in `DELETED_BY_NAME` are exempt too. They may hit an object that was created again
+ * under the same name, such as a pod of a StatefulSet. `workloads/sometimes/delete-hit-another-uid` counts that for
+ * pods.
  */
 export const deleteDecidedOnThatUid: ClusterProperty = {
   id: "apiserver/delete-decided-on-that-uid",
@@ -25,7 +27,7 @@ export const deleteDecidedOnThatUid: ClusterProperty = {
     "kubernetes apiserver registry/rest/delete.go, BeforeDelete: Preconditions.UID, else 409; kubernetes#25224, #29522: deleted by name, a recreated object was hit",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** By delete without an answer: the UID that its author had in mind. */
+    /** For each unanswered delete request, the UID of the object that its author meant to delete. */
     const decided = new Map<RequestId, Uid>();
     calls.listen({
       called({ id, request }, process) {

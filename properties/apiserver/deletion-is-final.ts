@@ -3,7 +3,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 
 /**
- * A later delete may add these, to choose another propagation policy (store.go,
+ * The finalizers that a repeated delete may still add, to choose another propagation policy (store.go,
  * deletionFinalizersForGarbageCollection).
  */
 const OF_PROPAGATION: readonly string[] = ["orphan", "foregroundDeletion"];
@@ -36,8 +36,8 @@ export const deletionIsFinal: ClusterProperty = {
 };
 
 /**
- * Whether a later delete asked for a shorter grace period. If even that has already passed, the object's end moves to
- * now, which may be later than its end was before (registry/rest/delete.go, BeforeDelete).
+ * Whether a later delete asked for a shorter grace period. If that period has already passed, the deletionTimestamp
+ * moves to the current time, which may be later than its previous value (registry/rest/delete.go, BeforeDelete).
  */
 function isShorter(before: KubeObject, after: KubeObject): boolean {
   const { deletionGracePeriodSeconds: old = 0 } = before.metadata;

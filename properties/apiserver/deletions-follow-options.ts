@@ -10,7 +10,10 @@ import { filterOf, whyWrongRefusal } from "./selections.ts";
 
 const FINALIZERS = { Orphan: "orphan", Foreground: "foregroundDeletion" } as const;
 
-/** Custom resources are left out: the server deletes them by itself when their definition goes. */
+/**
+ * Checks that objects are deleted only on request, and with the request's options. Custom resources are not checked,
+ * because the server deletes them itself when their definition is deleted.
+ */
 export const deletionsFollowOptions: ClusterProperty = {
   id: "apiserver/deletions-follow-options",
   kind: "always",
@@ -41,14 +44,17 @@ export const deletionsFollowOptions: ClusterProperty = {
   },
 };
 
-/** Null: the request deletes nothing. */
+/** Returns the delete options of a delete, deletecollection or eviction, or null for any other request. */
 function optionsOf(request: ApiRequest): DeleteOptions | null {
   if (request.verb === "delete" || request.verb === "deletecollection") return request.options;
   if (request.verb !== "create" || request.subresource !== "eviction") return null;
   return (request.object as Eviction).deleteOptions ?? {};
 }
 
-/** A successful delete leaves its object marked, with no more time than it asked for. */
+/**
+ * Returns why the response to a pod's deletion is wrong, or null. A successful delete must mark the pod as being
+ * deleted, with a grace period no longer than the requested one.
+ */
 function whyIgnored({ request }: ApiCall, response: ApiResponse): string | null {
   if (request.verb !== "delete" || request.dryRun || response.kind !== "object" || response.object.kind !== "Pod")
     return null;
@@ -58,7 +64,10 @@ function whyIgnored({ request }: ApiCall, response: ApiResponse): string | null 
   return left > positive(asked) ? `keeps a grace period of ${left} s after a deletion with ${asked} s` : null;
 }
 
-/** A deletecollection deletes the objects that it selects at one revision (registry/store.go, DeleteCollection). */
+/**
+ * Returns why the response to a deletecollection is wrong, or null. The request must delete the objects that it selects
+ * at a single revision (registry/store.go, DeleteCollection).
+ */
 function whyWrongCollection(ledger: ClusterLedger, { request, sentAt }: ApiCall, response: ApiResponse): string | null {
   if (request.verb !== "deletecollection") return null;
   const misjudged = whyWrongRefusal(request, response.kind === "status" ? response.status : null, true);
@@ -123,7 +132,10 @@ function positive(seconds: number): number {
   return seconds < 0 ? 1 : seconds;
 }
 
-/** Only a pod has a grace period, and only while it is on a node and has not ended. */
+/**
+ * Returns the grace period in seconds that a deletion must give an object. Only a pod has one, and only while it is
+ * bound to a node and has not terminated.
+ */
 function graceOf({ gracePeriodSeconds }: DeleteOptions, object: KubeObject): number {
   const pod = object as Pod;
   if (object.kind !== "Pod" || (pod.spec.nodeName ?? "") === "" || isTerminal(pod)) return 0;
@@ -134,7 +146,10 @@ function finalizerOf({ metadata }: KubeObject): string | undefined {
   return metadata.finalizers?.find((one) => one === FINALIZERS.Orphan || one === FINALIZERS.Foreground);
 }
 
-/** The options decide, else a finalizer that is already there, else the kind. */
+/**
+ * Returns the propagation finalizer that a deletion must set, if any. The request's options take precedence, then a
+ * finalizer that the object already has, then the default of its kind.
+ */
 function finalizerFor({ propagationPolicy }: DeleteOptions, object: KubeObject): string | undefined {
   if (propagationPolicy !== undefined)
     return propagationPolicy === "Background" ? undefined : FINALIZERS[propagationPolicy];

@@ -20,14 +20,15 @@ import {
 import { differenceOf } from "./kinds/judge.ts";
 import type { KindRules, Value } from "./kinds/shape.ts";
 
-/** These plugins change new pods, and have properties of their own. */
+/** The admission plugins that change new pods. Separate properties check those changes. */
 const POD_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PodTopologyLabels"];
 const RULES = new Map(KINDS.map((rules) => [resourceOfRules(rules).name, rules]));
 
 /**
- * A dry run takes the way of a real write up to the store, and disturbs nothing, so a run can make hundreds. This judges
- * the creates and merge patches of a scenario's kubectl. A refusal counts as wrong only if the rules cover all fields of
- * the request. The refusal of an example of a new object must also name the field with the flaw.
+ * Checks the responses to dry runs against the validation and defaulting rules of their kind. A dry run follows the
+ * path of a real write up to the store, and changes nothing, so a run can send hundreds. The property checks the
+ * creates and merge patches of a scenario's kubectl. A refusal counts as wrong only if the rules cover all fields of
+ * the request. The refusal of one of the rules' examples of a new object must also name the invalid field.
  */
 export const dryRunsFollowTheRules: ClusterProperty = {
   id: "apiserver/dry-runs-follow-the-rules",
@@ -37,7 +38,7 @@ export const dryRunsFollowTheRules: ClusterProperty = {
   source: "kubernetes api-concepts, Dry-run, Field validation; pkg/apis/*/validation; pkg/apis/*/v1/defaults.go",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** The calls for a custom resource whose server had its definition. */
+    /** The calls for a custom resource whose server had the resource's definition in its cache. */
     const defined = new WeakSet<ApiCall>();
     calls.listen({
       resources: [...RULES].filter(([, rules]) => rules.definition !== undefined).map(([resource]) => resource),
@@ -74,7 +75,10 @@ function hasCel({ processes }: ClusterContext): boolean {
   return processes.some(({ config }) => config.kind === "apiServer" && config.disableAdmissionPlugins !== undefined);
 }
 
-/** Webhooks may change any object, limit ranges and some plugins a new pod, and a default class a new Ingress. */
+/**
+ * Whether admission may change the object in ways that the rules do not model. Webhooks may change any object, limit
+ * ranges and some plugins may change a new pod, and a default IngressClass may change a new Ingress.
+ */
 function isChangedByOthers(
   context: ClusterContext,
   { verb, resource, namespace }: CreateRequest | PatchRequest,
@@ -87,7 +91,10 @@ function isChangedByOthers(
   return resource === "pods" && (hasRange() || POD_PLUGINS.some((name) => runsPlugins(context, name)));
 }
 
-/** The verdicts of which one must fit. A patch may have met any version since it was sent. */
+/**
+ * Returns the possible verdicts for a request; the response must match one of them. A patch may have been applied to
+ * any version of the object since it was sent.
+ */
 function verdictsOf(
   ledger: ClusterLedger,
   rules: KindRules,

@@ -14,7 +14,7 @@ export interface Update {
   readonly beforeRevision: Revision;
 }
 
-/** The metadata that clients decide. */
+/** The metadata fields that clients control. */
 const METADATA = ["labels", "annotations", "finalizers", "ownerReferences"] as const;
 
 /** Lists that a strategic patch merges, with their keys. Other lists that a patch names are not compared. */
@@ -34,7 +34,10 @@ export function isAbout(request: ApiRequest, { resource, key }: Change): boolean
   return keyOfRequest(resourceNamed(resource).namespaced ? request : { ...request, namespace: "" }) === key;
 }
 
-/** JSON patches and server-side applies explain any change. */
+/**
+ * Whether a stored change is the effect of a request. JSON patches and server-side applies are assumed to explain any
+ * change.
+ */
 export function isEffectOf(request: ApiRequest, update: Update): boolean {
   switch (request.verb) {
     case "update":
@@ -57,7 +60,10 @@ function isNamedBy({ metadata }: Partial<KubeObject>, { before, beforeRevision }
   return (!metadata?.uid || metadata.uid === before.metadata.uid) && (version === 0 || version === beforeRevision);
 }
 
-/** Whether these parts are unchanged, and all metadata of clients but `except`. */
+/**
+ * Whether an update leaves the top-level fields in `parts` unchanged, and also all client-controlled metadata other
+ * than the fields in `except`.
+ */
 function keeps({ before, after }: Update, parts: readonly string[], except: readonly string[] = []): boolean {
   return (
     parts.every((part) => same(fieldsOf(before)[part], fieldsOf(after)[part])) &&
@@ -79,7 +85,7 @@ function isBound(binding: Binding, update: Update): boolean {
   );
 }
 
-/** The admission plugin PodTopologyLabels adds these labels to a binding. */
+/** Removes the zone and region labels, which the admission plugin PodTopologyLabels adds to a binding. */
 function withoutTopology({ [ZONE_LABEL]: _zone, [REGION_LABEL]: _region, ...others }: Fields = {}): Fields {
   return others;
 }
@@ -122,7 +128,10 @@ function withoutDirective(name: string): string {
   return name.slice(name.indexOf("/") + 1);
 }
 
-/** The parts that a request decides. The server adds and removes fields of a service, and keeps a namespace's spec. */
+/**
+ * Returns the top-level fields that must be stored as a request states them. Services have none, because the server
+ * adds and removes fields, and neither do namespaces, because the server keeps their spec.
+ */
 function partsOf(resource: string, subresource: string): readonly string[] {
   if (subresource === "status") return ["status"];
   if (resource === "services" || resource === "namespaces" || resource === "secrets") return [];
@@ -149,8 +158,8 @@ function isMetadataPatched(name: (typeof METADATA)[number], patch: Fields, mode:
 }
 
 /**
- * Whether a value has what the patch states, and is otherwise as before. The server may add defaults, and leaves out
- * zero values and the fields of features that are off.
+ * Whether `after` contains the values that the patch sets, and otherwise equals `before`. The server may add defaults,
+ * and omits zero values and the fields of disabled features.
  */
 function fits(before: unknown, patch: unknown, after: unknown, mode: Mode, name = ""): boolean {
   if (patch === undefined) return before === undefined || name === "tolerations" || same(before, after);
@@ -176,7 +185,10 @@ function fits(before: unknown, patch: unknown, after: unknown, mode: Mode, name 
   );
 }
 
-/** A zero value may get a default, and a quantity another notation. */
+/**
+ * Whether the server may have rewritten the stated value to the stored one: a zero value may be replaced by a default,
+ * and a quantity may change its notation.
+ */
 function isRewritten(stated: unknown, stored: unknown, name: string): boolean {
   if (stated === "" || (stated === 0 && name !== "replicas")) return true;
   const [one, two] = [String(stated), String(stored)];

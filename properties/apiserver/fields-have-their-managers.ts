@@ -10,7 +10,7 @@ import type { Value } from "./kinds/shape.ts";
 /** The values of an object by path: the entries of its maps and the elements of its lists. */
 type Leaves = Readonly<Record<string, unknown>>;
 
-/** The paths of each manager, by operation and name. */
+/** The field paths that each field manager owns, by operation and manager name. */
 type Owners = Readonly<Record<string, readonly string[]>>;
 
 /** The custom resource that generated runs apply. Its spec has a set, a list with keys, a map, and atomic values in `whole`. */
@@ -19,7 +19,10 @@ const BOARDS = "boards.applies.seatrial.io";
 const HOLDER = /^(\.data|\.spec|\.metadata\.\w+)$/;
 const MERGED_FIELD = /^(data|metadata\.(labels|annotations|finalizers|ownerReferences))/;
 
-/** Requests that name no manager are left out, and so is the manager `kubectl`, which has rules of its own. */
+/**
+ * Checks field ownership and conflicts under server-side apply. Requests that name no field manager are not checked,
+ * and neither is the manager `kubectl`, which has special rules.
+ */
 export const fieldsHaveTheirManagers: ClusterProperty = {
   id: "apiserver/fields-have-their-managers",
   kind: "always",
@@ -76,7 +79,10 @@ function whyWrongApply(request: PatchRequest, before: KubeObject | null, respons
   );
 }
 
-/** An apply that names a UID or a version may be meant for an object that is gone. */
+/**
+ * Whether a server-side apply was refused because its object is missing, although it should have created the object. An
+ * apply that names a UID or a resourceVersion does not count, because it may be meant for an object that is gone.
+ */
 function isRefusedAsMissing({ name, subresource, patch }: PatchRequest, response: ApiResponse): boolean {
   if (response.kind !== "status" || subresource !== "") return false;
   const { reason, details } = response.status;
@@ -85,7 +91,10 @@ function isRefusedAsMissing({ name, subresource, patch }: PatchRequest, response
   return (reason === "NotFound" || reason === "Conflict") && isAboutIt && !uid && !resourceVersion;
 }
 
-/** Whether any mix of the two is valid. Two controllers, or the two finalizers of the garbage collector, are not. */
+/**
+ * Whether merging the applied object into the stored one is certain to give a valid object. For example, two controller
+ * references, or both finalizers of the garbage collector, would be invalid.
+ */
 function isValidMerge(before: KubeObject | null, applied: KubeObject): boolean {
   if (before?.metadata.deletionTimestamp !== undefined || (before as Fields | null)?.["immutable"]) return false;
   const verdict = verdictOfCreate(CONFIG_MAP, applied);
@@ -107,7 +116,10 @@ function whyWrongOwners(due: Owners, object: KubeObject): string | null {
   return null;
 }
 
-/** The paths are those of `fieldsV1`. An owner reference and a slot are atomic. */
+/**
+ * Returns the values of an object by their `fieldsV1` paths. An owner reference and an element of `slots` each count as
+ * one atomic value.
+ */
 function leavesOf(object: KubeObject | null): Leaves {
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = object?.metadata ?? {};
   const { data = {}, spec: { limits = {}, whole = {}, tags = [], slots = [] } = {} }: Value = object ?? {};

@@ -7,9 +7,10 @@ import { CLEANUP } from "./definitions-outlive-their-objects.ts";
 import { isAbout } from "./effects.ts";
 
 /**
- * The last finalizer and the object may go in one write, so that the store never has the object without it. Then
- * a request must be on its way that removes the finalizer from the last version, however long ago it was sent. The
- * cleanup finalizer of a definition is the server's own, and has a property of its own.
+ * Checks that an object is removed only after a client has asked to remove each of its finalizers. One write may remove
+ * both the last finalizer and the object, so that the store never has the object without the finalizer. In that case a
+ * request that removes the finalizer from the last version must be in flight, however long ago it was sent. The cleanup
+ * finalizer of a CustomResourceDefinition belongs to the server, and a separate property checks it.
  */
 export const finalizersHold: ClusterProperty = {
   id: "apiserver/finalizers-hold",
@@ -41,7 +42,8 @@ function finalizersOf(object: KubeObject): readonly string[] {
 function removes(request: ApiRequest, finalizer: string): boolean {
   if (request.verb === "update") return !finalizersOf(request.object).includes(finalizer);
   if (request.verb !== "patch") return false;
-  // What these two remove depends on positions in lists, and on who manages a field.
+  // Assume that a JSON patch or a server-side apply removes the finalizer: their effect depends on list positions and
+  // on field ownership.
   if (request.type === "json" || request.type === "apply") return true;
   const metadata = ((request.patch as Fields | null)?.["metadata"] ?? {}) as Fields;
   const { finalizers: listed, "$deleteFromPrimitiveList/finalizers": removed } = metadata;

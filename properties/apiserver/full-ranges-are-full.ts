@@ -4,7 +4,10 @@ import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { markedIn } from "../network/ranges.ts";
 
-/** A service that is never created fails no other property, because nothing is expected of it. */
+/**
+ * Checks that a service is refused for a full IP or port range only if the range is full. No other property would
+ * notice such a refusal, because nothing is expected of a service that was never created.
+ */
 export const fullRangesAreFull: ClusterProperty = {
   id: "apiserver/full-ranges-are-full",
   kind: "always",
@@ -12,7 +15,7 @@ export const fullRangesAreFull: ClusterProperty = {
   source: "kubernetes pkg/registry/core/service/ipallocator, portallocator: ErrFull",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** By range: its stored values, oldest first. */
+    /** The stored versions of each allocation range, oldest first. */
     const versions = new Map<string, { readonly revision: Revision; readonly value: string }[]>();
     calls.ledger.onOther("/registry/ranges/", (key, value, revision) => {
       if (!versions.has(key)) versions.set(key, []);
@@ -38,7 +41,10 @@ export const fullRangesAreFull: ClusterProperty = {
   },
 };
 
-/** A service needs one address, and at most a node port for each port and one for its health check. */
+/**
+ * Whether a stored allocation range may have too few free values for a service. A service needs one address, and at
+ * most one node port for each port plus one for its health check.
+ */
 function isShort(value: string, { spec }: Service): boolean {
   const { range, offsets } = markedIn(value);
   const [start, end] = range.split(/[-/]/).map(Number) as [number, number];

@@ -4,9 +4,10 @@ import { type Change, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, same } from "../cluster/objects.ts";
 
 /**
- * Some kinds differ. A Deployment's generation also grows when its annotations change, unless they come with its
- * status. An EndpointSlice's grows when its labels change, or anything outside its metadata. A pod's may or may not
- * grow when the pod is bound.
+ * Checks that an object's generation grows exactly when its spec changes or its deletion begins, with exceptions for
+ * some kinds. A Deployment's generation also grows when its annotations change, unless a status update changes them. An
+ * EndpointSlice's grows when its labels change, or anything outside its metadata. A pod's may or may not grow when the
+ * pod is bound.
  */
 export const generationCountsChanges: ClusterProperty = {
   id: "apiserver/generation-counts-changes",

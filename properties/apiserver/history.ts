@@ -1,4 +1,4 @@
-/** What the store had while a request was on its way. */
+/** Looks up the versions that the store had while a request was in flight. */
 
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
@@ -9,13 +9,16 @@ import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 
-/** A key at some time. `object` null: it does not exist. */
+/** The value of a key at one revision. `object` is null if the key did not exist. */
 export interface Version<O extends KubeObject = KubeObject> {
   readonly object: O | null;
   readonly revision: Revision;
 }
 
-/** The versions of a key from a revision until now, newest first; null: some are forgotten. */
+/**
+ * Returns the versions of a key from a revision until now, newest first, or null if the ledger has discarded some of
+ * them.
+ */
 export function versionsSince<O extends KubeObject>(
   ledger: ClusterLedger,
   resource: ResourceName,

@@ -3,7 +3,10 @@ import { mapEach, mapHas } from "../../models/kernel/index.ts";
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** A server whose caches are not ready refuses requests too, and so does a budget an eviction. */
+/**
+ * Checks the limits on requests in flight. A request may also be refused with 429 by a server whose caches are not
+ * ready, and an eviction by a PodDisruptionBudget.
+ */
 export const inFlightLimitsHold: ClusterProperty = {
   id: "apiserver/in-flight-limits-hold",
   kind: "always",

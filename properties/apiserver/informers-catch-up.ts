@@ -4,12 +4,15 @@ import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-propert
 import { apiOf, selectionOf } from "../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 
-/** How long a change may be on its way to an informer. */
+/** How long a change may take to reach an informer. */
 const GRACE_US: Micros = 3_000_000;
 /** How often in a row an informer may fail to list or watch. */
 const FAILURES_MAX = 4;
 
-/** An informer that has everything, because nothing changes, still has to watch: repeated failures count as pending. */
+/**
+ * Checks that every informer catches up with the store. An informer that is up to date only because nothing changes
+ * must still watch successfully, so repeated failures count as not caught up.
+ */
 export const informersCatchUp: ClusterProperty = {
   id: "apiserver/informers-catch-up",
   kind: "eventually",
@@ -33,7 +36,10 @@ export const informersCatchUp: ClusterProperty = {
   },
 };
 
-/** The last cache of each informer that lacked nothing, and the last revision of its resource at that time. */
+/**
+ * For each informer, the last cache that was found to be up to date, and the latest revision of its resource at that
+ * time.
+ */
 type Complete = WeakMap<Informer["spec"], { readonly objects: Informer["objects"]; readonly revision: number }>;
 
 /** Whether an informer is up to date. It is not compared again until its cache or the resource changes. */

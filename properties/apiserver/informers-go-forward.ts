@@ -4,7 +4,10 @@ import type { ClusterContext, ClusterProperty } from "../cluster/cluster-propert
 import { apiOf, earlierInformer, selectionOf } from "../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 
-/** Watch events are compared with the changes since the previous version, and a list with all objects. */
+/**
+ * Checks that an informer's cache only moves forward and matches the store. After watch events, only the keys that
+ * changed since the previous version are compared; after a list, all objects are.
+ */
 export const informersGoForward: ClusterProperty = {
   id: "apiserver/informers-go-forward",
   kind: "always",
@@ -53,7 +56,10 @@ function compare(context: ClusterContext, ledger: ClusterLedger, id: ProcessId, 
   if (keys !== null && keys.size > 0) compareKeys(context, ledger, id, now, to, keys);
 }
 
-/** Keys that have changed in the store or in the cache. Null: the ledger has forgotten some of the changes. */
+/**
+ * Returns the keys that have changed in the store or in the informer's cache between two revisions, or null if the
+ * ledger has discarded some of the changes.
+ */
 function changedKeys(
   ledger: ClusterLedger,
   old: Informer,

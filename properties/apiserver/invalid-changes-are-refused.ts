@@ -4,7 +4,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same, selects } from "../cluster/objects.ts";
 import { isAbout, sameOrEmpty } from "./effects.ts";
 
-/** By resource: the fields of its spec that never change. */
+/** The immutable spec fields of each resource. */
 const IMMUTABLE: Readonly<Record<string, readonly string[]>> = {
   deployments: ["selector"],
   replicasets: ["selector"],
@@ -15,7 +15,10 @@ const IMMUTABLE: Readonly<Record<string, readonly string[]>> = {
   pods: ["restartPolicy", "priority", "priorityClassName", "schedulerName", "volumes", "topologySpreadConstraints"],
 };
 
-/** This states the rules on which controllers and kubelets rely, and not all of validation. */
+/**
+ * Checks that no invalid change is stored. The property covers the rules on which controllers and kubelets rely, and
+ * not all of validation.
+ */
 export const invalidChangesAreRefused: ClusterProperty = {
   id: "apiserver/invalid-changes-are-refused",
   kind: "always",

@@ -4,7 +4,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { namespaceOf, quantityOf } from "../cluster/objects.ts";
 import { admittedFromOf } from "./admissions.ts";
 
-/** A limit range counts only if the server must have known its present version. */
+/**
+ * Checks that new pods get the defaults of their namespace's limit ranges, and stay within their bounds. A limit range
+ * is considered only if the server must have known its current version.
+ */
 export const limitsHold: ClusterProperty = {
   id: "apiserver/limits-hold",
   kind: "always",

@@ -1,7 +1,10 @@
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** Unlike `workloads/one-acting-leader`, this needs no second candidate, and holds under all faults. */
+/**
+ * Checks that a controller manager or scheduler does not write when it knows that it is not the leader. Unlike
+ * `workloads/one-acting-leader`, this property needs no second candidate, and holds under all faults.
+ */
 export const onlyLeadersWrite: ClusterProperty = {
   id: "apiserver/only-leaders-write",
   kind: "always",

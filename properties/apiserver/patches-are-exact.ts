@@ -39,13 +39,19 @@ function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiR
     : `with ${wrong} ${JSON.stringify(got[wrong])}, where the ${request.type} patch gives ${JSON.stringify(wanted[wrong])}`;
 }
 
-/** The result of a strategic patch is not defined for a list that repeats its merge key. */
+/**
+ * Whether an object has two owner references with the same UID. The result of a strategic merge patch is undefined for
+ * a list that repeats its merge key.
+ */
 function repeatsAnOwner(object: unknown): boolean {
   const owners = (object as Partial<KubeObject> | null)?.metadata?.ownerReferences;
   return Array.isArray(owners) && new Set(owners.map(({ uid }) => uid)).size < owners.length;
 }
 
-/** A patch over http meets the object as Go encodes it, without empty maps and lists. */
+/**
+ * Removes the empty maps and lists from an object and its metadata. A patch over HTTP is applied to the object as Go
+ * encodes it, which omits them.
+ */
 function withoutEmpty(object: object): Fields {
   const isKept = ([, value]: [string, unknown]) => typeof value !== "object" || !sameOrEmpty(value, undefined);
   const { metadata, ...rest } = Object.fromEntries(Object.entries(object).filter(isKept));

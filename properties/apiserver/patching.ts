@@ -7,7 +7,7 @@ function isMap(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** RFC 7386, section 2. */
+/** Applies a JSON merge patch (RFC 7386, section 2). */
 export function afterMergePatch(target: unknown, patch: unknown): unknown {
   if (!isMap(patch)) return patch;
   const result: Holder = isMap(target) ? { ...target } : {};
@@ -17,7 +17,7 @@ export function afterMergePatch(target: unknown, patch: unknown): unknown {
   return result;
 }
 
-/** RFC 6902, section 4. Undefined: an operation fails. */
+/** Applies a JSON patch (RFC 6902, section 4). Returns undefined if an operation fails. */
 export function afterJsonPatch(target: unknown, patch: unknown): unknown {
   const root: Holder = { "": copyOf(target) };
   return Array.isArray(patch) && patch.every((operation) => perform(root, operation)) ? root[""] : undefined;
@@ -27,7 +27,10 @@ function copyOf(value: unknown): unknown {
   return value === undefined ? undefined : JSON.parse(JSON.stringify(value));
 }
 
-/** Two differences of evanphx/json-patch v4: `replace` may add a field, and a missing field tests as null. */
+/**
+ * Performs one JSON patch operation, and returns whether it succeeded. As in evanphx/json-patch v4, and unlike in the
+ * RFC, `replace` may add a field, and `test` treats a missing field as null.
+ */
 function perform(root: Holder, { op, path, from, value }: Fields): boolean {
   const at = () => placeOf(root, path);
   switch (op) {
@@ -86,7 +89,10 @@ function placeInList(list: unknown[], index: number) {
   };
 }
 
-/** The two lists of a ConfigMap, with what identifies an element. Both are merged. */
+/**
+ * The two lists in a ConfigMap's metadata that a strategic merge patch merges, each with a function that returns an
+ * element's merge key.
+ */
 const IDENTITIES: Readonly<Record<string, (element: unknown) => unknown>> = {
   finalizers: (element) => element,
   ownerReferences: (element) => (element as Fields)["uid"],

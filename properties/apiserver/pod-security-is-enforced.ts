@@ -11,7 +11,7 @@ const VERSION = /^(latest|v1\.(0|[1-9]\d*))$/;
 
 const templateOf = ({ spec }: Value) => spec?.template;
 
-/** By resource: the pod or the template in an object. */
+/** For each resource, a function that returns the pod or the pod template in an object. */
 const PODS: Readonly<Record<string, (object: Value) => Value>> = {
   pods: (pod) => pod,
   podtemplates: ({ template }) => template,
@@ -24,7 +24,10 @@ const PODS: Readonly<Record<string, (object: Value) => Value>> = {
   ),
 };
 
-/** It leaves out the warnings for updates, and for the pods that exist when a standard gets stricter. */
+/**
+ * Checks that Pod Security admission enforces and warns about the standards of a namespace. The property does not check
+ * warnings for updates, or for the pods that already exist when a standard gets stricter.
+ */
 export const podSecurityIsEnforced: ClusterProperty = {
   id: "apiserver/pod-security-is-enforced",
   kind: "always",
@@ -90,7 +93,10 @@ function invalidLabelsOf(namespace: Value): readonly string[] {
     });
 }
 
-/** Without a level of its own, `warn` follows `enforce`. Undefined: the namespace has an invalid label. */
+/**
+ * Returns the Pod Security standards that a write's namespace enforces and warns about. Without a level of its own,
+ * `warn` follows `enforce`. Returns undefined if the namespace has an invalid Pod Security label.
+ */
 function standardsOf({ request }: Write, known: Known): Record<"enforce" | "warn", Standard> | undefined {
   const namespace = known.get("namespaces", request.namespace);
   if (invalidLabelsOf(namespace).length > 0) return undefined;

@@ -8,11 +8,11 @@ import type { Value } from "./kinds/shape.ts";
 
 export interface Standard {
   readonly level: string;
-  /** The 30 of `v1.30`. That of `latest` is infinite. */
+  /** The minor version of the standard: 30 for `v1.30`, and infinity for `latest`. */
   readonly minor: number;
 }
 
-/** A pod, as one standard sees it. */
+/** The input of a Pod Security control: the relevant parts of a pod, and the standard that is applied to it. */
 interface Seen {
   readonly minor: number;
   readonly isRestricted: boolean;
@@ -21,11 +21,11 @@ interface Seen {
   readonly containers: readonly Value[];
   /** The security contexts of the containers. */
   readonly own: readonly Value[];
-  /** These, and that of the pod. */
+  /** The security contexts of the containers and of the pod. */
   readonly all: readonly Value[];
 }
 
-/** By the first version that allows them. */
+/** The sysctls that Pod Security allows, by the first minor version that allows them. */
 export const SAFE_SYSCTLS: ReadonlyMap<number, readonly string[]> = new Map([
   [
     0,
@@ -68,7 +68,10 @@ function breaksSeccomp(seen: Seen): boolean {
   return seen.isRestricted ? !isForWindows(seen) && (hasUnconfined || lacks("seccompProfile", seen)) : hasUnconfined;
 }
 
-/** Whether a pod breaks each control, by the name that warnings give it. Some restricted ones replace one of the baseline. */
+/**
+ * For each Pod Security control, by the name that warnings give it, a test of whether a pod violates it. Some controls
+ * of the restricted level replace one of the baseline level.
+ */
 const CONTROLS: Readonly<Record<string, (seen: Seen) => boolean>> = {
   "forbidden AppArmor profile": ({ all, annotations }) =>
     all.some(({ appArmorProfile }) => isUnconfined(appArmorProfile)) ||

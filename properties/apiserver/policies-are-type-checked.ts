@@ -7,7 +7,10 @@ import type { Value } from "./kinds/shape.ts";
 
 const POLICIES = registered("validatingadmissionpolicies");
 
-/** It knows the warnings for ConfigMaps and the expressions of generated runs. */
+/**
+ * Checks the type-checking warnings in the status of a validating admission policy. The property only covers policies
+ * for ConfigMaps with the expressions of generated runs.
+ */
 export const policiesAreTypeChecked: ClusterProperty = {
   id: "apiserver/policies-are-type-checked",
   kind: "eventually",
@@ -45,7 +48,10 @@ export const policiesAreTypeChecked: ClusterProperty = {
   },
 };
 
-/** Undefined: the policy has something that is not known here. */
+/**
+ * Returns the fields of a policy whose expressions must get a type-checking warning. Returns undefined if the policy
+ * uses something that this property does not support.
+ */
 function mistypedFieldsOf({ matchConstraints, paramKind, validations = [] }: Value): readonly string[] | undefined {
   const [{ apiGroups, apiVersions, resources } = {} as Value, another] = matchConstraints?.resourceRules ?? [];
   const isKnown = ({ expression, messageExpression }: Value) =>

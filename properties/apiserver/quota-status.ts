@@ -1,4 +1,4 @@
-/** What the status of a quota should say. */
+/** Compares the status of a ResourceQuota with the limits and the usage that it should report. */
 import type { ControllerSlot } from "../../models/controllers/types.ts";
 import type { Micros } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
@@ -7,13 +7,13 @@ import type { ClusterState } from "../cluster/cluster-property.ts";
 import { microsOf } from "../cluster/objects.ts";
 import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
 
-/** The quota controller of a manager that leads. */
+/** Returns the running quota controller of a controller manager that is the leader, or undefined. */
 export function quotaControllerOf(state: ClusterState | null): ControllerSlot | undefined {
   if (state?.kind !== "controllerManager" || state.phase !== "leading") return undefined;
   return state.slots.find(({ name, started }) => name === "resourcequota" && started);
 }
 
-/** Why the status of a quota does not have the limits of its spec; null: it has. */
+/** Describes how the limits in a quota's status differ from those in its spec, or returns null if they are equal. */
 export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
   const [wanted, told] = [spec?.hard ?? {}, status?.hard ?? {}];
   const name = Object.keys({ ...wanted, ...told }).find(
@@ -25,10 +25,12 @@ export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
 }
 
 /**
- * Why the status of a quota does not have the usage of these objects; null: it has. A pod that is being deleted is
- * released a grace period after its deletion was due (pods.go, QuotaV1Pod). From then on it may count or not.
+ * Describes how the usage in a quota's status differs from that of the given objects, or returns null if they agree. A
+ * pod that is being deleted stops counting one grace period after its deletion was due (pods.go, QuotaV1Pod). From then
+ * on, both counting it and not counting it are accepted.
  *
- * @param wall the controller's clock when it counted; left out, any such pod may have been released
+ * @param wall the controller's wall-clock time when it counted; if omitted, any pod that is being deleted may have
+ *   stopped counting
  */
 export function whyOtherUsage(
   quota: ResourceQuota,

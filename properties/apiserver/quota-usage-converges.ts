@@ -6,10 +6,13 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
 import { quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
 
-/** A run waits for a recount that comes at least this often. */
+/** The longest resync period of the quota controller for which a run waits for the next periodic recount. */
 const AWAITED_US: Micros = 30_000_000;
 
-/** A charge for a create that failed stays until the next periodic recount. */
+/**
+ * Checks that the status of each quota eventually shows the right limits and usage. The usage that was charged for a
+ * failed create stays until the next periodic recount.
+ */
 export const quotaUsageConverges: ClusterProperty = {
   id: "apiserver/quota-usage-converges",
   kind: "eventually",
@@ -17,7 +20,10 @@ export const quotaUsageConverges: ClusterProperty = {
   source: "kubernetes pkg/controller/resourcequota/resource_quota_controller.go, enqueueAll, syncResourceQuota",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** The quotas with a wrong status; `isExempt`: only a recount that is far away would correct it. */
+    /**
+     * Returns the quotas with a wrong status. `isExempt` marks those that only a periodic recount in the distant future
+     * would correct.
+     */
     const wrong = () => {
       const quotas = [...ledger.all<ResourceQuota>("resourcequotas").values()];
       const controller =

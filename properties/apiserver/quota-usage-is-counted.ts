@@ -9,7 +9,10 @@ import { isTerminal, keyOf, same } from "../cluster/objects.ts";
 import { usageOf } from "../cluster/quota-usage.ts";
 import { quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
 
-/** The periodic recount would hide a missed release after five minutes, so this looks at the controller's queue. */
+/**
+ * Checks that the quota controller writes the right usage, and recounts as soon as usage is released. The periodic
+ * recount would hide a missed release after five minutes, so the property inspects the controller's queue.
+ */
 export const quotaUsageIsCounted: ClusterProperty = {
   id: "apiserver/quota-usage-is-counted",
   kind: "always",
@@ -18,7 +21,7 @@ export const quotaUsageIsCounted: ClusterProperty = {
   source: "kubernetes pkg/controller/resourcequota/resource_quota_controller.go, syncResourceQuota, replenishQuota",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** The calendar clock of each manager in its last step. */
+    /** The wall-clock time of each controller manager in its last step. */
     const walls = new Map<string, Micros>();
     calls.listen({
       resources: ["resourcequotas"],
@@ -88,7 +91,10 @@ function quotasToCount(before: readonly Informer[], after: readonly Informer[]):
   return found;
 }
 
-/** A pod that is being deleted may have been released before it ends. */
+/**
+ * Whether a pod has just reached a terminal phase. A pod that is being deleted is ignored, because it may already have
+ * stopped counting against quotas.
+ */
 function hasEnded(old: KubeObject, now: KubeObject): boolean {
   return (
     old.kind === "Pod" &&

@@ -8,7 +8,10 @@ import { keyOf, same } from "../cluster/objects.ts";
 import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
 import { admissionListenersOf } from "./admissions.ts";
 
-/** A quota counts only if the server must have known it with its present limits. */
+/**
+ * Checks that quotas have room for each new object, and are charged for it. A quota is considered only if the server
+ * must have known it with its current limits.
+ */
 export const quotasAreCharged: ClusterProperty = {
   id: "apiserver/quotas-are-charged",
   kind: "always",

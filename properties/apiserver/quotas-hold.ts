@@ -6,8 +6,9 @@ import { namespaceOf, quantityOf, same } from "../cluster/objects.ts";
 import { admittedFromOf } from "./admissions.ts";
 
 /**
- * This looks at what admission adds to a quota, and not at the pods that exist: the quota controller may count pods in
- * a cache that lags, and admission then lets too many in. So does the real one.
+ * Checks that admission charges each new pod to its quota, and only if the quota has room. The property counts the
+ * charges, and not the pods that exist: the quota controller may count pods in a stale cache, and admission then admits
+ * too many, as it does in Kubernetes.
  */
 export const quotasHold: ClusterProperty = {
   id: "apiserver/quotas-hold",
@@ -18,9 +19,15 @@ export const quotasHold: ClusterProperty = {
     const calls = callLedgerOf(context);
     const { ledger } = calls;
     const admittedFrom = admittedFromOf(context);
-    /** By quota: how many pods were added to it and do not exist yet, and since when its limits are as they are. */
+    /**
+     * For each quota, the number of pods that were charged to it and do not exist yet, and the revision at which its
+     * limits last changed.
+     */
     const quotas = new Map<Uid, { added: number; since: Revision }>();
-    /** The counts that clients have sent. One may be stored after its call has timed out. */
+    /**
+     * The pod counts that clients have sent in quota updates. Such an update may be stored after its call has timed
+     * out.
+     */
     const sent = new Set<string>();
     const countOf = (key: string, revision: Revision, { status }: ResourceQuota) =>
       `${key} ${revision} ${podsIn(status?.used)}`;

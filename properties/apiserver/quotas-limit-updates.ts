@@ -10,7 +10,10 @@ import { cachedRevisionOf, remember, versionsSince } from "./history.ts";
 /** The resources whose usage an update can increase. */
 const GROWING = ["services", "persistentvolumeclaims"];
 
-/** A quota counts only if it had no room in any version that the server could know. */
+/**
+ * Checks that an update does not increase usage beyond a quota. A quota counts as exceeded only if it had no room in
+ * any version that the server could have known.
+ */
 export const quotasLimitUpdates: ClusterProperty = {
   id: "apiserver/quotas-limit-updates",
   kind: "always",

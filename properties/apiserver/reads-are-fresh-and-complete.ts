@@ -15,7 +15,10 @@ interface Pages {
   readonly keys: ReadonlySet<string>;
 }
 
-/** The pages of a list must all have one version, and be complete together. */
+/**
+ * Checks that gets and lists are as recent as requested, and complete. All pages of a list must have the same
+ * resourceVersion, and together contain every selected object.
+ */
 export const readsAreFreshAndComplete: ClusterProperty = {
   id: "apiserver/reads-are-fresh-and-complete",
   kind: "always",
@@ -23,9 +26,9 @@ export const readsAreFreshAndComplete: ClusterProperty = {
   source: "kubernetes api-concepts, Semantics for get and list: Most Recent, Not older than",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** `oldest`: the earliest revision that may answer it. */
+    /** The pending reads. `oldest` is the earliest revision from which a read may be answered. */
     const reads = new Map<RequestId, { readonly request: GetRequest | ListRequest; readonly oldest: Revision }>();
-    /** By selection and token: the pages that a token continues. */
+    /** The earlier pages that each continue token follows, by the list's selection and the token. */
     const pages = new Map<string, Pages>();
     return ledger.with({
       concerns: { changes: [], messages: ["apiCall", "apiAnswer"], notes: [] },
@@ -65,7 +68,10 @@ function whyWrongGet(ledger: ClusterLedger, request: GetRequest, oldest: Revisio
   return `with ${told === null ? "no" : `version ${told} of`} ${key}, which was out of date at revision ${oldest}`;
 }
 
-/** A scale has the identity, the replicas and the selector of its workload (apps/deployment/storage, scaleFromDeployment). */
+/**
+ * Whether a Scale object matches its stored workload in identity, replicas and selector (apps/deployment/storage,
+ * scaleFromDeployment).
+ */
 function showsWorkload(ledger: ClusterLedger, { resource }: GetRequest, object: KubeObject): boolean {
   const { kind, metadata, spec, status } = object as Scale;
   const stored = ledger.changeOf(resource, keyOf(object), Number(metadata.resourceVersion))?.after as Deployment | null;
@@ -148,13 +154,19 @@ function whyWrongList(
   return null;
 }
 
-/** Null: it has a token, which only the server can read. */
+/**
+ * Whether the resourceVersion parameters of a list request are valid. Returns null if that is unknown, as for a request
+ * with a continue token, which only the server can read.
+ */
 function isWellFormed({ resourceVersion, resourceVersionMatch, continue: token }: ListRequest): boolean | null {
   if (token !== "" || (resourceVersionMatch !== "" && resourceVersion === "")) return null;
   return /^\d*$/.test(resourceVersion) && (resourceVersionMatch !== "Exact" || resourceVersion !== "0");
 }
 
-/** A first page that names a version without saying how to match it is exact, too. */
+/**
+ * Whether a list must be served at exactly the requested resourceVersion. Besides `Exact`, that holds for the first
+ * page of a paginated list that names a version without `resourceVersionMatch`.
+ */
 function isExact({ resourceVersion, resourceVersionMatch, limit }: ListRequest): boolean {
   return (
     Number(resourceVersion) > 0 && (resourceVersionMatch === "Exact" || (resourceVersionMatch === "" && limit > 0))

@@ -3,7 +3,10 @@ import type { Status } from "../../models/machinery/api.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf } from "../cluster/informers.ts";
 
-/** A wrong version does harm only in front of a server that lags, so this judges the request itself. */
+/**
+ * Checks the resourceVersion with which an informer lists again. A wrong version only does harm if the server lags, so
+ * the property checks the request itself and not its result.
+ */
 export const relistsAskForTheirVersion: ClusterProperty = {
   id: "apiserver/relists-ask-for-their-version",
   kind: "always",
@@ -11,7 +14,7 @@ export const relistsAskForTheirVersion: ClusterProperty = {
     "An informer that lists again asks for nothing older than it has seen, and for the latest version if the server did not have that one.",
   source: "kubernetes client-go tools/cache/reflector.go, relistResourceVersion, list; kubernetes#59848, #91073",
   monitor(context) {
-    /** By process and resource: the version that a server has refused since the last list. */
+    /** For each process and resource, the resourceVersion that a server has refused since the last list. */
     const refused = new Map<string, string>();
     return {
       concerns: { changes: ["informers"], messages: ["apiCall"], notes: [] },

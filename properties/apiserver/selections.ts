@@ -6,10 +6,10 @@ export type Filter = (object: KubeObject) => boolean;
 
 type Selecting = Selection & { readonly resource: ResourceName; readonly namespace: string };
 
-/** A requirement of a selector. `unknown`: this file cannot tell what it means. */
+/** A requirement of a selector: a filter, `invalid`, or `unknown` if this implementation cannot interpret it. */
 type Term = Filter | "invalid" | "unknown";
 
-/** The fields of all resources. */
+/** The fields that a field selector may use for any resource. */
 const NAMES: Readonly<Record<string, (object: KubeObject) => string>> = {
   "metadata.name": ({ metadata }) => metadata.name,
   "metadata.namespace": ({ metadata }) => metadata.namespace ?? "",
@@ -26,7 +26,9 @@ const POD_FIELDS: Readonly<Record<string, (pod: Pod) => unknown>> = {
   "status.nominatedNodeName": ({ status }) => status?.nominatedNodeName,
 };
 
-/** The filter of a list or watch. Null: a selector is invalid or unknown. */
+/**
+ * Returns the filter that a list or watch applies to objects, or null if one of its selectors is invalid or unknown.
+ */
 export function filterOf(request: Selecting): Filter | null {
   const { namespace } = request;
   const terms = termsOf(request);
@@ -36,10 +38,11 @@ export function filterOf(request: Selecting): Filter | null {
 }
 
 /**
- * A request is a bad one if and only if a selector or another parameter is invalid. Other refusals may come first.
+ * Returns why the response to a request with selectors is wrong, or null. The response must be 400 Bad Request if and
+ * only if a selector or another parameter is invalid. Any other error is accepted, because it may be detected first.
  *
- * @param status null: the request has succeeded
- * @param isRestValid null: unknown
+ * @param status the error, or null if the request has succeeded
+ * @param isRestValid whether the other parameters are valid, or null if that is unknown
  */
 export function whyWrongRefusal(request: Selecting, status: Status | null, isRestValid: boolean | null): string | null {
   if (status !== null && status.code !== 400) return null;

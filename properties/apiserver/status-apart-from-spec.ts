@@ -16,7 +16,10 @@ export const statusApartFromSpec: ClusterProperty = {
     'kubernetes api-conventions, Spec and Status: "The PUT and POST verbs on objects MUST ignore the status values", and the status subresource ignores all else',
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** Open patches that name the field that they must not change, with the versions that no other part's writer explains. */
+    /**
+     * The pending patches that contain the top-level field which they must not change. Each comes with the revisions of
+     * its object that were written while no request that may change this field was in flight.
+     */
     const patches = new Map<RequestId, { readonly request: PatchRequest; readonly versions: Set<Revision> }>();
     calls.ledger.on("*", ({ resource, key, revision }) => {
       for (const { request, versions } of patches.values()) {
@@ -60,7 +63,10 @@ function fixedPartOf({ subresource }: UpdateRequest | PatchRequest): "spec" | "s
   return subresource === "status" ? "spec" : "status";
 }
 
-/** An update that names a version has written the next one. */
+/**
+ * Whether an update has itself written the resourceVersion in its response: it named a version, and the response has a
+ * different one.
+ */
 function hasWritten({ object }: UpdateRequest, written: string): boolean {
   const named = object.metadata.resourceVersion ?? "";
   return named !== "" && named !== written;

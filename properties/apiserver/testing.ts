@@ -19,7 +19,7 @@ export const quota = (used: string, hard = { cpu: "300m" }) =>
 export const range = (item: Loose) =>
   objectOf("LimitRange", "team", { spec: { limits: [{ type: "Container", ...item }] } });
 
-/** A pod is sent to a server that knows this policy. */
+/** Sets up a test in which kubectl asks to create a pod, at a server that has the given policy object in its cache. */
 export function creating(property: ClusterProperty, policy: Loose) {
   const run = new ClusterDrill(property).put(objectOf("Namespace", "default")).put(policy);
   run.step("api-1", { reflector: { revision: run.revision } });

@@ -6,8 +6,8 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { type Fields, keyOf, same, sameExcept } from "../cluster/objects.ts";
 
 /**
- * An API server's cache may be old, but never wrong. It reports a deleted object in its last state, with the version of
- * the deletion.
+ * Checks that each object that an API server returns is what was stored at its resourceVersion: the server's cache may
+ * be stale, but never wrong. A deleted object is reported in its last state, with the version of the deletion.
  */
 export const versionsAreTrue: ClusterProperty = {
   id: "apiserver/versions-are-true",
@@ -75,7 +75,10 @@ function sameButVersion(stored: KubeObject, object: KubeObject): boolean {
   );
 }
 
-/** Only the names of the fields: nobody may see what a Secret contains. */
+/**
+ * Returns the names of the top-level fields in which two objects differ. Values are omitted, because reports must not
+ * show the contents of a Secret.
+ */
 function differing(stored: KubeObject, object: KubeObject): readonly string[] {
   const [one, two] = [stored, object] as unknown as readonly [Record<string, unknown>, Record<string, unknown>];
   return [...new Set([...Object.keys(one), ...Object.keys(two)])]

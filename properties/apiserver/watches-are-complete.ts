@@ -11,11 +11,14 @@ import { type Filter, filterOf, whyWrongRefusal } from "./selections.ts";
 interface Watch {
   readonly request: ApiWatchRequest;
   readonly filter: Filter | null;
-  /** It has been told of everything up to this revision; 0: it waits for the existing objects. */
+  /** The revision up to which the watch has received all changes, or 0 while it waits for the initial objects. */
   revision: Revision;
 }
 
-/** A watch that begins with the existing objects gets those of its server's cache, in its first message. */
+/**
+ * Checks that a watch receives every change that it selects, once and in order. A watch that begins with the existing
+ * objects gets those in its server's cache, in its first message.
+ */
 export const watchesAreComplete: ClusterProperty = {
   id: "apiserver/watches-are-complete",
   kind: "always",
@@ -63,8 +66,9 @@ export const watchesAreComplete: ClusterProperty = {
 type Server = Extract<ClusterState, { readonly kind: "apiServer" }>;
 
 /**
- * A server has the changes since its own list, up to the least capacity of its cache. Up to the greatest capacity, it
- * also has those within its history window (watch_cache.go, resizeCacheLocked). Half of the window allows for drift.
+ * Whether a server must still have all changes that a watch has not received. A server keeps the changes since its own
+ * list, up to the minimum capacity of its watch cache. Up to the maximum capacity, it also keeps those within its
+ * history window (watch_cache.go, resizeCacheLocked). Only half of the window is required, to allow for clock drift.
  */
 function hasAllSince(ledger: ClusterLedger, { reflector, config }: Server, watch: Watch, now: Micros): boolean {
   const { revision, request } = watch;
@@ -114,7 +118,10 @@ function whyWrong(ledger: ClusterLedger, watch: Watch, { type, object }: WatchEv
     : `with ${type} at version ${to}, where ${due ?? "no event"} is due`;
 }
 
-/** An object that begins to pass the filter is added, and one that stops is deleted. */
+/**
+ * Returns the type of event that a watch with this filter gets for a change, or null if it gets none. An object that
+ * begins to match the filter is ADDED, and one that stops matching is DELETED.
+ */
 function typeOf(filter: Filter, { before, after }: Change): WatchEvent["type"] | null {
   const passed = before !== null && filter(before);
   if (after !== null && filter(after)) return passed ? "MODIFIED" : "ADDED";

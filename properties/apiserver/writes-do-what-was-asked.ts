@@ -5,7 +5,10 @@ import { type Fields, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { isAbout, isEffectOf } from "./effects.ts";
 
-/** Custom resources and clusters with webhooks are left out, because a schema or a webhook changes what was asked. */
+/**
+ * Checks that each stored change is the result of applying one request to the previous version. Custom resources and
+ * clusters with webhooks are not checked, because a schema or a webhook may change what was requested.
+ */
 export const writesDoWhatWasAsked: ClusterProperty = {
   id: "apiserver/writes-do-what-was-asked",
   kind: "always",
@@ -29,7 +32,10 @@ export const writesDoWhatWasAsked: ClusterProperty = {
   },
 };
 
-/** A server writes the status of a quota for a create, and that of a budget for an eviction. */
+/**
+ * Whether a change is a status write that the API server makes on its own: to a ResourceQuota for a create, or to a
+ * PodDisruptionBudget for an eviction.
+ */
 function isCharge({ resource, before, after }: Change): boolean {
   if (resource !== "resourcequotas" && resource !== "poddisruptionbudgets") return false;
   const [old, now] = [before, after] as unknown as [Fields, Fields];

@@ -7,13 +7,14 @@ import { isTerminal, uidOf } from "./objects.ts";
 import { sharedByRun } from "./shared.ts";
 
 /**
- * Pods that were removed without a word from their kubelet: a person deleted them by force (grace period 0), or their
- * Node was deleted or declared out of service. "Force deletions do not wait for confirmation from the kubelet"
- * (kubernetes tasks, Force Delete StatefulSet Pods). Whoever does that must know that the pod has stopped. Nothing is
- * promised about these pods.
+ * Tracks the pods that were removed without confirmation from their kubelet: a person force-deleted them (grace period
+ * 0), or their Node was deleted or declared out of service. "Force deletions do not wait for confirmation from the
+ * kubelet" (kubernetes tasks, Force Delete StatefulSet Pods). The person who does that must make sure that the pod has
+ * stopped, so Kubernetes guarantees nothing about these pods.
  *
- * The same holds if a terminal phase is stored only after the kubelet that sent it has restarted. A kubelet keeps no
- * decision on its disk, so it may have admitted the pod again (pkg/kubelet/kubelet.go, HandlePodAdditions).
+ * A pod also counts as abandoned if its terminal phase is stored only after the kubelet that sent it has restarted. A
+ * kubelet does not persist its decisions, so it may have admitted the pod again (pkg/kubelet/kubelet.go,
+ * HandlePodAdditions).
  */
 export class Abandoned {
   readonly #uids = new Set<Uid>();
@@ -57,7 +58,10 @@ export class Abandoned {
     return this.#nodes.has(node);
   }
 
-  /** The pod garbage collector also gives up the pods of a node that registers late (podgc, gcOrphaned). */
+  /**
+   * Also counts pods as abandoned that the pod garbage collector removes because their node registers late (podgc,
+   * gcOrphaned).
+   */
   #watchLateNodes(calls: CallLedger): void {
     const nodeless = new Set<Uid>();
     calls.ledger.on<Pod>("pods", ({ after }) => {
@@ -74,7 +78,7 @@ export class Abandoned {
   }
 
   #watchLateEnds(calls: CallLedger): void {
-    /** By pod: the kubelet that has last asked for a terminal phase. */
+    /** For each pod, the kubelet that last asked to give it a terminal phase. */
     const senders = new Map<Uid, { readonly process: ClusterProcess; readonly incarnation: number }>();
     calls.listen({
       resources: ["pods"],
@@ -98,12 +102,14 @@ export class Abandoned {
   }
 }
 
-/** The pod to which a request gives a terminal phase, or null. */
+/** Returns the UID of the pod to which a request gives a terminal phase, or null. */
 function endedBy(request: ApiRequest): Uid | null {
   if (request.verb !== "patch" || request.subresource !== "status") return null;
   const patch = request.patch as unknown as Partial<Pod>;
   return isTerminal(patch as Pod) ? (patch.metadata?.uid ?? null) : null;
 }
 
-/** The abandoned pods of the run that a monitor watches. That monitor must feed the ledger of calls. */
+/**
+ * Returns the run's shared record of abandoned pods. A monitor that uses it must forward its events to the call ledger.
+ */
 export const abandonedOf: (context: ClusterContext) => Abandoned = sharedByRun((context) => new Abandoned(context));

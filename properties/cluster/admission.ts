@@ -19,7 +19,7 @@ import type { ClusterLedger } from "./ledger.ts";
 import { requestOf } from "./objects.ts";
 import { isInScope, limitOf, milliOf, usageOf } from "./quota-usage.ts";
 
-/** Whether the API servers run the default admission plugins, and these among them. */
+/** Whether the API servers run the default admission plugins, with none of the named plugins disabled. */
 export function runsPlugins({ processes }: ClusterContext, ...plugins: readonly string[]): boolean {
   return processes.some(
     ({ config }) =>
@@ -27,7 +27,7 @@ export function runsPlugins({ processes }: ClusterContext, ...plugins: readonly 
   );
 }
 
-/** The objects that decide about the new objects of one namespace. */
+/** The objects that admission consults for a new object in one namespace. */
 export interface Policies {
   readonly ranges: readonly LimitRange[];
   readonly quotas: readonly ResourceQuota[];
@@ -49,10 +49,10 @@ export function storedPolicies(ledger: ClusterLedger, namespace: string): Polici
   };
 }
 
-/** What refuses an object. */
+/** The kind of admission policy that refuses an object. */
 export type Refuser = "limit range" | "priority class" | "quota";
 
-/** What refuses an object that a client wants to create; null: nothing does. */
+/** Returns the kind of policy that refuses the creation of an object, or null if none does. */
 export function refuserOf(policies: Policies, resource: ResourceName, sent: KubeObject): Refuser | null {
   const object = withDefaults(policies, sent);
   if (policies.ranges.some((range) => rangeViolationOf(range, object) !== null)) return "limit range";
@@ -70,7 +70,10 @@ export function refuserOf(policies: Policies, resource: ResourceName, sent: Kube
   return policies.quotas.some((quota) => quotaViolationOf(quota, resource, object) !== null) ? "quota" : null;
 }
 
-/** What refuses the update of a claim; null: nothing does. Quotas count only its growth. */
+/**
+ * Returns the kind of policy that refuses the update of a PersistentVolumeClaim, or null if none does. Quotas count
+ * only the increase in its usage.
+ */
 export function refuserOfUpdate({ ranges, quotas }: Policies, before: KubeObject, after: KubeObject): Refuser | null {
   if (ranges.some((range) => rangeViolationOf(range, after) !== null)) return "limit range";
   return quotas.some((quota) => growsBeyond(quota, "persistentvolumeclaims", before, after)) ? "quota" : null;
@@ -90,7 +93,7 @@ export function growsBeyond(
   });
 }
 
-/** The object with the resources and classes that it gets when it is created. */
+/** Returns the object with the default requests, limits and classes that admission gives it when it is created. */
 export function withDefaults(policies: Policies, object: KubeObject): KubeObject {
   if (object.kind === "Pod") return podWithDefaults(policies, object as Pod);
   const claim = object as PersistentVolumeClaim;
@@ -132,7 +135,7 @@ function podWithDefaults({ ranges, priorityClasses }: Policies, pod: Pod): Pod {
   return { ...pod, spec };
 }
 
-/** A default limit below the request makes a pod invalid. */
+/** Whether a container requests more than its limit. This makes a pod invalid, and can result from a default limit. */
 function requestsExceedLimits(pod: Pod): boolean {
   return containersOf(pod.spec).some(({ resources }) =>
     Object.entries(resources?.limits ?? {}).some(
@@ -144,7 +147,10 @@ function requestsExceedLimits(pod: Pod): boolean {
 /** The request and the limit for a resource in thousandths, each undefined if it is not stated. */
 type Stated = (resource: string) => readonly [request: number | undefined, limit: number | undefined];
 
-/** How a pod or claim with its defaults breaks the bounds of a limit range; null: it keeps them. */
+/**
+ * Describes how a pod or claim, with its defaults applied, violates the bounds of a limit range, or returns null if it
+ * does not.
+ */
 function rangeViolationOf({ spec }: LimitRange, object: KubeObject): string | null {
   for (const item of spec?.limits ?? [])
     for (const [part, stated] of partsOf(item.type, object)) {
@@ -154,7 +160,9 @@ function rangeViolationOf({ spec }: LimitRange, object: KubeObject): string | nu
   return null;
 }
 
-/** The parts of an object to which an item of this type applies. */
+/**
+ * Returns the parts of an object (a claim, a pod or its containers) to which a limit range item of this type applies.
+ */
 function partsOf(type: string, object: KubeObject): readonly (readonly [name: string, stated: Stated])[] {
   const milli = (quantity: string | number | undefined) => (quantity === undefined ? undefined : milliOf(quantity));
   if (object.kind === "PersistentVolumeClaim" && type === object.kind) {
@@ -196,7 +204,10 @@ function boundViolationOf({ min, max, maxLimitRequestRatio }: LimitRangeItem, st
   return null;
 }
 
-/** Why the status of a quota does not allow a new object with its defaults; null: it does. */
+/**
+ * Returns why a quota, according to its status, does not allow a new object with its defaults applied, or null if it
+ * allows the object.
+ */
 export function quotaViolationOf(quota: ResourceQuota, resource: ResourceName, object: KubeObject): string | null {
   if (!isInScope(quota, object)) return null;
   for (const [name, hard] of Object.entries(quota.status?.hard ?? {})) {
@@ -210,7 +221,10 @@ export function quotaViolationOf(quota: ResourceQuota, resource: ResourceName, o
   return null;
 }
 
-/** If a quota limits CPU or memory, every container must state its amount, unless the pod has amounts of its own. */
+/**
+ * Whether a pod states the amount that the quota entry `name` requires. If a quota limits CPU or memory, every
+ * container must state its amount, unless the pod has pod-level resources.
+ */
 function states(pod: Pod, name: string): boolean {
   const [, side = "requests", resource] = /^(?:(requests|limits)\.)?(cpu|memory)$/.exec(name) ?? [];
   const { requests, limits } = pod.spec.resources ?? {};

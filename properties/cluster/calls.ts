@@ -9,7 +9,7 @@ import { type ClusterLedger, clusterLedgerOf } from "./ledger.ts";
 import { joinKey } from "./objects.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";
 
-/** How many calls without an answer are remembered. Later ones push out the earliest. */
+/** The maximum number of unanswered calls that are remembered. Beyond it, the oldest are discarded. */
 const CALLS_MAX = 4_096;
 
 /** A call of the API. */
@@ -20,7 +20,7 @@ export interface ApiCall {
   readonly server: ProcessId;
   readonly request: ApiRequest;
   readonly sentAtUs: Micros;
-  /** The revision of the store when it was sent. */
+  /** The revision of the store when the call was sent. */
   readonly sentAt: Revision;
 }
 
@@ -32,13 +32,13 @@ export interface CallListener {
   answered?(call: ApiCall, response: ApiResponse): void;
 }
 
-/** The hooks of the listeners that a resource concerns, in their order. */
+/** The callbacks of the listeners that are interested in one resource, in the order of the listeners. */
 interface Hooks {
   readonly called: readonly NonNullable<CallListener["called"]>[];
   readonly answered: readonly NonNullable<CallListener["answered"]>[];
 }
 
-/** The calls of a run, without `get` and `list`. */
+/** Tracks the API calls of a run, except `get` and `list`. */
 export class CallLedger {
   readonly ledger: ClusterLedger;
   readonly #calls = new Map<RequestId, ApiCall>();
@@ -109,7 +109,7 @@ export class CallLedger {
   }
 }
 
-/** The calls of the run that a monitor watches. */
+/** Returns the call ledger that all monitors of a run share. */
 export const callLedgerOf: (context: ClusterContext) => CallLedger = sharedByRun((context) => new CallLedger(context));
 
 /** The key of the object that a request names. */
@@ -124,7 +124,10 @@ export function objectAnswered(response: ApiResponse): KubeObject | null {
   return response.kind === "object" ? response.object : null;
 }
 
-/** The UID of the object that was deleted; null: the delete failed, or its answer names none. */
+/**
+ * Returns the UID of the deleted object from the response to a delete, or null if the delete failed or the response
+ * names no UID.
+ */
 export function uidAnswered(response: ApiResponse): Uid | null {
   if (response.kind === "object") return response.object.metadata.uid ?? null;
   if (response.kind !== "status" || response.status.status !== "Success") return null;

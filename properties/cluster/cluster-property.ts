@@ -7,7 +7,7 @@ import type { ProcessView } from "../../src/engine/simulator/system.ts";
 /** A property of a cluster: its store, API servers, controllers and nodes. */
 export type ClusterProperty = Property<ClusterTypes>;
 
-/** The context of its monitor. */
+/** The context that the monitor of a cluster property receives. */
 export type ClusterContext = MonitorContext<ClusterTypes>;
 
 /** A process as a property sees it. */

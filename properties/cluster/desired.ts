@@ -28,7 +28,7 @@ import {
 import type { ClusterLedger, Stored } from "./ledger.ts";
 import { controllerOf, isDeleting, selects } from "./objects.ts";
 
-/** A template without the label by which a Deployment tells its ReplicaSets apart. */
+/** Returns a pod template without the `pod-template-hash` label, by which a Deployment tells its ReplicaSets apart. */
 export function templateOf({ metadata = {}, ...rest }: PodTemplateSpec): object {
   const { [POD_TEMPLATE_HASH_LABEL]: _hash, ...labels } = metadata.labels ?? {};
   return { ...rest, metadata: { ...metadata, labels } };
@@ -36,9 +36,12 @@ export function templateOf({ metadata = {}, ...rest }: PodTemplateSpec): object 
 
 /** The pods that a workload should have. */
 export interface DesiredPods {
-  /** `Deployment default/web`. */
+  /** The workload, such as `Deployment default/web`. */
   readonly owner: string;
-  /** One for each container, in order; null: any, because a ReplicaSet without a Deployment keeps its pods. */
+  /**
+   * The image of each container, in order and separated by spaces. Null if any images are acceptable, because a
+   * ReplicaSet without a Deployment keeps its existing pods.
+   */
   readonly images: string | null;
   readonly count: number;
 }
@@ -93,7 +96,10 @@ export function selectsNode({ nodeName, nodeSelector = {}, affinity }: PodSpec, 
   return required?.some((term) => fits(term, node)) ?? true;
 }
 
-/** The taints that all pods of a set tolerate without a time limit (concepts, DaemonSet, Taints and tolerations). */
+/**
+ * Returns the taints that all pods of a DaemonSet tolerate without a time limit (concepts, DaemonSet, Taints and
+ * tolerations).
+ */
 export function toleratedTaints({ spec }: DaemonSet): readonly Taint[] {
   const pressures = [DISK_PRESSURE_TAINT, MEMORY_PRESSURE_TAINT, PID_PRESSURE_TAINT, UNSCHEDULABLE_TAINT];
   if (spec.template.spec.hostNetwork === true) pressures.push(NETWORK_UNAVAILABLE_TAINT);

@@ -4,12 +4,15 @@ import type { ApiState, Informer } from "../../models/machinery/client/types.ts"
 import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProcess, ClusterState } from "./cluster-property.ts";
 
-/** The client of the API in a component's state; null: it has none. */
+/** Returns the state of a component's API client, or null if it has none. */
 export function apiOf(state: ClusterState | null): ApiState | null {
   return ((state as { readonly api?: ApiState } | null)?.api as ApiState | undefined) ?? null;
 }
 
-/** Differs each time a component starts. A manager that has lost its lease starts again in the same incarnation. */
+/**
+ * Returns an identifier that changes each time a component starts. The incarnation alone is not enough, because a
+ * controller manager that has lost its lease starts again in the same incarnation.
+ */
 export function startOf({ incarnation, state }: ClusterProcess): string {
   const { election } = (state ?? {}) as { readonly election?: { readonly identity: string } };
   return `${incarnation} ${apiOf(state)?.bootedAt} ${election?.identity}`;
@@ -32,7 +35,7 @@ export function cachedKeys(state: ClusterState, resource: ResourceName): readonl
   return keys;
 }
 
-/** Returns the filter of an informer; null: properties cannot read its selectors. */
+/** Returns the filter that an informer's selectors apply, or null if properties cannot interpret those selectors. */
 export function selectionOf({ spec }: Informer): ((object: KubeObject) => boolean) | null {
   if (spec.labelSelector !== "") return null;
   if (spec.fieldSelector === "") return () => true;
@@ -44,7 +47,10 @@ export function selectionOf({ spec }: Informer): ((object: KubeObject) => boolea
   return null;
 }
 
-/** The earlier state of the informer at a position. Informers that come and go move those after them. */
+/**
+ * Returns the previous state of the informer that is now at index `at`. Its index may have changed, because informers
+ * can be added and removed.
+ */
 export function earlierInformer(before: readonly Informer[], { spec }: Informer, at: number): Informer | undefined {
   return before[at]?.spec === spec
     ? before[at]

@@ -11,17 +11,17 @@ import { controllerOf } from "./objects.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";
 import { storedObject } from "./stored-objects.ts";
 
-/** How many revisions are remembered. Later ones push out the earliest. */
+/** The number of recent revisions whose changes are remembered. Older ones are discarded. */
 const REVISIONS_MAX = 4_096;
 
 /** An object as the store has it. `metadata.resourceVersion` is not in the stored value: it is the revision. */
 export interface Stored<O extends KubeObject = KubeObject> {
   readonly resource: ResourceName;
-  /** `namespace/name`, or the name. */
+  /** The object's key: `namespace/name`, or just the name for a cluster-scoped object. */
   readonly key: string;
   readonly object: O;
   readonly revision: Revision;
-  /** When the first member applied it. */
+  /** When the first member of the store applied this version. */
   readonly atUs: Micros;
 }
 
@@ -31,15 +31,15 @@ export interface Change<O extends KubeObject = KubeObject> {
   readonly key: string;
   readonly before: O | null;
   readonly after: O | null;
-  /** The revision of `before`; 0: there is none. */
+  /** The revision of `before`, or 0 if the object did not exist. */
   readonly beforeRevision: Revision;
-  /** The revision of the last change of this key, deletions included; 0: there is none. */
+  /** The revision of the previous change of this key, including deletions, or 0 if there was none. */
   readonly previousRevision: Revision;
   readonly revision: Revision;
   readonly atUs: Micros;
 }
 
-/** Is called for writes of keys that hold no object of the API. `value` is null for a deletion. */
+/** A listener for writes of store keys that hold no API object. `value` is null for a deletion. */
 export type OtherListener = (key: string, value: string | null, revision: Revision) => void;
 
 export type ChangeListener<O extends KubeObject = KubeObject> = (change: Change<O>) => void;
@@ -55,14 +55,14 @@ export class ClusterLedger {
   revision: Revision = 1;
   readonly #objects = new Map<ResourceName, Map<string, Stored>>();
   readonly #podsByNode = new Map<string, Map<string, Stored<Pod>>>();
-  /** By the owner's UID, and then by resource and key. */
+  /** The dependents of each owner: by the owner's UID, and then by resource and key. */
   readonly #byOwner = new Map<Uid, Map<string, Stored>>();
   readonly #podsByController = new Map<Uid, readonly Stored<Pod>[]>();
   readonly #uids = new Map<Uid, Stored>();
   readonly #places = new Map<string, Place | null>();
   /** The changes of each resource, oldest first: at least those since {@link knownFrom}, and the last one. */
   readonly #changes = new Map<ResourceName, Change[]>();
-  /** By resource and key: the last change, deletions included. */
+  /** The last change of each object, including deletions, by resource and key. */
   readonly #last = new Map<ResourceName, Map<string, Change>>();
   readonly #recent: (readonly Change[])[] = [];
   readonly #listeners = new Map<ResourceName, ChangeListener[]>();
@@ -82,7 +82,7 @@ export class ClusterLedger {
     });
   }
 
-  /** The monitor `own`, which is called after the ledger has seen what happened. */
+  /** Returns a monitor that passes each event first to the ledger, and then to the monitor `own`. */
   with(own: Monitor<ClusterTypes> = {}): Monitor<ClusterTypes> {
     return this.#feed.with(own);
   }
@@ -144,7 +144,9 @@ export class ClusterLedger {
     return pods;
   }
 
-  /** The changes of a revision; undefined: they are forgotten, or still to come. */
+  /**
+   * Returns the changes of a revision, or undefined if they have been discarded or the revision is still in the future.
+   */
   changesAt(revision: Revision): readonly Change[] | undefined {
     return this.#recent[revision % REVISIONS_MAX]?.[0]?.revision === revision
       ? this.#recent[revision % REVISIONS_MAX]
@@ -153,12 +155,12 @@ export class ClusterLedger {
         : undefined;
   }
 
-  /** The change that made this version of an object; undefined: it is forgotten. */
+  /** Returns the change that wrote this version of an object, or undefined if it has been discarded. */
   changeOf(resource: ResourceName, key: string, revision: Revision): Change | undefined {
     return this.changesAt(revision)?.find((change) => change.key === key && change.resource === resource);
   }
 
-  /** The revision of the last change of any object of a resource; 0: there was none. */
+  /** Returns the revision of the last change to any object of a resource, or 0 if there was none. */
   lastRevision(resource: ResourceName): Revision {
     return this.#changes.get(resource)?.at(-1)?.revision ?? 0;
   }
@@ -179,7 +181,8 @@ export class ClusterLedger {
   }
 
   /**
-   * The last change of a key up to a revision, deletions included; null: there was none; undefined: it is forgotten.
+   * Returns the last change of a key up to a revision, including deletions. Returns null if there was none, and
+   * undefined if it has been discarded.
    */
   changeUpTo(resource: ResourceName, key: string, revision: Revision): Change | null | undefined {
     let change = this.#last.get(resource)?.get(key);
@@ -292,7 +295,7 @@ export class ClusterLedger {
   }
 }
 
-/** The ledger of the run that a monitor watches. */
+/** Returns the ledger of stored objects that all monitors of a run share. */
 export const clusterLedgerOf: (context: ClusterContext) => ClusterLedger = sharedByRun(
   (context) => new ClusterLedger(context),
 );
@@ -307,8 +310,9 @@ const BY_STORAGE: ReadonlyMap<string, ResourceInfo> = new Map(RESOURCES.map((inf
 const PREFIX = "/registry/";
 
 /**
- * `/registry/<storage>/[<namespace>/]<name>`; the storage of custom resources is `<group>/<plural>`. The ranges of
- * addresses and ports are not a resource.
+ * Parses a store key of the form `/registry/<storage>/[<namespace>/]<name>` into a resource and an object key. The
+ * storage of a custom resource is `<group>/<plural>`. Returns null for keys that hold no API object, such as the
+ * allocation ranges of addresses and ports.
  */
 export function placeOf(storeKey: string): Place | null {
   if (!storeKey.startsWith(PREFIX)) return null;
@@ -323,7 +327,7 @@ export function placeOf(storeKey: string): Place | null {
   return { resource: `${second}.${first}`, key: parts.slice(2).join("/") };
 }
 
-/** The map below a key. Creates it if there is none. */
+/** Returns the inner map stored under a key, and creates it if there is none. */
 export function subMap<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
   let map = maps.get(key);
   if (map === undefined) {
@@ -333,7 +337,7 @@ export function subMap<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
   return map;
 }
 
-/** The objects of a resource at a revision, by key; null: some are forgotten. */
+/** Returns the objects of a resource at a revision, by key, or null if the ledger has discarded some of them. */
 export function objectsAt(
   ledger: ClusterLedger,
   resource: ResourceName,

@@ -1,6 +1,6 @@
 /**
- * How properties read objects of the API. These functions are their own, because properties judge the models, which
- * have similar ones.
+ * Helpers with which properties read API objects. The models have similar functions, but properties do not share them,
+ * because they check the models.
  */
 import type {
   Condition,
@@ -20,7 +20,7 @@ export function controllerOf({ metadata }: KubeObject): OwnerReference | undefin
   return metadata.ownerReferences?.find(({ controller }) => controller === true);
 }
 
-/** `namespace/name`, or the name of what is cluster-scoped. */
+/** Returns an object's key: `namespace/name`, or just the name for a cluster-scoped object. */
 export function keyOf({ metadata }: KubeObject): string {
   return joinKey(metadata.namespace, metadata.name);
 }
@@ -29,7 +29,7 @@ export function joinKey(namespace: string | undefined, name: string): string {
   return namespace === undefined || namespace === "" ? name : `${namespace}/${name}`;
 }
 
-/** The namespace of a key; empty for what is cluster-scoped. */
+/** Returns the namespace in a key, or an empty string for a cluster-scoped object. */
 export function namespaceOf(key: string): string {
   const slash = key.indexOf("/");
   return slash < 0 ? "" : key.slice(0, slash);
@@ -77,7 +77,10 @@ export function podAffinityTermsOf({ spec: { affinity } }: Pod): readonly PodAff
   ]);
 }
 
-/** An empty selector matches everything, and a missing one nothing. */
+/**
+ * Whether a label selector matches the labels. An empty selector matches everything, and a missing selector matches
+ * nothing.
+ */
 export function selects(selector: LabelSelector | undefined, labels: StringMap | undefined): boolean {
   if (selector === undefined) return false;
   const { matchLabels, matchExpressions } = selector;
@@ -134,7 +137,7 @@ export function scaled(value: number | string, total: number, roundUp: boolean):
   return value.endsWith("%") ? (roundUp ? Math.ceil(share) : Math.floor(share)) : Number.parseInt(value, 10);
 }
 
-/** Properties read the same few timestamps at each of their ticks. */
+/** A cache of parsed timestamps, because properties read the same few timestamps at each of their ticks. */
 const microsByTime = new LruCache<number>(256);
 
 /** Virtual microseconds of a timestamp of the API, since 2026-01-01T00:00:00Z. */
@@ -187,8 +190,9 @@ export function quantityOf(quantity: string | number | undefined): number {
 }
 
 /**
- * How much of a resource a pod requests: its containers together, or its largest init container (component-helpers,
- * resource). A request of the pod as a whole replaces those. The overhead is added to either.
+ * Returns how much of a resource a pod requests: the sum over its containers, or the request of its largest init
+ * container if that is more (component-helpers, resource). A pod-level request takes precedence over both. The pod's
+ * overhead is added in either case.
  */
 export function requestOf({ spec }: Pod, resource: string): number {
   const own = spec.resources?.requests?.[resource];

@@ -14,10 +14,12 @@ import { sharedByRun } from "./shared.ts";
 /** No run waits longer than this for a program to become ready, or to end. */
 const WAIT_US = 600_000_000;
 
-/** The conditions that become true on a healthy pod. Nothing in a run opens a readiness gate of another type. */
+/**
+ * The conditions that become true on a healthy pod. Nothing in a run sets a readiness gate of any other type to true.
+ */
 const BUILT_IN_GATES = ["PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady"];
 
-/** How the programs of a run behave by its scenario, and so whether a pod can ever become ready, or end. */
+/** Predicts from the scenario's configured program behaviours whether a pod can ever become ready, or terminate. */
 export class Programs {
   readonly #processes: readonly ClusterProcess[];
   #behaviours: readonly Behaviour[] | null = null;
@@ -36,11 +38,11 @@ export class Programs {
   }
 
   /**
-   * Whether the pod of a Job may neither end nor count as failed, because a program never starts, never ends by itself,
-   * or is always restarted.
+   * Whether the pod of a Job may never terminate and never count as failed, because a program never starts, never exits
+   * by itself, or is always restarted.
    *
-   * @param metadata of the pod; without it, a program that the scenario does not describe may run for ever
-   * @param ofJob the spec of the Job's template, which an adopted pod need not have
+   * @param metadata the pod's metadata; without it, a program that the scenario does not describe may run forever
+   * @param ofJob the spec of the Job's template, from which the spec of an adopted pod may differ
    */
   neverEnds(spec: PodSpec, metadata?: PodTemplateSpec["metadata"], ofJob: PodSpec = spec): boolean {
     if (hasNearDeadline(spec)) return false;
@@ -80,7 +82,7 @@ export class Programs {
     return end.exitsTimes > 0 || ofJob.restartPolicy !== "OnFailure";
   }
 
-  /** How the program of a Job ends by itself; null: it may not. */
+  /** Returns how the program in a Job's container exits by itself, or null if it might never exit. */
   #endOf(container: Container, metadata: PodTemplateSpec["metadata"]) {
     const { "exits.seatrial/after-seconds": seconds, "exits.seatrial/code": code } = metadata?.annotations ?? {};
     const within = (us: number, exitCode: number, exitsTimes = 0) =>
@@ -97,7 +99,10 @@ export class Programs {
   }
 }
 
-/** The first behaviour whose pattern fits. A star at its beginning or end stands for any text. */
+/**
+ * Returns the first behaviour whose pattern matches the image. A `*` at the beginning or the end of a pattern matches
+ * any text.
+ */
 export function behaviourOfImage(behaviours: readonly Behaviour[], image: string): Behaviour | undefined {
   return behaviours.find(({ image: pattern }) => {
     const text = pattern.replace(/^\*|\*$/g, "");
@@ -106,7 +111,7 @@ export function behaviourOfImage(behaviours: readonly Behaviour[], image: string
   });
 }
 
-/** All nodes of a run have the same programs, so those of the first runtime will do. */
+/** Returns the program behaviours of a run. All nodes have the same ones, so they are read from the first runtime. */
 function behavioursOf(processes: readonly ClusterProcess[]): readonly Behaviour[] {
   for (const { config } of processes)
     if (config.kind === "runtime" && config.behaviours !== undefined) return config.behaviours;
@@ -120,7 +125,10 @@ function patienceUs(probe: Probe | undefined): number {
   return (initialDelaySeconds + (failureThreshold - 1) * periodSeconds) * 1_000_000;
 }
 
-/** The program does not listen yet when it is asked, or the image does not have the command. */
+/**
+ * Whether a postStart hook fails: it sends an HTTP request before the program listens, or runs a command that the image
+ * does not have.
+ */
 function postStartFails({ startsAfterUs, commandsFail }: Behaviour, { exec, httpGet }: LifecycleHandler): boolean {
   return (httpGet !== undefined && startsAfterUs > 0) || (exec !== undefined && commandsFail);
 }
@@ -133,5 +141,5 @@ function endsAlways({ exitsAfterUs, exitsTimes }: Behaviour): boolean {
   return exitsAfterUs > 0 && exitsTimes === 0;
 }
 
-/** The programs of the run that a monitor watches. */
+/** Returns the program behaviours that all monitors of a run share. */
 export const programsOf: (context: ClusterContext) => Programs = sharedByRun((context) => new Programs(context));

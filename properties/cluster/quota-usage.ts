@@ -26,7 +26,10 @@ export function limitOf(pod: Pod, resource: string): number {
   return requestOf({ ...pod, spec }, resource);
 }
 
-/** What an object counts under one name of a quota, in thousandths. Null: that name is about other resources. */
+/**
+ * Returns how much an object counts towards the quota entry `name`, in thousandths, or null if that entry applies to
+ * other resources.
+ */
 export function usageOf(name: string, resource: ResourceName, object: KubeObject): number | null {
   const amount = amountOf(name, resource, object);
   return amount === null ? null : milliOf(amount);

@@ -1,6 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 
-/** The numbers that each key has had within a window before now. A number holds until the next one is set. */
+/** Records the values that each key has had within a sliding time window. A value holds until the next one is set. */
 export class RecentNumbers {
   readonly #windowUs: Micros;
   readonly #values = new Map<string, { readonly atUs: Micros; readonly value: number }[]>();
@@ -25,7 +25,7 @@ export class RecentNumbers {
     this.#values.delete(key);
   }
 
-  /** The highest value that the key had within the window; undefined: it has none. */
+  /** Returns the highest value that the key had within the window, or undefined if it had none. */
   max(key: string, now: Micros): number | undefined {
     return this.#within(key, now)?.reduce((one, two) => Math.max(one, two));
   }

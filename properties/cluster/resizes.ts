@@ -3,8 +3,9 @@ import { isSidecar } from "./containers.ts";
 import { conditionOf, quantityOf } from "./objects.ts";
 
 /**
- * The pod with the requests and limits that count for it. During a resize, a container or sidecar holds the most of
- * what it asks for, what it has, and what its node has set aside. An infeasible resize does not count (KEP-1287).
+ * Returns the pod with the requests and limits that it effectively holds. During an in-place resize, a container or
+ * sidecar holds the maximum of what its spec asks for, what it currently has, and what its node has allocated. An
+ * infeasible resize does not count (KEP-1287).
  */
 export function asHeld(pod: Pod): Pod {
   if (!showsResources(pod)) return pod;
@@ -27,7 +28,9 @@ function largestOf(...lists: readonly (ResourceList | undefined)[]): ResourceLis
   return Object.fromEntries(amounts.toSorted(([, one], [, two]) => quantityOf(one) - quantityOf(two)));
 }
 
-/** The kubelets of the model report no resources, so few pods do. */
+/**
+ * Whether a pod's container statuses report their resources. The modelled kubelets report none, so this is rarely true.
+ */
 export function showsResources({ status }: Pod): boolean {
   return (
     status?.containerStatuses?.some(hasResources) === true || status?.initContainerStatuses?.some(hasResources) === true

@@ -14,7 +14,7 @@ export interface Running {
 
 export interface RunningListener {
   started?(running: Running): void;
-  /** The container has stopped. `now` is its new state; null: it was removed. */
+  /** Called when a container has stopped. `now` is its new state, or null if it was removed. */
   stopped?(running: Running, now: RuntimeContainer | null): void;
 }
 
@@ -66,7 +66,10 @@ export class RunningLedger {
     for (const uid of this.#byUid.keys()) if (this.of(uid).length > 0) yield uid;
   }
 
-  /** A host is up while any of its processes is. If none is, nothing counts as running there. */
+  /**
+   * Whether the host of a container is up, which it is while any of its processes is. Nothing counts as running on a
+   * host that is down.
+   */
   #isOn({ process }: Running): boolean {
     if (process.status === "up") return true;
     return this.#processes.some(({ host, status }) => host === process.host && status === "up");

@@ -3,7 +3,7 @@ import type { ResourceName } from "../../models/machinery/api.ts";
 import type { ConfigMap, Container, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { containersOf } from "./containers.ts";
 
-/** An object, and the keys that it must have. */
+/** A Secret or ConfigMap that a pod needs, and the keys that it must have. */
 export interface Need {
   readonly resource: ResourceName;
   readonly name: string;
@@ -12,7 +12,10 @@ export interface Need {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Every reference in a part of a spec that is not optional, found by the name of its field. */
+/**
+ * Returns all required (not optional) references to Secrets and ConfigMaps in a part of a spec. They are recognized by
+ * their field names.
+ */
 function needsIn(value: unknown): readonly Need[] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([field, inner]) => {

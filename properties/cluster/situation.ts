@@ -8,15 +8,15 @@ import type { Change, ClusterLedger } from "./ledger.ts";
 export interface Situation {
   readonly id: string;
   readonly source: string;
-  /** Which changes of these resources show it. */
+  /** Detects the situation in the stored changes of the given resources. */
   readonly changes?: readonly [
     resources: string | readonly string[],
     // biome-ignore lint/suspicious/noExplicitAny: of the kind that the resource has.
     shows: (change: Change<any>, ledger: ClusterLedger) => boolean,
   ];
-  /** Finds it in the calls of the API. */
+  /** Detects the situation in API calls. */
   readonly calls?: (reach: () => void, calls: CallLedger) => CallListener;
-  /** Finds it in something else. */
+  /** Detects the situation with a custom monitor. */
   readonly watch?: (reach: () => void, context: ClusterContext) => Monitor<ClusterTypes>;
 }
 

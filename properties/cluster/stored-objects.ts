@@ -3,14 +3,17 @@ import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { KeyValue } from "../../models/store/types.ts";
 import { LruCache } from "../../src/engine/simulator/lru-cache.ts";
 
-/** A stored object without its version, and with the version that was asked for last. */
+/**
+ * A cache entry for a stored object: the object without a resourceVersion (`bare`), and the object with the version
+ * that was last asked for.
+ */
 interface Read {
   readonly bare: KubeObject;
   revision: number;
   object: KubeObject;
 }
 
-/** More objects than clusters usually have in use. */
+/** The cache of parsed objects, by their stored text. It holds more objects than a cluster usually has in use. */
 const read = new LruCache<Read>(1024);
 
 function remembered(text: string, bare: KubeObject): Read {
@@ -19,12 +22,16 @@ function remembered(text: string, bare: KubeObject): Read {
   return entry;
 }
 
-/** A server measures an object just before it writes it. */
+/**
+ * The object that was encoded last, and its text. It is cached because a server encodes an object to measure its size
+ * just before it writes it.
+ */
 const written: { object: KubeObject | null; text: string } = { object: null, text: "" };
 
 /**
- * `encode` and `decode` of models/apiserver/storage/codec.ts, which remember what they have read. A text is parsed once
- * for all API servers and properties, or not at all if it was written here. Nobody may change the objects.
+ * Caching versions of `encode` and `decode` from models/apiserver/storage/codec.ts. A text is parsed once for all API
+ * servers and properties, or not at all if it was encoded here. The objects are shared, so callers must not modify
+ * them.
  */
 export const STORED_OBJECTS = {
   encode(object: KubeObject): string {
@@ -47,7 +54,7 @@ export const STORED_OBJECTS = {
   },
 };
 
-/** The stored object without its version; null: the text is no object of the API. */
+/** Parses a stored value into an object without a resourceVersion. Returns null if the value is not an API object. */
 export function storedObject(value: string): KubeObject | null {
   const known = read.get(value);
   if (known !== undefined) return known.bare;

@@ -37,7 +37,7 @@ const KINDS: Readonly<Record<string, string>> = {
 
 const TICK = { kind: "timer", now: 0, wall: 0, name: "tick" } as const;
 
-/** A cluster whose steps the test dictates, watched by the monitor of one property. */
+/** A test harness that feeds a scripted sequence of cluster events to the monitor of one property. */
 export class ClusterDrill {
   readonly violations: string[] = [];
   reached = false;
@@ -141,7 +141,7 @@ export class ClusterDrill {
     return this.send(server, id.replace(/-\d+$/, ""), { kind: "apiAnswer", id, response });
   }
 
-  /** A call that is answered with the object at the latest revision. */
+  /** Answers a call with the object, at the latest revision by default. */
   done(id: string, object: Loose, revision = this.revision): this {
     const versioned = { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } };
     return this.answer(id, { kind: "object", object: versioned, warnings: [] });
@@ -152,7 +152,10 @@ export class ClusterDrill {
     return this;
   }
 
-  /** A process takes a step to a changed state. A runtime then has its containers on its disk. */
+  /**
+   * Simulates a step in which a process's state changes as given. For a runtime, its containers are also written to its
+   * disk.
+   */
   step(id: string, changes: Loose, input: ClusterInput = TICK as ClusterInput): this {
     this.stepUnwritten(id, changes, input);
     const process = this.process(id);
@@ -267,7 +270,7 @@ function ownState(kind: string | undefined, content: StoreState): Loose {
   }
 }
 
-/** An object of a kind. Unless `more` says otherwise, its UID is made of kind and name. */
+/** Creates a test object of a kind. Unless `more` sets a UID, it is derived from the kind and the name. */
 export function objectOf(kind: string, name: string, more: Loose = {}, apiVersion = apiVersionOf(kind)): Loose {
   const { metadata = {}, ...rest } = more;
   const { namespaced } = resourceOfKind(apiVersion, kind);
@@ -309,13 +312,13 @@ function apiVersionOf(kind: string): string {
   }
 }
 
-/** The reference of an object to its controller. */
+/** Returns metadata with an owner reference to `owner`, as the controller by default. */
 export function ownedBy(owner: KubeObject | Loose, controller = true): Loose {
   const { apiVersion, kind, metadata } = owner;
   return { ownerReferences: [{ apiVersion, kind, name: metadata.name, uid: metadata.uid, controller }] };
 }
 
-/** A pod: of an owner, on a node, with a phase, ready or not. */
+/** Creates a test pod, optionally with an owner, a node, a phase and a readiness. */
 export function podOf(
   name: string,
   {

@@ -10,7 +10,10 @@ export function evictingTaints(node: Node | undefined): readonly Taint[] {
   return node?.spec?.taints?.filter(({ effect }) => effect === "NoExecute") ?? [];
 }
 
-/** For each taint, the first toleration that matches counts. */
+/**
+ * Returns how long a pod tolerates all of the given NoExecute taints. For each taint, the first toleration that matches
+ * applies.
+ */
 export function toleratedUs({ spec: { tolerations = [] } }: Pod, taints: readonly Taint[]): Micros {
   const times = taints.map((taint) => {
     const used = tolerations.find((toleration) => tolerates([toleration], taint));

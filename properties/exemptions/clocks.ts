@@ -5,13 +5,16 @@ import { conditionOf, microsOf } from "../cluster/objects.ts";
 
 const LEASE = "kube-system/kube-controller-manager";
 
-/** A leader renews its lease within this time. */
+/** The time within which an active leader renews its lease. After a longer silence, no manager counts as the leader. */
 const SILENCE_US: Micros = 30_000_000;
 
-/** A run waits for a controller whose clock is behind by no more than this. */
+/** The maximum lag of a controller's clock for which a run still waits for that controller. */
 export const BEHIND_US: Micros = 60_000_000;
 
-/** The calendar time of the leading controller manager, by its last renewal of the lease; null: none leads. */
+/**
+ * Returns the wall-clock time of the leading controller manager, estimated from its last lease renewal, or null if
+ * there is no leader.
+ */
 export function calendarOfTheLeader(ledger: ClusterLedger, now: Micros): Micros | null {
   const lease = ledger.get<Lease>("leases", LEASE);
   const renewedAt = lease?.object.spec?.renewTime;
@@ -20,8 +23,9 @@ export function calendarOfTheLeader(ledger: ClusterLedger, now: Micros): Micros 
 }
 
 /**
- * Whether a pod became ready far in the future of the leading controller manager. That one compares `minReadySeconds`
- * with the kubelet's time. If its clock is an hour behind, the pod becomes available an hour late.
+ * Whether a pod's Ready transition lies far in the future by the clock of the leading controller manager. The manager
+ * counts `minReadySeconds` from the kubelet's timestamp, so if its clock is an hour behind, the pod becomes available
+ * an hour late.
  */
 export function isReadyInTheFuture(ledger: ClusterLedger, now: Micros, pod: Pod): boolean {
   const { status, lastTransitionTime } = conditionOf(pod.status?.conditions, "Ready") ?? {};
@@ -31,11 +35,15 @@ export function isReadyInTheFuture(ledger: ClusterLedger, now: Micros, pod: Pod)
 }
 
 /**
- * A controller turns the time at which a pod becomes available into a monotonic timer. If its calendar clock was far
- * behind then, the timer stays late after the clock is set right (FindMinNextPodAvailabilityCheck).
+ * Detects pods that become available late because the controller manager's clock was corrected. A controller converts
+ * the time at which a pod becomes available into a monotonic timer. If its wall clock was far behind then, the timer
+ * still fires late after the clock is corrected (FindMinNextPodAvailabilityCheck).
  */
 export class LateTimers {
-  /** The last large jump forward of the present leader's clock: when it was seen, and the time that it left. */
+  /**
+   * The last large forward jump of the current leader's clock: when it was observed, and the clock's time before the
+   * jump.
+   */
   #jump: { readonly atUs: Micros; readonly from: Micros } | null = null;
 
   constructor(ledger: ClusterLedger) {
@@ -47,7 +55,10 @@ export class LateTimers {
     });
   }
 
-  /** Whether a pod was ready in the leader's future before the jump, and its workload has not been written since. */
+  /**
+   * Whether a late timer may delay a pod's availability: the pod's Ready time lay in the leader's future before the
+   * clock jumped, and its workload has not been written since.
+   */
   holdsBack(workload: Stored, pod: Pod): boolean {
     if (this.#jump === null || workload.atUs > this.#jump.atUs) return false;
     const { status, lastTransitionTime = "" } = conditionOf(pod.status?.conditions, "Ready") ?? {};

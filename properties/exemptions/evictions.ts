@@ -20,7 +20,10 @@ interface Return {
  */
 export class Evictions {
   readonly #ledger: ClusterLedger;
-  /** By the topmost owner of a pod that a taint has evicted: the latest return since then, if any. */
+  /**
+   * For each workload (topmost owner) that has had a pod evicted by a taint, the latest of its pods to be bound under
+   * such a taint since, or null.
+   */
   readonly #latest = new Map<string, Return | null>();
 
   constructor(ledger: ClusterLedger) {
@@ -37,7 +40,10 @@ export class Evictions {
     });
   }
 
-  /** Whether this happens to a workload, or to the workload of a pod or ReplicaSet. */
+  /**
+   * Whether the pods of a workload keep being scheduled under a taint that evicts them. For a pod or ReplicaSet, this
+   * looks at its workload.
+   */
   goOn(object: KubeObject, now: Micros): boolean {
     const latest = this.#latest.size === 0 ? null : this.#latest.get(this.#rootOf(object));
     if (!latest) return false;
@@ -46,7 +52,10 @@ export class Evictions {
     return stayUs !== FOR_EVER && now - latest.atUs <= stayUs + graceUs + REPLACEMENT_US;
   }
 
-  /** The time limit of a pod on its node. A taint that it does not tolerate at all keeps its successors away. */
+  /**
+   * Returns how long a pod may stay under the NoExecute taints of its node. The result is infinite if the pod does not
+   * tolerate one of them at all, because that taint also keeps its replacements off the node.
+   */
   #stayUs(pod: Pod): Micros {
     const taints = evictingTaints(this.#ledger.get<Node>("nodes", pod.spec.nodeName ?? "")?.object);
     return taints.every((taint) => tolerates(pod.spec.tolerations ?? [], taint)) ? toleratedUs(pod, taints) : FOR_EVER;

@@ -6,10 +6,13 @@ import { rootOf } from "../cluster/desired.ts";
 import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
 import { conditionOf, isReady, joinKey, keyOf, microsOf, phaseOf, same, selects } from "../cluster/objects.ts";
 
-/** An autoscaler that has not scaled down for this long has come to rest. */
+/** An autoscaler that has not scaled down for this long counts as having converged. */
 const RECENT_US: Micros = 60_000_000;
 
-/** Fewer can be its answers to a person who scales the target. */
+/**
+ * The number of consecutive scale-downs that counts as flapping. Fewer can be the autoscaler's reaction to a person who
+ * scales the target.
+ */
 const REPETITIONS = 3;
 
 /**
@@ -21,7 +24,9 @@ const REPETITIONS = 3;
 export class Flapping {
   readonly #context: ClusterContext;
   readonly #ledger: ClusterLedger;
-  /** By target: how often in a row it was scaled down during a warm-up, with the same load and spec. */
+  /**
+   * For each scale target, how many times in a row it was scaled down during a warm-up, with the same load and spec.
+   */
   readonly #streaks = new Map<string, { readonly count: number; readonly atUs: Micros }>();
 
   constructor(context: ClusterContext) {
@@ -42,7 +47,7 @@ export class Flapping {
     });
   }
 
-  /** Whether this happens to a workload, or to the workload of a pod or ReplicaSet. */
+  /** Whether the autoscaler of a workload keeps flapping. For a pod or ReplicaSet, this looks at its workload. */
   goesOn(object: KubeObject): boolean {
     if (this.#streaks.size === 0) return false;
     return this.#countOf(rootOf(this.#ledger, { key: keyOf(object), object } as Stored)) >= REPETITIONS;

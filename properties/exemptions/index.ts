@@ -57,9 +57,10 @@ export class Exemptions {
   }
 
   /**
-   * The monitor `own`, which feeds the ledgers and names the exempt objects of some resources beside the verdict.
+   * Wraps the monitor `own` so that it also feeds the ledgers, and reports the exempt objects of the given resources
+   * together with the verdict.
    *
-   * @param reasonOf why the property demands less of an object. Left out: {@link ofWorkload}.
+   * @param reasonOf returns why the property demands less of an object. Defaults to {@link ofWorkload}.
    */
   with(
     resources: readonly ResourceName[],
@@ -76,7 +77,10 @@ export class Exemptions {
     return this.#calls.with({ ...own, exemptions });
   }
 
-  /** Why a pod need not become ready and stay so. A pod that is being deleted must still go. */
+  /**
+   * Returns why a pod need not become ready and stay ready, or null. A pod that is being deleted is not exempt, and
+   * must still disappear.
+   */
   ofPod(pod: Pod): Reason | null {
     if (!isActive(pod)) return null;
     const isService = (pod.spec.restartPolicy ?? "Always") === "Always";
@@ -95,8 +99,8 @@ export class Exemptions {
   }
 
   /**
-   * Why the successors of a daemon pod that has ended will end, too: their program does, or their template names a
-   * node whose kubelet rejects them. The DaemonSet replaces each after a backoff.
+   * Returns why the replacements of a terminated DaemonSet pod will terminate too, or null: their program exits, or
+   * their template names a node whose kubelet rejects them. The DaemonSet replaces each of them after a backoff.
    */
   ofEnded(pod: Pod): Reason | null {
     const owner = isTerminal(pod) ? this.ledger.byUid(controllerOf(pod)?.uid ?? "") : undefined;
@@ -114,12 +118,18 @@ export class Exemptions {
     return this.ofPod({ apiVersion: "v1", kind: "Pod", metadata: { ...metadata, name, namespace }, spec } as Pod);
   }
 
-  /** Why a workload, or a pod of it, never comes to rest: its pods are deleted and created again and again. */
+  /**
+   * Returns why a workload, or one of its pods, never converges because its pods are deleted and created again and
+   * again. Otherwise returns null.
+   */
   ofPreemption(object: KubeObject): Reason | null {
     return this.#preemptions.goOn(object, this.#context.now()) ? "preempted" : this.ofFlapping(object);
   }
 
-  /** The part of {@link ofPreemption} that an autoscaler, a taint or a template with a node causes. */
+  /**
+   * Returns those reasons of {@link ofPreemption} that come from a flapping autoscaler, an evicting taint, or a
+   * template that names a node.
+   */
   ofFlapping(object: KubeObject): Reason | null {
     if (this.#flapping.goesOn(object)) return "flapping";
     if (this.#preemptions.areFutile(object, this.#context.now())) return "preemptedOnItsNode";
@@ -160,7 +170,10 @@ export class Exemptions {
     return this.ofCreation(workload) ?? found;
   }
 
-  /** The pods of old ReplicaSets hold up no rollout: the controller removes the unhealthy ones first. */
+  /**
+   * Returns why a Deployment need not complete its rollout, or null. Pods of old ReplicaSets do not block a rollout,
+   * because the controller removes the unhealthy ones first.
+   */
   #ofDeployment(deployment: Stored<Deployment>): Reason | null {
     const template = templateOf(deployment.object.spec.template);
     for (const set of this.#setsOf(deployment)) {

@@ -21,7 +21,7 @@ export class Placement {
     });
   }
 
-  /** Why a pod cannot get a node; null: it has one, can get one, or needs none. */
+  /** Returns why a pod cannot be scheduled, or null if it has a node, can get one, or needs none. */
   obstacleOf(pod: Pod): Reason | null {
     if ((pod.spec.nodeName ?? "") !== "" || !isActive(pod)) return null;
     if (!waitsForNode(pod)) return "noScheduler";
@@ -46,8 +46,9 @@ function obstacleOf(stored: Known, pod: Pod): Reason | null {
 }
 
 /**
- * The storage as if every claim waited for its pod. The filter then asks whether a volume exists or can be made, so a
- * claim that the volume controller ought to bind is no reason for an exemption.
+ * Returns the storage objects as if every unbound claim used late binding (`WaitForFirstConsumer`). The volume filter
+ * then asks whether a volume exists or can be provisioned, so a claim that the volume controller should have bound is
+ * no reason for an exemption.
  */
 function withLateBinding({ claims, volumes, classes }: Storage): Storage {
   const late = new Map(classes);

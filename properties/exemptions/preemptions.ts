@@ -5,7 +5,10 @@ import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isActive, keyOf, uidOf } from "../cluster/objects.ts";
 import { isMarkedAsVictim } from "../scheduler/victims.ts";
 
-/** A CronJob runs at most once a minute. A workload that it leaves alone for longer than this can converge. */
+/**
+ * How long a preemption counts as recent. A CronJob runs at most once a minute, so a workload that has not been
+ * preempted for longer than this can converge.
+ */
 const RECENT_US: Micros = 90_000_000;
 
 interface Preemption {
@@ -17,10 +20,16 @@ interface Preemption {
   readonly isRepeated: boolean;
 }
 
-/** The preemption of a pod whose template names its node. Its successor takes the room again, without the scheduler. */
+/**
+ * The preemption of a pod whose template names its node. It is futile, because the pod's replacement bypasses the
+ * scheduler and takes the freed room again.
+ */
 interface FutilePreemption {
   readonly atUs: Micros;
-  /** The UIDs of the pods with a higher priority that waited then, and of those that also did the time before. */
+  /**
+   * The UIDs of the higher-priority pods that were waiting at that time, and of those among them that were also waiting
+   * at the previous preemption.
+   */
   readonly waiting: readonly string[];
   readonly stillWaiting: readonly string[];
 }
@@ -28,7 +37,7 @@ interface FutilePreemption {
 /** Finds the workloads that lose their pods again and again to pods with a higher priority. */
 export class Preemptions {
   readonly #ledger: ClusterLedger;
-  /** By the topmost owner of the victim. */
+  /** The latest preemption of each workload, by the victim's topmost owner. */
   readonly #latest = new Map<string, Preemption>();
   readonly #futile = new Map<string, FutilePreemption>();
 
@@ -48,7 +57,7 @@ export class Preemptions {
     return cronJob !== undefined && cronJob.spec.suspend !== true;
   }
 
-  /** Whether one pod keeps preempting the pods of such a workload on the node that their template names. */
+  /** Whether the same waiting pod keeps preempting a workload's pods on the node that their template names. */
   areFutile(object: KubeObject, now: Micros): boolean {
     const latest = this.#futile.size === 0 ? undefined : this.#futile.get(this.#rootOf(object));
     if (latest === undefined || now - latest.atUs > RECENT_US) return false;

@@ -21,5 +21,5 @@ export const REASONS = {
 
 export type Reason = keyof typeof REASONS;
 
-/** The reasons that lie in the workload itself, whatever happens in the cluster. */
+/** The reasons for an exemption that are inherent in the workload, regardless of what happens in the cluster. */
 export const INHERENT: readonly Reason[] = ["program", "endless", "schedule"];

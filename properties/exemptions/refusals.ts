@@ -7,7 +7,7 @@ import { cachedKeys } from "../cluster/informers.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import type { Reason } from "./reasons.ts";
 
-/** What controllers create for a workload. */
+/** The resources that controllers create for a workload. */
 const CREATED: readonly ResourceName[] = ["pods", "persistentvolumeclaims", "replicasets", "controllerrevisions"];
 
 /** The controllers of workloads, by kind. */
@@ -22,8 +22,8 @@ const CONTROLLERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * After this many failures in a row, a controller waits 164 s (5 ms, doubled each time). A run waits for such a retry.
- * Later ones come after up to 1000 s, which is longer than most runs.
+ * The number of consecutive failures up to which a run waits for a controller's retry. The backoff is then 164 s (5 ms,
+ * doubled each time). Later retries come after up to 1000 s, which is longer than most runs.
  */
 const AWAITED_FAILURES = 16;
 
@@ -31,9 +31,9 @@ const AWAITED_FAILURES = 16;
 interface Refusal {
   readonly manager: ProcessId;
   readonly request: CreateRequest | UpdateRequest;
-  /** 403, or 422 if a default made the object invalid. */
+  /** The HTTP status code of the refusal: 403, or 422 if a default made the object invalid. */
   readonly code: number;
-  /** How many syncs in a row had failed before that one. */
+  /** The number of consecutive syncs that had failed before the refused one. */
   readonly failuresBefore: number;
   /** For a DaemonSet, the nodes in the manager's cache at that time. */
   readonly nodes: readonly string[];
@@ -43,7 +43,7 @@ interface Refusal {
 export class Refusals {
   readonly #processes: readonly ClusterProcess[];
   readonly #ledger: ClusterLedger;
-  /** By controller and key. */
+  /** The last refusal for each workload, by controller name and workload key. */
   readonly #refusals = new Map<string, Refusal>();
   /** By resource and key: the workloads whose last status write has not succeeded. */
   readonly #unwritten = new Set<string>();
@@ -66,7 +66,9 @@ export class Refusals {
     });
   }
 
-  /** Why the controller of a workload cannot create what it lacks; null: it can, or it will try again soon. */
+  /**
+   * Returns why the controller of a workload cannot create the missing objects, or null if it can or will retry soon.
+   */
   obstacleOf(workload: Stored): Reason | null {
     const waiting = this.#waiting(workload);
     if (waiting === null) return null;
@@ -75,8 +77,9 @@ export class Refusals {
   }
 
   /**
-   * Whether the status of a refused workload waits for the retry: its last sync ended before it wrote the status, or it
-   * is a DaemonSet and counts a node that is gone. That controller ignores deletions of nodes (NewDaemonSetsController).
+   * Whether the status of a workload stays out of date until its controller retries a refused request. That is so if
+   * its last sync ended before writing the status, or if it is a DaemonSet whose status counts a deleted node. The
+   * DaemonSet controller ignores deletions of nodes (NewDaemonSetsController).
    */
   isStatusLate(workload: Stored): boolean {
     const waiting = this.#waiting(workload);
@@ -89,7 +92,7 @@ export class Refusals {
     );
   }
 
-  /** What would refuse the request now. */
+  /** Returns the kind of policy that would refuse the request now, or null if none would. */
   #refuserOf(request: Refusal["request"]): Refuser | null {
     const policies = storedPolicies(this.#ledger, request.namespace);
     if (request.verb === "create") return refuserOf(policies, request.resource, request.object);
@@ -97,7 +100,10 @@ export class Refusals {
     return stored ? refuserOfUpdate(policies, stored.object, request.object) : null;
   }
 
-  /** The refusal after which the controller still retries. A controller that has dropped the key is not exempt. */
+  /**
+   * Returns a workload's last refusal if its controller is still retrying, and otherwise null. A workload whose key the
+   * controller has dropped from its queue is not exempt.
+   */
   #waiting({ key, object }: Stored): (Refusal & { readonly failures: number }) | null {
     const controller = CONTROLLERS[object.kind];
     const refusal = this.#refusals.size === 0 ? undefined : this.#refusals.get(`${controller} ${key}`);

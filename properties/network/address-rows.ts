@@ -2,7 +2,7 @@
 import type { EndpointAddress, EndpointSlice, Endpoints } from "../../models/machinery/kinds/index.ts";
 import type { Fields } from "../cluster/objects.ts";
 
-/** One text for each port, or one without a port if there are none. */
+/** Returns the rows for one address: a text for each port, or a single text without a port if there are no ports. */
 export function rowsOf(address: EndpointAddress, isReady: boolean, ports: readonly object[]): readonly string[] {
   const { ip, hostname, nodeName, targetRef: ref } = address;
   const details = [hostname, nodeName, ref && `${ref.kind} ${ref.namespace}/${ref.name} ${ref.uid}`];
@@ -28,7 +28,10 @@ export function rowsOfSlice({ endpoints, ports }: EndpointSlice): readonly strin
   );
 }
 
-/** Names a row that is surplus or missing, as in "lacks …"; null: each wanted row is there once. */
+/**
+ * Describes a surplus or missing row, as in "lacks …". Returns null if the actual rows are exactly the wanted ones,
+ * each once.
+ */
 export function wrongRow(actual: readonly string[], wanted: readonly string[]): string | null {
   const surplus = actual.find((row, at) => !wanted.includes(row) || actual.indexOf(row) !== at);
   if (surplus !== undefined) return `has the surplus address "${surplus}"`;

@@ -8,7 +8,7 @@ import { isWithin, portFor } from "./targets.ts";
 export interface Beginning {
   readonly flow: Flow;
   readonly target: Target;
-  /** `namespace/name`, and the spec that the proxy knew when it wrote its rules. */
+  /** The service as `namespace/name`, and the spec that the proxy knew when it wrote its rules. */
   readonly service: string;
   readonly spec: Service["spec"];
   readonly portName: string;
@@ -29,7 +29,10 @@ export function beginningsOf(ledger: ClusterLedger, before: ProxyState, after: P
   return beginnings;
 }
 
-/** The service of a flow; null: there is none, its version is no longer known, or several have that address. */
+/**
+ * Returns the service that a flow is addressed to. Returns null if there is none, if its version is no longer known, or
+ * if several services have that address.
+ */
 function serviceOf(ledger: ClusterLedger, { config, syncedVersions }: ProxyState, { tuple }: Flow) {
   const found: Omit<Beginning, "flow" | "target">[] = [];
   for (const service of ledger.all<Service>("services").keys()) {

@@ -16,8 +16,8 @@ interface Visits {
 }
 
 /**
- * A client may have visited several endpoints, if it used addresses with different traffic policies. It may then return
- * to any of them.
+ * Checks that session affinity sends a returning client to the same endpoint. A client may have visited several
+ * endpoints, if it used addresses with different traffic policies, and may then return to any of them.
  */
 export const clientsStayWithTheirEndpoint: ClusterProperty = {
   id: "network/clients-stay-with-their-endpoint",
@@ -50,7 +50,10 @@ export const clientsStayWithTheirEndpoint: ClusterProperty = {
   },
 };
 
-/** Without a rule for an endpoint, the kernel forgets the endpoint's clients. */
+/**
+ * Removes a client's visits to endpoints that are no longer in the service's rule, because the kernel forgets the
+ * clients of such an endpoint.
+ */
 function forgetLeft(after: ProxyState, { service, portName, times }: Visits): void {
   const rule = ruleOf(after, service, portName);
   const all = new Set([...(rule?.cluster ?? []), ...(rule?.local ?? [])].map(endpointOf));

@@ -15,7 +15,10 @@ import { hasSlices, podsBehind, portsFor } from "./wanted-endpoints.ts";
 
 const CONTROLLER = "endpoints";
 
-/** The controller does not react to updates of Endpoints. After one, only the next change of the service is due. */
+/**
+ * Checks that the Endpoints controller writes the Endpoints that its caches call for. The controller does not react to
+ * updates of Endpoints, so after such an update a write is expected only when the wanted content changes again.
+ */
 export const endpointsMatchTheView: ClusterProperty = {
   id: "network/endpoints-match-the-view",
   kind: "always",
@@ -38,7 +41,7 @@ export const endpointsMatchTheView: ClusterProperty = {
       if (wrong !== null) return `writes an Endpoints object ${key} that ${wrong}`;
       return cached && same(contentOf(cached), contentOf(written)) ? `writes the unchanged Endpoints ${key}` : null;
     });
-    /** By service: what was wanted when its Endpoints were last seen to change. */
+    /** For each service, the content that its Endpoints should have had when the controller last saw them change. */
     const settled = new Map<string, Wanted>();
     term.onSeen("endpoints", (key, _before, after) => {
       const service = term.views.get<Service>("services", key);
@@ -99,7 +102,10 @@ function addressOf(service: Service, { metadata: { name, namespace = "", uid = "
   };
 }
 
-/** If there are too many pods, any of them may be left out, but no ready one for one that is not ready. */
+/**
+ * Describes what is wrong with an Endpoints object, or returns null. If there are more than `addressesMax` pods, any of
+ * them may be omitted, but a ready pod must not be omitted in favour of an unready one.
+ */
 function wrongEndpoints(endpoints: Endpoints, { labels, pods }: Wanted, addressesMax: number): string | null {
   if (!same(endpoints.metadata.labels, labels)) return "has other labels than its service calls for";
   const isOver = pods.length > addressesMax;

@@ -3,7 +3,10 @@ import type { Flow, Kernel, ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { endpointOf, hasTimedOut, rulesFor } from "./kernel.ts";
 
-/** Rules and flows also outlive a restart of the proxy, but not one of its host. */
+/**
+ * Checks that a sync clears only the UDP flows whose endpoint no longer serves. Rules and flows must also survive a
+ * restart of the proxy, but not a reboot of its host.
+ */
 export const flowsLastWhileTheyServe: ClusterProperty = {
   id: "network/flows-last-while-they-serve",
   kind: "always",
@@ -32,7 +35,7 @@ export const flowsLastWhileTheyServe: ClusterProperty = {
   }),
 };
 
-/** Null: it may go or stay. */
+/** Whether a sync must remove a flow (true) or must keep it (false). Returns null if either is allowed. */
 function mustGo(before: ProxyState, after: ProxyState, flow: Flow, now: Micros): boolean | null {
   const { tuple, target } = flow;
   if (hasTimedOut(after.config, flow, now)) return null;

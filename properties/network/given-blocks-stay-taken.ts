@@ -9,8 +9,9 @@ import { blocksOf, isWithin } from "./targets.ts";
 const IPAM = "node-ipam";
 
 /**
- * Two nodes only get one block when the search wraps around, so this looks at the controller's bitmap. A new block also
- * has the configured size, and lies in the cluster's range and outside of that of services.
+ * Checks that the node IPAM controller keeps each node's pod CIDR marked as allocated. Two nodes would only get the
+ * same CIDR once the search wraps around, so the property inspects the controller's bitmap. A new CIDR must also have
+ * the configured size, and lie inside the cluster's range and outside the service range.
  */
 export const givenBlocksStayTaken: ClusterProperty = {
   id: "network/given-blocks-stay-taken",
@@ -19,7 +20,7 @@ export const givenBlocksStayTaken: ClusterProperty = {
   source: "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go; kubernetes#21458, #96416",
   monitor: eachTerm((term) => {
     const violate = term.reporter();
-    /** The blocks that this leader has sent to each node that it still sees. */
+    /** The pod CIDRs that this leader has assigned to each node that is still in its cache. */
     const sent = new Map<string, Set<string>>();
     term.onSeen("nodes", (name, before, after) => {
       if (before?.metadata.uid !== after?.metadata.uid) sent.delete(name);

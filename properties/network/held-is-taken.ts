@@ -6,8 +6,8 @@ import { isMarked, type Marked, markedIn } from "./ranges.ts";
 const RANGES = "/registry/ranges/";
 
 /**
- * Otherwise another service could get the same address or port. Neither a repair loop nor the deletion of another
- * service may clear the mark.
+ * Checks that a service's cluster IP and node ports stay marked as allocated, because otherwise another service could
+ * get them. Neither a repair loop nor the deletion of another service may clear the mark.
  */
 export const heldIsTaken: ClusterProperty = {
   id: "network/held-is-taken",

@@ -7,7 +7,10 @@ import { eachTerm, type Term } from "../workloads/lifecycle/terms.ts";
 import type { Views } from "../workloads/lifecycle/views.ts";
 import { hasSlices, lacksNode, managedSlices, podsBehind, SLICE_CONTROLLER, wrongSlice } from "./wanted-endpoints.ts";
 
-/** A missing node makes the syncs of a service fail, but only its own pods are left out. */
+/**
+ * Checks that the EndpointSlices of a service are correct whenever the controller has no write planned for it. A
+ * missing node makes the syncs of a service fail, but only the pods of that node may then be omitted.
+ */
 export const idleSlicesAreDone: ClusterProperty = {
   id: "network/idle-slices-are-done",
   kind: "always",
@@ -48,7 +51,7 @@ function workLeft({ views, ledger }: Term, service: Service, before: WorkQueue, 
   return isExcused ? null : wrongSlices(views, service, true);
 }
 
-/** For a slice that was found right: its service and the pods behind that, as they were then. */
+/** For each slice that was found to be correct, its service and that service's pods as they were at the time. */
 const rightFor = new WeakMap<EndpointSlice, readonly object[]>();
 
 function wrongSlices(views: Views, service: Service, isFresh: boolean): string | null {

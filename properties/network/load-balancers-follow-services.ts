@@ -6,7 +6,10 @@ import { isDeleting } from "../cluster/objects.ts";
 import { hasFinalizer } from "../workloads/lifecycle/views.ts";
 import { ingressOf } from "./targets.ts";
 
-/** A service with a `loadBalancerClass` belongs to another controller. */
+/**
+ * Checks that a service of type LoadBalancer gets an external address and the cleanup finalizer. A service with a
+ * `loadBalancerClass` belongs to another controller, and is not checked.
+ */
 export const loadBalancersFollowServices: ClusterProperty = {
   id: "network/load-balancers-follow-services",
   kind: "eventually",

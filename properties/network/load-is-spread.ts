@@ -5,17 +5,26 @@ import { endpointOf, keyOfFlow, rulesFor } from "./kernel.ts";
 import { decisionFor } from "./packets-follow-the-rules.ts";
 import { auditSteps } from "./steps.ts";
 
-/** Random choices among two endpoints repeat so often with a chance of one in a billion. */
+/**
+ * The maximum number of times in a row that the same endpoint may be chosen. With two endpoints, the chance of this
+ * many repeats at random is one in a billion.
+ */
 const REPEATS_MAX = 30;
 
-/** The last new flow of a client, and how many free choices in a row have led to its endpoint. */
+/**
+ * The endpoint of a client's last new flow, and how many choices in a row, not bound by session affinity, have picked
+ * that endpoint.
+ */
 interface Choice {
   readonly endpoint: string;
   readonly at: Micros;
   readonly repeats: number;
 }
 
-/** So session affinity ends with its timeout, and a service without it has none. */
+/**
+ * Checks that a client's new flows are spread over the endpoints. This also shows that session affinity ends with its
+ * timeout, and does not apply to a service that has not asked for it.
+ */
 export const loadIsSpread: ClusterProperty = {
   id: "network/load-is-spread",
   kind: "always",

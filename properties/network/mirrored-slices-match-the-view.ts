@@ -20,7 +20,10 @@ import { serviceOfSlice } from "./slices.ts";
 const CONTROLLER = "endpointslice-mirroring";
 const MANAGER = "endpointslicemirroring-controller.k8s.io";
 
-/** `workloads/endpoints-are-mirrored` covers a controller that keeps failing. */
+/**
+ * Checks that the mirroring controller writes the EndpointSlices that its caches call for.
+ * `workloads/endpoints-are-mirrored` covers a controller that keeps failing.
+ */
 export const mirroredSlicesMatchTheView: ClusterProperty = {
   id: "network/mirrored-slices-match-the-view",
   kind: "always",
@@ -50,7 +53,10 @@ function sourceOf(views: Views, key: string): Endpoints | undefined {
   return service === undefined || service.spec.selector !== undefined || optsOut ? undefined : endpoints;
 }
 
-/** An address that is listed both as ready and as not ready is not ready (RepackSubsets). */
+/**
+ * Returns the address rows that the mirrored slices must have. An address that is listed both as ready and as not ready
+ * counts as not ready (RepackSubsets).
+ */
 function wantedRows(source: Endpoints): readonly string[] {
   const rows = new Set(rowsOfEndpoints(source));
   return [...rows].filter((row) => !row.endsWith(" ready") || !rows.has(row.replace(/ready$/, "unready")));

@@ -6,7 +6,10 @@ import { Views } from "../workloads/lifecycle/views.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { auditSteps } from "./steps.ts";
 
-/** A server that has not listed everything yet answers SERVFAIL, which resolvers do not cache. */
+/**
+ * Checks that a DNS server answers with the records that its caches call for. A server that has not completed its
+ * initial lists answers SERVFAIL, which resolvers do not cache.
+ */
 export const namesMatchTheView: ClusterProperty = {
   id: "network/names-match-the-view",
   kind: "always",
@@ -73,7 +76,10 @@ function serviceRecords({ spec: { type, externalName, clusterIP = "None", ports 
   return [[name, `A ${clusterIP}`], [reversed(clusterIP), `PTR ${name}`], ...portRecords(ports, name, name)];
 }
 
-/** Each ready endpoint has a name of its own. Those of a headless service also stand for the service. */
+/**
+ * Returns the DNS records for the endpoints of a service. Each ready endpoint has a name of its own; for a headless
+ * service, its address is also a record of the service's name.
+ */
 function endpointRecords({ spec }: Service, name: string, slices: readonly EndpointSlice[]): Records {
   return slices.flatMap(({ endpoints, ports }) =>
     (endpoints ?? []).flatMap(({ addresses: [address = ""], conditions, hostname }): Records => {

@@ -93,8 +93,8 @@ function nodesWithoutBlock(ledger: ClusterLedger): readonly string[] {
 }
 
 /**
- * Whether stored nodes and the range of services use every block, so that another node gets none (range_allocator.go,
- * CIDRNotAvailable). It ignores the controller's bitmap, because a leak also fills that.
+ * Whether the stored nodes and the service range use up all pod CIDRs, so that another node gets none
+ * (range_allocator.go, CIDRNotAvailable). The controller's bitmap is ignored, because a leak would also fill it.
  */
 function isExhausted(config: Partial<NodeIpamConfig>, ledger: ClusterLedger): boolean {
   const { clusterCIDR = "10.244.0.0/16", nodeMaskSize = 24, serviceCIDR = "10.96.0.0/12" } = config;

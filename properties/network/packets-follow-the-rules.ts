@@ -10,7 +10,10 @@ import { isWithin } from "./targets.ts";
 
 type Step = AuditedStep<ClusterTypes>;
 
-/** `network/rules-match-the-view` says that the rules are right. Answers go back to their client unchanged. */
+/**
+ * Checks that a node handles each packet as its flows and rules say, and passes answers back to their client unchanged.
+ * `network/rules-match-the-view` checks that the rules themselves are right.
+ */
 export const packetsFollowTheRules: ClusterProperty = {
   id: "network/packets-follow-the-rules",
   kind: "always",
@@ -26,12 +29,15 @@ export const packetsFollowTheRules: ClusterProperty = {
     }),
 };
 
-/** What a node must do with a packet. It is sent to one of the endpoints, or to its own destination if there are none. */
+/**
+ * The action that a node must take for a packet. With `follow` and `choose`, the packet is sent to one of the
+ * endpoints, or to its own destination if there are none.
+ */
 export type Decision =
   | { readonly kind: "refuse" | "drop" }
   | { readonly kind: "follow" | "choose"; readonly endpoints: readonly string[] };
 
-/** Null: several services have the address. */
+/** Returns the action that a node must take for a packet, or null if several services have its destination address. */
 export function decisionFor(proxy: ProxyState, { tuple, step }: Packet, now: Micros): Decision | null {
   const flow = mapGet(proxy.kernel.flows, keyOfFlow(tuple));
   if (step === "data" && flow !== undefined && !hasTimedOut(proxy.config, flow, now))
@@ -79,7 +85,7 @@ function describe({ to, message }: Step["sent"][number]): string {
   return `answers ${message.kind === "netReply" ? message.outcome : message.kind}`;
 }
 
-/** How a packet gets to an endpoint, in the words of {@link describe}. */
+/** Returns the acceptable ways for a node to forward a packet to an endpoint, worded as by {@link describe}. */
 function waysTo(proxy: ProxyState, endpoint: string): readonly string[] {
   const nodes = nodesFor(proxy, endpoint.split(":")[0]!);
   const runtimes = nodes.flatMap((node) => proxy.config.runtimes[node] ?? []);

@@ -2,10 +2,16 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** A proxy that was only delayed by its host is late for a shorter time. */
+/**
+ * How long a proxy's sync must stay overdue before that is a violation. A proxy that was only delayed by its host is
+ * late for a shorter time.
+ */
 const APART_US = 500_000;
 
-/** A host's clock may run faster after a timer was set, so the timer fires late by that clock. */
+/**
+ * The factor by which a sync interval may be exceeded. A host's clock may speed up after a timer was set, so that the
+ * timer fires late by that clock.
+ */
 const RATES_APART = 1.1;
 
 export const proxiesSyncInTime: ClusterProperty = {

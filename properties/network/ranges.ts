@@ -3,9 +3,12 @@
  * way.
  */
 export interface Marked {
-  /** `10.96.0.0/24`, `30000-32767`. */
+  /** The range, such as `10.96.0.0/24` or `30000-32767`. */
   readonly range: string;
-  /** The offsets of the marked ones. 0 is the first address after that of the network, or the first port. */
+  /**
+   * The offsets of the allocated addresses or ports. Offset 0 is the first address after the network address, or the
+   * first port.
+   */
   readonly offsets: ReadonlySet<number>;
 }
 
@@ -14,13 +17,16 @@ export function markedIn(value: string): Marked {
   return { range, offsets: new Set(onesOf(data)) };
 }
 
-/** Whether an address or a port is marked; null: it is outside of the range. */
+/** Whether an address or a port is marked as allocated. Returns null if it is outside the range. */
 export function isMarked({ range, offsets }: Marked, item: string): boolean | null {
   const offset = offsetIn(range, item);
   return offset === null ? null : offsets.has(offset);
 }
 
-/** Whether an item is one of the first of its range, which are allocated last, although many others are free. */
+/**
+ * Whether an address or port lies in the static band at the start of its range, which is allocated last, while many
+ * others are still free.
+ */
 export function isInStaticBand(marked: Marked | undefined, item: string): boolean {
   if (marked === undefined) return false;
   const { range, offsets } = marked;

@@ -7,7 +7,10 @@ import { isDeleting, isReady, isTerminal, keyOf, namespaceOf } from "../cluster/
 /** How many versions of a pod are checked, beginning with the latest. */
 const VERSIONS_MAX = 64;
 
-/** In the version that counts, the pod was also not being deleted and had not ended. */
+/**
+ * Checks that an endpoint is written as ready only if some version of its pod was ready at that address. In that
+ * version, the pod must also not be terminating or terminated.
+ */
 export const readyEndpointsAreReadyPods: ClusterProperty = {
   id: "network/ready-endpoints-are-ready-pods",
   kind: "always",
@@ -44,7 +47,10 @@ function nameOf({ addresses, targetRef }: Endpoint): string {
   return `${addresses[0] ?? ""} of pod ${targetRef?.namespace ?? ""}/${targetRef?.name ?? ""} (${targetRef?.uid ?? ""})`;
 }
 
-/** The service of a slice, if the controller writes the slice. Others may use their slices as they like. */
+/**
+ * Returns the service of a slice if the EndpointSlice controller manages the slice, and otherwise null. Other managers
+ * may fill their slices as they like.
+ */
 function serviceOf(ledger: ClusterLedger, key: string, { metadata }: EndpointSlice): Service | null {
   if (metadata.labels?.[SLICE_MANAGED_BY_LABEL] !== "endpointslice-controller.k8s.io") return null;
   const name = metadata.labels[SERVICE_NAME_LABEL] ?? "";
@@ -58,7 +64,7 @@ function whyNot(ledger: ClusterLedger, { addresses, targetRef }: Endpoint, revis
   let at = revision;
   for (let looked = 0; looked < VERSIONS_MAX; looked++) {
     const change = ledger.changeUpTo("pods", key, at);
-    // This version is no longer known, and may have been ready.
+    // The ledger has discarded this version of the pod, which may have been ready.
     if (change === undefined) return null;
     if (change === null) break;
     const pod = change.after as Pod | null;

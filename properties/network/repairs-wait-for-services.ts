@@ -3,14 +3,20 @@ import { isMarked, type Marked, markedIn } from "./ranges.ts";
 
 const SIGHTINGS = 3;
 
-/** An address is taken before its service is written, so one that no service has may just be on its way. */
+/**
+ * Checks that a repair loop does not free an address or port too early. An address is allocated before its service is
+ * written, so an address that no service has may belong to one that is still being created.
+ */
 export const repairsWaitForServices: ClusterProperty = {
   id: "network/repairs-wait-for-services",
   kind: "always",
   summary: "A repair loop frees an address or a port only after it has read it as taken three times.",
   source: "kubernetes pkg/registry/core/service/ipallocator/controller/repair.go, numRepairsBeforeLeakCleanup",
   monitor(context) {
-    /** What each loop has read since its server started, by the server's incarnation and the range. */
+    /**
+     * The allocation bitmaps that each repair loop has read since its server started, by the server's incarnation and
+     * the range.
+     */
     const reads = new Map<string, Marked[]>();
     return {
       concerns: { changes: [], received: ["answer"], messages: [], notes: [] },

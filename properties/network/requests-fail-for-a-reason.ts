@@ -15,9 +15,9 @@ import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
 import { portFor, serviceOfPlan } from "./targets.ts";
 
 /**
- * A request may fail as it does in a real cluster: a link is cut, a process is down, the endpoint has just died, or the
- * proxy has not heard of a change yet. Each process is therefore judged by the versions of services and slices that it
- * knew.
+ * Checks that a request to a service fails only for a legitimate reason, as in a real cluster: a link is cut, a process
+ * is down, the endpoint has just died, or the proxy has not heard of a change yet. Each process is therefore checked
+ * against the versions of services and slices that it knew.
  */
 export const requestsFailForAReason: ClusterProperty = {
   id: "network/requests-fail-for-a-reason",
@@ -62,13 +62,13 @@ interface NameVersions extends Versions {
   readonly namespaces: number;
 }
 
-/** The way of the last packet of a request. */
+/** The path that the last packet of a request took. */
 interface Trace {
   readonly id: PacketId;
   readonly isNew: boolean;
-  /** The address to which the proxy sent it; null: it did not. */
+  /** The address to which the proxy forwarded the packet, or null if it did not. */
   address: string | null;
-  /** The versions in the rules of that proxy. */
+  /** The versions of services and slices from which that proxy had computed its rules. */
   versions: Versions | null;
   isReplied: boolean;
 }
@@ -89,7 +89,10 @@ class RequestWatch {
     this.slices = sliceLedgerOf(context);
   }
 
-  /** A proxy has taken a packet. */
+  /**
+   * Called when a proxy has received a packet. Reports a violation if a datagram for a service uses a flow that began
+   * before the service had a rule.
+   */
   taken(proxy: ProxyState, tuple: Tuple): void {
     if (tuple.protocol !== "UDP" || proxy.syncs === 0) return;
     const flow = mapGet(proxy.kernel.flows, keyOfFlow(tuple));
@@ -138,7 +141,7 @@ class RequestWatch {
     this.#names.set(id, versions);
   }
 
-  /** A request has ended. */
+  /** Called when a client's request has ended, to check its result. */
   ended(client: ProcessId, before: TrafficClientState, result: TrafficResult): void {
     const flow = flowOf(client, result.tuple);
     const trace = this.#byFlow.get(flow);

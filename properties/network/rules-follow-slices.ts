@@ -11,7 +11,10 @@ import { isProxied, wantedEndpoints } from "./wanted-rules.ts";
 /** The time that a change may take to reach a proxy when no fault is active. */
 const DELIVERY_US = 100_000;
 
-/** Computes the endpoints again in the simplest way, and compares. */
+/**
+ * Checks that each proxy's rules eventually match the stored services and EndpointSlices. The property computes the
+ * endpoints independently, in the simplest way.
+ */
 export const rulesFollowSlices: ClusterProperty = {
   id: "network/rules-follow-slices",
   kind: "eventually",
@@ -91,7 +94,11 @@ function ips(addresses: readonly string[]): string {
   return [...new Set(addresses)].sort().join(", ");
 }
 
-/** Null if equally usable endpoints on two nodes have one address, as after a node has got another node's old block. */
+/**
+ * Returns the endpoint IPs that a rule on this node must have, for the traffic policies Cluster and Local. Returns null
+ * if equally usable endpoints on two nodes share an address, as happens after a node has been given another node's old
+ * pod CIDR.
+ */
 function wantedOf(
   ledger: ClusterLedger,
   all: readonly EndpointSlice[],

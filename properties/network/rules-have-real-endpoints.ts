@@ -4,7 +4,10 @@ import type { ClusterContext, ClusterProperty } from "../cluster/cluster-propert
 import { rulesFor } from "./kernel.ts";
 import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
 
-/** A rule also must not lack endpoints if a usable one existed, even if that was terminating. */
+/**
+ * Checks that a proxy's rules lead only to endpoints in the version of the slices that it synced. A rule also must not
+ * be without endpoints if a usable one existed, even a terminating one.
+ */
 export const rulesHaveRealEndpoints: ClusterProperty = {
   id: "network/rules-have-real-endpoints",
   kind: "always",

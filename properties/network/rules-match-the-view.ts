@@ -10,7 +10,10 @@ import { serviceOfSlice } from "./slices.ts";
 import { blocksOf } from "./targets.ts";
 import { isProxied, wantedEndpoints, wantedFrontend } from "./wanted-rules.ts";
 
-/** Until it has all its first lists, a proxy leaves the rules that it has found in the kernel. */
+/**
+ * Checks that a proxy with no sync pending has the rules that its caches call for. Until all its initial lists are
+ * complete, a proxy keeps the rules that it found in the kernel.
+ */
 export const rulesMatchTheView: ClusterProperty = {
   id: "network/rules-match-the-view",
   kind: "always",

@@ -2,7 +2,10 @@ import type { Service } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, clusterLedgerOf } from "../cluster/ledger.ts";
 
-/** A single service may not have the same port twice, either. */
+/**
+ * Checks that no two services share a cluster IP or a node port. A single service may not have the same node port
+ * twice, either.
+ */
 export const serviceAddressesAreUnique: ClusterProperty = {
   id: "network/service-addresses-are-unique",
   kind: "always",

@@ -8,7 +8,10 @@ import { isGuarded, isLocalOnly, isRouted, serviceOfPlan } from "./targets.ts";
 /** How many of the latest requests must have been answered. */
 const ANSWERS = 3;
 
-/** Services with a ready endpoint that cannot answer are exempt: no route leads to it, or it does not serve. */
+/**
+ * Checks that the clients of a service with a ready endpoint are eventually answered. A service is exempt if one of its
+ * ready endpoints cannot answer, because no route leads to it or it is not serving.
+ */
 export const servicesAnswer: ClusterProperty = {
   id: "network/services-answer",
   kind: "eventually",
@@ -50,7 +53,10 @@ function isReady({ conditions }: Endpoint): boolean {
   return conditions?.ready !== false;
 }
 
-/** With `publishNotReadyAddresses`, a pod is a ready endpoint even if nothing of it runs. */
+/**
+ * Returns why a service need not answer, or null: no route leads to a ready endpoint, or `publishNotReadyAddresses`
+ * lists a pod as ready although none of its containers may be running.
+ */
 function whyExempt(slices: SliceLedger, service: string): string | null {
   const ready = slices.endpointsOf(service).filter(isReady);
   if (!ready.every((endpoint) => isRouted(slices.ledger, endpoint))) return "no route leads to an endpoint";

@@ -6,7 +6,10 @@ import { isInStaticBand, type Marked, markedIn } from "./ranges.ts";
 
 const RANGES = "/registry/ranges/";
 
-/** Items that nobody has asked for lie above the band of their range that is kept for those who choose their own. */
+/**
+ * Checks that a service gets the cluster IP and node ports that its type needs. An address or port that the client did
+ * not choose must lie above the static band of its range, which is reserved for explicit choices.
+ */
 export const servicesGetWhatTheyNeed: ClusterProperty = {
   id: "network/services-get-what-they-need",
   kind: "always",
@@ -16,7 +19,7 @@ export const servicesGetWhatTheyNeed: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     const ranges = new Map<string, Marked>();
-    /** All numbers and addresses in the requests for a service, each after its key. */
+    /** All numbers and addresses that appear in requests for services, each prefixed with the key of its service. */
     const named = new Set<string>();
     calls.listen({
       resources: ["services"],

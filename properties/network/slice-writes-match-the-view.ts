@@ -9,7 +9,10 @@ import type { Views } from "../workloads/lifecycle/views.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { hasSlices, isManaged, SLICE_CONTROLLER, wrongSlice } from "./wanted-endpoints.ts";
 
-/** The controller also writes nothing while its cache has an older version of a slice than it has written itself. */
+/**
+ * Checks that each written EndpointSlice is what the controller's caches call for. The controller must also not write
+ * while its cache has an older version of a slice than the one it has written.
+ */
 export const sliceWritesMatchTheView: ClusterProperty = {
   id: "network/slice-writes-match-the-view",
   kind: "always",

@@ -20,10 +20,10 @@ export class SliceLedger {
   }
 
   /**
-   * The IPv4 endpoints of a service at a revision; undefined: that revision is no longer known.
+   * Returns the IPv4 endpoints of a service at a revision, or undefined if that revision is no longer known.
    *
-   * @param portName select only endpoints with this port
-   * @param protocol and only if the port has this protocol
+   * @param portName if given, selects only endpoints with this port
+   * @param protocol if given, the port must also have this protocol
    */
   endpointsAt(
     service: string,
@@ -52,7 +52,7 @@ export class SliceLedger {
   }
 }
 
-/** The service of a slice, `namespace/name`; empty: none. */
+/** Returns the service of a slice as `namespace/name`, or an empty string if it has none. */
 export function serviceOfSlice(slice: EndpointSlice | null): string {
   const name = slice?.metadata.labels?.[SERVICE_NAME_LABEL] ?? "";
   return name === "" ? "" : `${slice?.metadata.namespace ?? ""}/${name}`;

@@ -38,14 +38,14 @@ export function ingressOf({ status }: Service): readonly { readonly ip?: string;
   return (status?.loadBalancer as { readonly ingress?: readonly object[] } | undefined)?.ingress ?? [];
 }
 
-/** The blocks of a node's pod addresses. */
+/** Returns a node's pod CIDRs. */
 export function blocksOf({ spec }: Node): readonly string[] {
   return spec?.podCIDRs ?? (spec?.podCIDR === undefined || spec.podCIDR === "" ? [] : [spec.podCIDR]);
 }
 
 /**
- * Whether the nodes' routes lead to an endpoint, because its address is in its node's block. This is false for pods
- * that kept their address when their Node was created again with another block, and for pods on the host's network.
+ * Whether the nodes' routes lead to an endpoint, because its address is in its node's pod CIDR. This is false for pods
+ * that kept their address when their Node was created again with another CIDR, and for pods on the host's network.
  */
 export function isRouted(ledger: ClusterLedger, { nodeName = "", addresses }: Endpoint): boolean {
   const block = ledger.get<Node>("nodes", nodeName)?.object.spec?.podCIDR ?? "";

@@ -58,7 +58,7 @@ export const rule = (cluster: readonly string[], more: Partial<PortRule> = {}): 
   ...more,
 });
 
-/** A flow of datagrams to the service through this endpoint; null: it has none. */
+/** Returns a UDP flow to the service that leads to the endpoint `to`, or to no endpoint if that is null. */
 export const flow = (to: string | null, destination = "10.96.0.9"): Flow => ({
   tuple: { protocol: "UDP", source: "10.0.1.1", sourcePort: 7, destination, destinationPort: 80 },
   target: to === null ? null : { ip: to, port: 8080, node: "node-1", pod: "" },
@@ -68,7 +68,7 @@ export const flow = (to: string | null, destination = "10.96.0.9"): Flow => ({
 
 export const PROCESSES = ["m1", "m2", "api-1", "controller-manager-1", "proxy-1", "client-1"];
 
-/** The proxy begins with an empty kernel. */
+/** The initial state for a test in which the proxy's kernel has no rules and no flows. */
 export const EMPTY_KERNEL = {
   "proxy-1": { kernel: { rules: orderedMapFrom<readonly PortRule[]>([]), flows: orderedMapFrom<Flow>([]) } },
 };

@@ -28,7 +28,7 @@ export function kernelOf(rules: readonly PortRule[], ...flows: readonly Flow[]):
   };
 }
 
-/** A drill in which the proxy of node-1 has synced once, and has this kernel. */
+/** Returns a test harness in which the proxy of node-1 has synced once, and has the given kernel. */
 export function proxyDrill(property: ClusterProperty, kernel: Loose): ClusterDrill {
   const config = {
     node: "node-1",
@@ -56,6 +56,6 @@ export function receiving(message: Loose, now = 0): Loose {
 export const selecting = (spec: Loose = {}) =>
   service("web", { selector: { app: "web" }, ports: [{ port: 80, protocol: "UDP", targetPort: 8080 }], ...spec });
 
-/** As `slice`, owned by that service. */
+/** Returns a slice like `slice` does, owned by the service that `selecting` returns. */
 export const ownSlice = (...endpoints: readonly (readonly [address: string, state: string])[]) =>
   withMeta(slice(...endpoints), ownedBy(selecting()));

@@ -1,4 +1,7 @@
-/** Computes what the EndpointSlices of a service should say a second time, from the documentation of EndpointSlices. */
+/**
+ * An independent computation of the expected contents of a service's EndpointSlices, written from the documentation of
+ * EndpointSlices.
+ */
 import type { Endpoint, EndpointSlice, Node, Pod, Service } from "../../models/machinery/kinds/index.ts";
 import {
   HEADLESS_LABEL,
@@ -40,9 +43,9 @@ export function lacksNode(views: Views, { spec: { nodeName } }: Pod): boolean {
 }
 
 /**
- * Says what is wrong with a slice of a service, as in "has the labels …"; null: nothing.
+ * Describes what is wrong with a slice of a service, as in "has the labels …", or returns null if it is correct.
  *
- * @param isFresh whether it was computed from these views. A change of a node alone does not lead to a sync.
+ * @param isFresh whether the slice was computed from these views. A change of a node alone does not trigger a sync.
  */
 export function wrongSlice(views: Views, service: Service, slice: EndpointSlice, isFresh: boolean): string | null {
   const labels = {
@@ -68,7 +71,7 @@ export function wrongSlice(views: Views, service: Service, slice: EndpointSlice,
   return null;
 }
 
-/** Ports may be listed in any order. */
+/** Sorts a list of ports by name for comparison, because ports may be listed in any order. */
 function inOrder(value: unknown): unknown {
   return Array.isArray(value) ? value.toSorted((one, other) => (one.name < other.name ? -1 : 1)) : value;
 }
@@ -102,7 +105,10 @@ function hintsFor(distribution = "", node?: string, zone?: string): Endpoint["hi
   return { ...(isForZones && { forZones: [{ name: zone }] }), ...(isForNodes && { forNodes: [{ name: node }] }) };
 }
 
-/** A named port is looked up in the containers and then in the sidecars. It is left out if the pod lacks it. */
+/**
+ * Returns the endpoint ports of a pod behind a service. A named target port is looked up in the containers and then in
+ * the sidecars, and is omitted if the pod does not have it.
+ */
 export function portsFor({ spec }: Service, pod: Pod): readonly Fields[] {
   const sidecars = (pod.spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always");
   const declared = [...pod.spec.containers, ...sidecars].flatMap(({ ports }) => ports ?? []);

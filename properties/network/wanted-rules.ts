@@ -1,4 +1,7 @@
-/** Computes the rule for a port of a service a second time, from the documentation of Services. */
+/**
+ * An independent computation of the expected proxy rule for a port of a service, written from the documentation of
+ * Services.
+ */
 import type { Endpoint, EndpointSlice, Service, ServicePort } from "../../models/machinery/kinds/index.ts";
 import { SERVICE_PROXY_NAME_LABEL } from "../../models/machinery/well-known.ts";
 import { same } from "../cluster/objects.ts";
@@ -39,8 +42,9 @@ const isTerminating = ({ conditions }: Endpoint) => conditions?.terminating === 
 const rankOf = (one: Endpoint) => `${+isReady(one)}${+isServing(one)}${+!isTerminating(one)}`;
 
 /**
- * The endpoints of a port as `ip:port`, for each use. Null: two equally usable endpoints with one address differ, and
- * either may count.
+ * Returns the expected endpoints of a port as `ip:port`: those for the traffic policy Cluster, those for Local, and all
+ * that are serving. Returns null if two equally usable endpoints with the same address differ, so that the proxy may
+ * use either.
  */
 export function wantedEndpoints(slices: readonly EndpointSlice[], port: ServicePort, node: string, zone: string) {
   const listed = slices.flatMap((slice) => backendsIn(slice, port));
@@ -69,8 +73,8 @@ function usableOf<E extends Endpoint>(endpoints: readonly E[], near = (ready: re
 }
 
 /**
- * Endpoints with hints for this node, or else for its zone. Hints do not count if an endpoint has none, or none is for
- * here.
+ * Returns the endpoints with topology hints for this node, or else for its zone. Hints are ignored if any endpoint has
+ * none, or if none is for this node or zone.
  */
 function nearest<E extends Endpoint>(ready: readonly E[], node: string, zone: string): readonly E[] {
   for (const [hint, here] of [

@@ -8,7 +8,10 @@ import { isCritical, podText } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** Resources are the matter of `node/refusals-are-due` and `node/admitted-pods-fit`. */
+/**
+ * Checks a kubelet's admission by node selector, affinity, taints and memory pressure. `node/refusals-are-due` and
+ * `node/admitted-pods-fit` check admission by resources.
+ */
 export const admissionFollowsTheNode: ClusterProperty = {
   id: "node/admission-follows-the-node",
   kind: "always",
@@ -34,7 +37,7 @@ export const admissionFollowsTheNode: ClusterProperty = {
     })),
 };
 
-/** By the reason of a refusal: whether it applies. */
+/** Returns, for each reason with which a kubelet can reject a pod, whether it applies to this pod. */
 function reasonsAgainst({ node, state, config }: KubeletView, { pod }: PodWorker): Record<string, boolean> {
   const { tolerations = [] } = pod.spec;
   const metadata = { name: config.node, labels: node?.metadata.labels ?? config.labels };

@@ -6,7 +6,10 @@ import { lacking, othersThan } from "./kubelet/resources.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** Judges the decision itself. `node/running-pods-fit` judges what then runs. */
+/**
+ * Checks that a kubelet admits a pod only if it fits. This property checks the admission decision;
+ * `node/running-pods-fit` checks the pods that actually run.
+ */
 export const admittedPodsFit: ClusterProperty = {
   id: "node/admitted-pods-fit",
   kind: "always",

@@ -17,7 +17,10 @@ export const attemptsAreCounted: ClusterProperty = {
 };
 
 function listen(kubelet: KubeletView): KubeletListener {
-  /** By pod and container: the last attempt that has started. It counts even after its container was removed. */
+  /**
+   * For each pod and container name, the last attempt that has started. It is kept even after its container was
+   * removed.
+   */
   const started = new Map<string, number>();
   return {
     ended(request, { kind }) {
@@ -58,7 +61,10 @@ function hasPortsOf({ pod }: PodWorker, ports: readonly number[]): boolean {
   return same(ports.toSorted(), declared.toSorted());
 }
 
-/** If the runtime has lost the previous container, the status may already count the restart. */
+/**
+ * Returns the acceptable attempt numbers for the next container of this name. There can be two: if the runtime has lost
+ * the previous container, the status may already count the restart.
+ */
 function attemptsDue(kubelet: KubeletView, worker: PodWorker, name: string): readonly number[] {
   const status = kubelet.statusOf(worker) ?? worker.pod.status;
   const { restartCount = 0, state, lastState } = statusNamed(status, name) ?? {};

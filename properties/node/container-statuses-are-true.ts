@@ -10,7 +10,9 @@ import { checkStatuses } from "./kubelet/statuses.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** Judged by what the runtime has told the kubelet, and by the outcomes of the kubelet's probes. */
+/**
+ * Checks that container statuses match what the runtime has told the kubelet, and the outcomes of the kubelet's probes.
+ */
 export const containerStatusesAreTrue: ClusterProperty = {
   id: "node/container-statuses-are-true",
   kind: "always",
@@ -56,7 +58,10 @@ function wrongState(
   return state?.terminated !== undefined || mayWait ? null : "as waiting, but it does not restart";
 }
 
-/** The times of a container, and the end of the one before it. */
+/**
+ * Describes an error in a container status's start and finish times, or in the termination of its previous run. Returns
+ * null if there is none.
+ */
 function wrongHistory(
   { containers }: PodSnapshot,
   real: RuntimeContainer | undefined,

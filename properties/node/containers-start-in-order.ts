@@ -7,7 +7,10 @@ import { containerText, isInit, newest, runsToEnd, SECOND_US } from "./kubelet/p
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** Each sandbox is initialized once. A sidecar that ends later does not hold up the containers after it. */
+/**
+ * Checks that init containers, sidecars and main containers start in order. Each sandbox is initialized only once, so a
+ * sidecar that exits later does not block the containers after it.
+ */
 export const containersStartInOrder: ClusterProperty = {
   id: "node/containers-start-in-order",
   kind: "always",
@@ -36,7 +39,10 @@ export const containersStartInOrder: ClusterProperty = {
     }),
 };
 
-/** The hook begins in the step in which the start is answered, and nothing but its own end limits it. */
+/**
+ * Checks that the kubelet runs a container's postStart hook. The hook must begin in the step in which the runtime
+ * confirms the start, and must have no time limit.
+ */
 function checkPostStart(kubelet: KubeletView, uid: Uid, containerId: string): void {
   const worker = mapGet(kubelet.state.workers, uid);
   const found = worker?.phase === "sync" ? kubelet.containerOf(worker, containerId) : undefined;

@@ -6,8 +6,8 @@ import { backoffUs } from "./kubelet/pods.ts";
 import { lastBefore } from "./restarts-follow-policy.ts";
 
 /**
- * The first restart needs no wait. The kubelet forgets earlier ones when it restarts, or when the container ran for
- * long.
+ * Checks that a container that keeps exiting is restarted with exponential backoff. The first restart needs no wait.
+ * The kubelet forgets earlier restarts when it restarts itself, or when the container has run for a long time.
  */
 export const crashLoopsBackOff: ClusterProperty = {
   id: "node/crash-loops-back-off",
@@ -19,7 +19,10 @@ export const crashLoopsBackOff: ClusterProperty = {
     const running = runningLedgerOf(context);
     const kubelets = new Map<string, KubeletConfig>();
     for (const { config, host } of context.processes) if (config.kind === "kubelet") kubelets.set(host, config);
-    /** By host, then by pod, container and its hash, which changes with the image: the latest restart since the kubelet started. */
+    /**
+     * The latest restart of each container since its kubelet started: by host, and then by pod, container name and
+     * container hash, which changes with the image.
+     */
     const restarts = new Map<string, Map<string, Restart>>();
     const bootedAt = new Map<string, number>();
     running.listen({
@@ -66,11 +69,14 @@ export const crashLoopsBackOff: ClusterProperty = {
 interface Restart {
   readonly id: string;
   readonly count: number;
-  /** When its backoff ended. */
+  /** When the backoff before this restart ended. */
   readonly dueAt: number;
 }
 
-/** A backoff is forgotten after twice the longest one. A calendar clock that is set has the same effect. */
+/**
+ * Whether the kubelet may have reset a container's backoff. It does so after twice the maximum backoff, and a jump of
+ * the wall clock can have the same effect.
+ */
 function mayBeForgotten(
   last: Restart,
   before: RuntimeContainer,

@@ -5,7 +5,10 @@ import { containerText, currentSandbox, mustRestartAll, newest, podText } from "
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** A kubelet learns from the newest dead container whether to restart it, and from one with a rule whether to restart all. */
+/**
+ * Checks which dead containers a kubelet removes. It must keep the newest one of each name, which tells it whether to
+ * restart that container or, with a restart rule, all containers.
+ */
 export const deadContainersAreRemoved: ClusterProperty = {
   id: "node/dead-containers-are-removed",
   kind: "always",

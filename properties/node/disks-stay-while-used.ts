@@ -13,10 +13,11 @@ import { eachTerm } from "../workloads/lifecycle/terms.ts";
 const KNOWN_US: Micros = 30_000_000;
 
 /**
- * Disks of nodes that are not ready, or out of service, may be taken away by force.
+ * Checks that a volume is not detached from a node while containers there use it. Volumes of nodes that are not ready,
+ * or out of service, may be detached by force.
  *
- * A container does not count if it starts after the controller has asked for the node. The real controller prevents
- * that by removing the disk from the node's `volumesAttached` first, which is not modelled.
+ * A container does not count if it starts after the attach-detach controller has read the Node. The real controller
+ * prevents that by first removing the volume from the node's `volumesAttached`, which is not modelled.
  */
 export const disksStayWhileUsed: ClusterProperty = {
   id: "node/disks-stay-while-used",
@@ -44,7 +45,10 @@ export const disksStayWhileUsed: ClusterProperty = {
       const runtime = context.processes.find(({ config }) => config.kind === "runtime" && config.node === nodeName);
       return runtime === undefined ? [] : running.on(runtime).map(({ container }) => container);
     };
-    /** By attachment: the pods that ran on its node when the controller asked for that, before it first deleted it. */
+    /**
+     * For each VolumeAttachment, the pods that were running on its node when the controller read that Node, before it
+     * first deleted the attachment.
+     */
     const ranBefore = new Map<Uid, readonly Uid[]>();
     const asking = eachTerm((term) => {
       const ran = new WeakMap<Sync, readonly Uid[]>();

@@ -60,7 +60,7 @@ function firstOf(kubelet: KubeletState, uid: Uid): PodWorker | null {
 
 interface Rank {
   readonly priority: number;
-  /** The memory that it uses above its request. */
+  /** The memory that the pod uses above its request. */
   readonly aboveBytes: number;
 }
 

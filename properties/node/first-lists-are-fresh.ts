@@ -4,7 +4,10 @@ import type { Revision } from "../../models/store/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 
-/** An older list could have a pod that has ended since, or lack one whose containers run. */
+/**
+ * Checks that a kubelet's first list of pods is up to date. A stale list could contain a pod that has since terminated,
+ * or lack one whose containers are running.
+ */
 export const firstListsAreFresh: ClusterProperty = {
   id: "node/first-lists-are-fresh",
   kind: "always",
@@ -12,9 +15,12 @@ export const firstListsAreFresh: ClusterProperty = {
   source: "kubernetes#59848",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** By node: the last change of one of its pods. */
+    /** For each node, the revision of the last change to one of its pods. */
     const changed = new Map<string, Revision>();
-    /** By kubelet without a list: that revision at its start. */
+    /**
+     * For each kubelet that has not listed its pods yet, the revision of the last change to those pods before it
+     * started.
+     */
     const awaited = new Map<number, Revision>();
     ledger.on<Pod>("pods", ({ before, after, revision }) => {
       changed.set((after ?? before)?.spec.nodeName ?? "", revision);

@@ -4,7 +4,10 @@ import { microsOf } from "../cluster/objects.ts";
 import { secondsText } from "./kubelet/pods.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** The time in which a kubelet waits for an answer does not count. */
+/**
+ * Checks that a kubelet renews its lease and reports its node's status periodically. Time in which the kubelet waits
+ * for a response does not count.
+ */
 export const heartbeatsKeepComing: ClusterProperty = {
   id: "node/heartbeats-keep-coming",
   kind: "always",
@@ -15,7 +18,10 @@ export const heartbeatsKeepComing: ClusterProperty = {
   monitor: (context) =>
     watchKubelets(context, (kubelet) => {
       const { node, leaseDurationSeconds, leaseRenewUs, nodeStatusReportUs, nodeStatusUpdateUs } = kubelet.config;
-      /** Since when the kubelet has had no request about its lease, and about its node; Infinity: it has one. */
+      /**
+       * Since when the kubelet has had no pending request for its lease, and none for its node. Infinity while such a
+       * request is pending.
+       */
       let [leaseNow, statusNow] = [Infinity, Infinity];
       return {
         calls(request) {

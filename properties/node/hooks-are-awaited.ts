@@ -6,13 +6,17 @@ import { isDeleting, isReady } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 import { newest } from "./kubelet/pods.ts";
 
-/** A node's clock may run fast by less than this. */
+/**
+ * The fraction of a hook's sleep that must have passed in simulated time. The margin allows for a node's clock that
+ * runs fast.
+ */
 const FAST = 0.9;
 
 /**
- * Checks only hooks that sleep, whose length is known. A container that is killed for a failed probe may already be in
- * its preStop hook when its pod is deleted. A restarted kubelet does not know of a running postStart hook, and a
- * kubelet that gets no answer to the start of a container runs none.
+ * Checks that a kubelet waits for postStart and preStop hooks. Only sleep hooks are checked, because their duration is
+ * known. A container that is killed for a failed probe may already be in its preStop hook when its pod is deleted. A
+ * restarted kubelet does not know of a running postStart hook, and a kubelet that gets no response to the start of a
+ * container runs no such hook.
  */
 export const hooksAreAwaited: ClusterProperty = {
   id: "node/hooks-are-awaited",
@@ -25,9 +29,9 @@ export const hooksAreAwaited: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     const running = runningLedgerOf(context);
     const deletedAt = new Map<Uid, Micros>();
-    /** By the container's id in its runtime. */
+    /** When each container started, by its ID in the runtime. */
     const startedAt = new Map<string, Micros>();
-    /** By node: the containers whose start its kubelet has seen succeed since it started itself. */
+    /** For each node, the containers whose start its kubelet has seen succeed since the kubelet itself started. */
     const answered = new Map<string, Map<string, true>>();
     running.listen({ started: ({ container }) => startedAt.set(container.id, context.now()) });
     ledger.on<Pod>("pods", ({ key, before, after, atUs }) => {

@@ -3,7 +3,7 @@ import type { RuntimeState } from "../../models/runtime/types.ts";
 import type { ClusterInput, ClusterProperty } from "../cluster/cluster-property.ts";
 import { subMap } from "../cluster/ledger.ts";
 
-/** A stop that the runtime has taken, and that its caller has not given up. */
+/** A request to stop a container that the runtime has accepted, and that its caller has not cancelled. */
 interface Stop {
   readonly containerId: string;
   readonly killNow: Micros;

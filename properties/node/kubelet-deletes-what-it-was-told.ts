@@ -13,7 +13,7 @@ export const kubeletDeletesWhatItWasTold: ClusterProperty = {
     'kubernetes pkg/kubelet/status/status_manager.go, syncPod: "Preconditions: metav1.NewUIDPreconditions(string(pod.UID))", GracePeriodSeconds 0, once canBeDeleted',
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** By UID: the node that the pod was bound to. */
+    /** The node to which each pod was bound, by pod UID. */
     const nodes = new Map<Uid, string>();
     /** The pods that the store has had with a deletionTimestamp and a terminal phase. */
     const ended = new Set<Uid>();

@@ -1,6 +1,9 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** A name that stays reserved keeps its container from ever being created. */
+/**
+ * Checks that a runtime reserves a container's name only while its creation is in progress. If the name stayed
+ * reserved, the container could never be created.
+ */
 export const namesAreReleased: ClusterProperty = {
   id: "node/names-are-released",
   kind: "always",

@@ -65,7 +65,7 @@ function wrongIn(kubelet: KubeletView, status: NodeStatus, evictedNow: number): 
   return moved === undefined ? null : `with a transition time of ${moved.type} that is not that of its last change`;
 }
 
-/** The type of a condition that contradicts what the kubelet knows; null: there is none. */
+/** Returns the type of a node condition that contradicts what the kubelet knows, or null if there is none. */
 function wrongCondition(kubelet: KubeletView, { conditions }: NodeStatus, evictedNow: number): string | null {
   const { config, state, now, doneNow, heardNow, shortNow, lastShortNow, syncedNow } = kubelet;
   const isUp = state.runtime.incarnation !== -1 && now - heardNow <= config.runtimeDownUs;

@@ -5,7 +5,8 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
- * A sandbox keeps its address when its node gets another block, so the address may be of any block that the node had.
+ * Checks that the pods on a node have distinct IPs from the node's pod CIDR. A sandbox keeps its IP when its node gets
+ * another CIDR, so the IP may come from any CIDR that the node has had.
  */
 export const podAddressesAreUnique: ClusterProperty = {
   id: "node/pod-addresses-are-unique",

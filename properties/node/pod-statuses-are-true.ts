@@ -9,7 +9,10 @@ import { checkStatuses } from "./kubelet/statuses.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** Relies on the statuses of the containers, which `node/container-statuses-are-true` checks. */
+/**
+ * Checks that a pod's phase, conditions and IPs follow from its containers and its sandbox. The property relies on the
+ * container statuses, which `node/container-statuses-are-true` checks.
+ */
 export const podStatusesAreTrue: ClusterProperty = {
   id: "node/pod-statuses-are-true",
   kind: "always",
@@ -31,7 +34,9 @@ export const podStatusesAreTrue: ClusterProperty = {
     ),
 };
 
-/** What the status of a pod says about each of its containers. */
+/**
+ * Returns predicates that read from a pod's status whether a container is ready, has started, has terminated and so on.
+ */
 function factsOf(status: PodStatus) {
   const of = ({ name }: Container) => statusNamed(status, name);
   return {
@@ -47,7 +52,7 @@ function factsOf(status: PodStatus) {
   };
 }
 
-/** Null: the documentation allows several phases. */
+/** Returns the phase that a pod's status must have, or null if the documentation allows several phases. */
 function duePhase({ pod, phase, verdict }: PodWorker, status: PodStatus, old: PodStatus | undefined): string | null {
   if (isTerminal(pod)) return phaseOf(pod);
   if (old?.phase === "Succeeded" || old?.phase === "Failed") return old.phase;

@@ -9,8 +9,10 @@ import { unmet } from "./kubelet/secrets.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
 /**
- * Variables are judged by the kubelet's informers. It stops those of a volume when it has mounted it, so a volume is
- * judged by all versions that the store has had. That no pod waits longer is part of `node/starts-are-not-late`.
+ * Checks that a pod does not start without the Secrets and ConfigMaps that it needs. Those of environment variables are
+ * looked up in the kubelet's informers. The kubelet stops the informers of a volume once it is mounted, so those of
+ * volumes are looked up in all versions that the store has had. `node/starts-are-not-late` checks that no pod waits
+ * longer than necessary.
  */
 export const podsWaitForTheirSecrets: ClusterProperty = {
   id: "node/pods-wait-for-their-secrets",
@@ -21,7 +23,7 @@ export const podsWaitForTheirSecrets: ClusterProperty = {
     'kubernetes concepts, Secrets: "None of a Pod\'s containers will start until all non-optional Secrets are available"; pkg/kubelet/kubelet_pods.go, makeEnvironmentVariables',
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** By resource and key. */
+    /** All stored versions of each Secret and ConfigMap, by resource and key. */
     const versions = new Map<string, readonly KubeObject[]>();
     ledger.on(["secrets", "configmaps"], ({ resource, key, after }) => {
       if (after !== null) versions.set(`${resource} ${key}`, [...(versions.get(`${resource} ${key}`) ?? []), after]);

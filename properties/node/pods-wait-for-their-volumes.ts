@@ -9,7 +9,10 @@ import { podText } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
-/** Judged by the answers that the kubelet has got since it heard of the pod. */
+/**
+ * Checks that a pod gets its sandbox only when its volumes are attached, according to the responses that the kubelet
+ * has received since it first heard of the pod.
+ */
 export const podsWaitForTheirVolumes: ClusterProperty = {
   id: "node/pods-wait-for-their-volumes",
   kind: "always",

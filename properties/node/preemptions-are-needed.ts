@@ -62,7 +62,7 @@ function whyWrong(kubelet: KubeletView, critical: PodWorker, isRefused: boolean)
   return spared === undefined ? null : `preempts ${podText(spared)} for ${podText(critical)} without need or right`;
 }
 
-/** Compares the requests of memory, then those of CPU. */
+/** Whether the first pod requests less memory than the other, or the same memory and less CPU. */
 function isSmaller(one: PodWorker, other: PodWorker): boolean {
   const excess = (resource: string) => milliOf(requestOf(one.pod, resource)) - milliOf(requestOf(other.pod, resource));
   return (excess("memory") || excess("cpu")) < 0;

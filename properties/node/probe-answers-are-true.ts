@@ -5,7 +5,10 @@ import { behaviourOfImage } from "../cluster/programs.ts";
 
 type Outcome = "succeeds" | "fails" | "hangs";
 
-/** The kubelet's properties take these answers as given. If all probes succeeded, they would check next to nothing. */
+/**
+ * Checks that the runtime answers probes as the scenario says. The kubelet's properties trust these answers, and would
+ * check almost nothing if all probes simply succeeded.
+ */
 export const probeAnswersAreTrue: ClusterProperty = {
   id: "node/probe-answers-are-true",
   kind: "always",

@@ -80,7 +80,10 @@ function whyEarly(
   return pauseUs < (probe.periodSeconds ?? 10) * SECOND_US ? `only ${secondsText(pauseUs)} after the last one` : null;
 }
 
-/** A startup probe ends with any result, and a liveness probe with a failure. */
+/**
+ * Whether a probe's result is final, so that it must not run again: any result of a startup probe, or a failure of a
+ * liveness probe.
+ */
 function hasDecided(kind: ProbeKind, result: boolean | null = null): boolean {
   return kind === "startup" ? result !== null : kind === "liveness" && result === false;
 }

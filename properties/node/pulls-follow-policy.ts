@@ -17,7 +17,7 @@ export const pullsFollowPolicy: ClusterProperty = {
 
 function listen(kubelet: KubeletView): KubeletListener {
   const { imageBackoffUs, imageBackoffMaxUs } = kubelet.config;
-  /** By pod and image: the pulls that have failed in a row. */
+  /** For each pod and image, the number of consecutive failed pulls and the time of the last one. */
   const failed = new Map<string, { readonly times: number; readonly lastNow: Micros }>();
   /** When each image was pulled. A runtime that restarts may have lost it. */
   const pulled = new Map<string, Micros>();

@@ -8,7 +8,8 @@ import { KEPT_US, type KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
 /**
- * Causes are: the container has stopped, or its readiness probe has failed often enough. A restart of the kubelet is a
+ * Checks that a restart of the kubelet does not change the readiness of pods. A container may become unready only
+ * because it has stopped, or because its readiness probe has failed often enough. A restart of the kubelet is a valid
  * cause only for containers that had started less than 10 s before, or if the kubelet has not heard that the pod was
  * ready.
  */
@@ -46,7 +47,10 @@ export const readinessOutlivesTheKubelet: ClusterProperty = {
     }),
 };
 
-/** In a pod that was not ready, only a probe makes a container ready. */
+/**
+ * Checks that, in a pod that the API has not shown as ready, a container with a readiness probe is reported as ready
+ * only after passing that probe.
+ */
 function checkUnready(kubelet: KubeletView, worker: PodWorker, status: PodStatus): void {
   for (const { name, readinessProbe } of containersOf(worker.pod.spec)) {
     if (readinessProbe === undefined || statusNamed(status, name)?.ready !== true) continue;

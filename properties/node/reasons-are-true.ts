@@ -10,7 +10,7 @@ import { containerText, currentSandbox, isInit, newest, podText, statusNamed } f
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
-/** People and alerts act on these reasons. Messages are not checked. */
+/** Checks the `reason` fields in pod statuses, because people and alerts act on them. Messages are not checked. */
 export const reasonsAreTrue: ClusterProperty = {
   id: "node/reasons-are-true",
   kind: "always",
@@ -25,16 +25,19 @@ type CallKind = CriRequest["kind"];
 
 const STEPS_OF_A_START: readonly string[] = ["pullImage", "createContainer", "startContainer"];
 
-/** The reasons of a container whose start has not been tried. */
+/** The waiting reasons of a container that the kubelet has not yet tried to start. */
 const UNTRIED: readonly string[] = ["", "ContainerCreating", "PodInitializing", "RestartingAllContainers"];
 
 /** The failed starts of one pod. */
 interface Failures {
-  /** The container that the latest step of a start was about. */
+  /** The container for which the kubelet last made a call that is part of a start. */
   starting: string;
   /** By container: the calls that have failed since it last started. */
   readonly calls: Map<string, readonly CallKind[]>;
-  /** The containers of a pod share the backoff of an image. */
+  /**
+   * Whether an image pull has failed for any container of the pod. The containers of a pod share the backoff of an
+   * image.
+   */
   hasPullFailed: boolean;
 }
 
@@ -73,7 +76,7 @@ function listen(kubelet: KubeletView): KubeletListener {
   };
 }
 
-/** The reason of a container's state, if it does not apply. */
+/** Returns the reason in a container's state if that reason is wrong, and otherwise null. */
 function wrongReason(
   kubelet: KubeletView,
   worker: PodWorker,
@@ -107,7 +110,10 @@ function wrongReason(
   return applies[reason] === true ? null : reason;
 }
 
-/** A container that is due and shows no obstacle. An init container or sidecar that has succeeded keeps showing that. */
+/**
+ * Returns a container that should be running, is not, and shows no reason why. An init container or sidecar that has
+ * exited successfully is skipped, because it keeps showing that exit.
+ */
 function waitsSilently(kubelet: KubeletView, worker: PodWorker): Container | undefined {
   const snapshot = kubelet.snapshot(worker);
   const sandbox = currentSandbox(snapshot);
@@ -119,7 +125,10 @@ function waitsSilently(kubelet: KubeletView, worker: PodWorker): Container | und
   });
 }
 
-/** A terminating pod may have the reasons of the phase that it will get. */
+/**
+ * Returns the type of a pod condition that has the wrong reason, or undefined. A terminating pod is not checked,
+ * because it may already show the reasons of its final phase.
+ */
 function wrongCondition({ phase, pod }: PodWorker, { conditions, phase: shown }: PodStatus): string | undefined {
   if (phase === "terminating") return undefined;
   const end = shown === "Succeeded" ? "PodCompleted" : shown === "Failed" ? "PodFailed" : undefined;

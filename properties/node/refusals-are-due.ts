@@ -30,7 +30,10 @@ export const refusalsAreDue: ClusterProperty = {
     })),
 };
 
-/** Whether a pod may have held resources when another arrived in the latest step: it could run, or still did. */
+/**
+ * Whether the pod `other` may still have held its resources when the pod `arrived` came in the latest step: it was
+ * allowed to run, or was still running.
+ */
 export function mayHold(kubelet: KubeletView, other: PodWorker, arrived: PodWorker): boolean {
   const { before } = kubelet;
   const old = mapGet(before.workers, other.uid);

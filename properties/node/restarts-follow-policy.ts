@@ -9,11 +9,13 @@ import { containerNamed, restartsAfter } from "../cluster/containers.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
- * The container's own restartPolicy and its rules for exit codes take precedence over the pod's policy. A restart count
- * may decrease only after a power failure of the node, which loses what was not on disk yet, and when an earlier status
- * of the kubelet arrives after a later one: the API takes it, because status patches carry no resourceVersion.
+ * Checks that containers restart as their restart policy says, and that restart counts never decrease. A container's
+ * own restartPolicy and its rules for exit codes take precedence over the pod's policy. A restart count may decrease in
+ * only two cases: after a power failure of the node, which loses unsynced writes, and when an earlier status from the
+ * kubelet arrives after a later one. The API server accepts the earlier status, because status patches carry no
+ * resourceVersion.
  *
- * This also checks that containers survive a restart of their daemon, except with docker without live-restore.
+ * The property also checks that containers survive a restart of their daemon, except with docker without live-restore.
  */
 export const restartsFollowPolicy: ClusterProperty = {
   id: "node/restarts-follow-policy",
@@ -69,7 +71,10 @@ export const restartsFollowPolicy: ClusterProperty = {
   },
 };
 
-/** A new image restarts a container under any policy, and a failed probe under any but `Never`. */
+/**
+ * Whether the kubelet may restart a container regardless of its exit code: because its image has changed (under any
+ * restart policy), or because a probe may have failed (under any policy but `Never`).
+ */
 function mayReplace({ workers, runtime }: KubeletState, uid: Uid, containerId: string): boolean {
   const pod = mapGet(workers, uid)?.pod;
   const real = mapGet(runtime.pods, uid)?.containers.find(({ id }) => id === containerId);
@@ -117,7 +122,7 @@ export function lastBefore({ containers }: RuntimeState, now: RuntimeContainer):
   return last;
 }
 
-/** Whether a status of the pod is on its way that was sent before this revision. */
+/** Whether a status patch for the pod that was sent before this revision is still in flight. */
 function isLate(calls: CallLedger, key: string, revision: Revision): boolean {
   for (const { request, sentAt } of calls.open())
     if (
@@ -144,8 +149,8 @@ function checkCounts(context: ClusterContext, key: string, before: Pod, after: P
 }
 
 /**
- * Compares the running containers before and after a restart of the daemon alone. One that exits by itself may have
- * ended.
+ * Checks that running containers survive a restart of the daemon without a reboot of the host. A container that exits
+ * by itself may have done so in the meantime.
  */
 function checkSurvivors(context: ClusterContext, id: string, before: RuntimeState, now: RuntimeState): void {
   const { runtime, liveRestore } = now.config;

@@ -4,8 +4,9 @@ import type { CriRequest, RuntimeState } from "../../models/runtime/types.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 
 /**
- * With docker and containerd, a pod may only get a new sandbox if something other than its kubelet has ended the old
- * one. With rkt, only the main containers restart with their pod.
+ * Checks that docker and containerd restart single containers, and that rkt restarts the whole pod. With docker and
+ * containerd, a pod may only get a new sandbox if something other than its kubelet has ended the old one. With rkt,
+ * only the main containers restart with their pod.
  */
 export const restartsKeepToTheUnit: ClusterProperty = {
   id: "node/restarts-keep-to-the-unit",

@@ -10,9 +10,10 @@ import { runningLedgerOf } from "../cluster/running.ts";
 const RESOURCES = ["cpu", "memory"] as const;
 
 /**
- * More pods may be bound to a node than fit, for example by two schedulers. The kubelet only runs those that fit. Pods
- * that others have removed without the kubelet's consent do not count. Nor do running pods that a restarted kubelet has
- * rejected: it admits pods by age, and the real one does not wait for them either.
+ * Checks that the pods running on a node request no more than it has. More pods may be bound to a node than fit, for
+ * example by two schedulers, but the kubelet only runs those that fit. Pods that were removed without the kubelet's
+ * consent do not count. Nor do running pods that a restarted kubelet has rejected: it admits pods by age, and the real
+ * kubelet does not wait for them to stop either.
  */
 export const runningPodsFit: ClusterProperty = {
   id: "node/running-pods-fit",

@@ -1,7 +1,10 @@
 import type { RuntimeState } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** A runtime takes a step only when the writes of the earlier ones are synced, so only the last one may be lost. */
+/**
+ * Checks that a restarted runtime still has its containers, sandboxes and images. A runtime takes a step only when the
+ * writes of the earlier steps are synced, so only those of the last step may be lost.
+ */
 export const runtimesKeepTheirRecords: ClusterProperty = {
   id: "node/runtimes-keep-their-records",
   kind: "always",

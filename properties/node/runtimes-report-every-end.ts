@@ -1,7 +1,10 @@
 import type { RuntimeContainer, RuntimeDurable, RuntimeState } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** `node/restarts-follow-policy` checks that a restart ends no other containers. */
+/**
+ * Checks that a runtime reports the exit of every container. `node/restarts-follow-policy` checks that a restart of the
+ * runtime kills no other containers.
+ */
 export const runtimesReportEveryEnd: ClusterProperty = {
   id: "node/runtimes-report-every-end",
   kind: "always",
@@ -10,7 +13,7 @@ export const runtimesReportEveryEnd: ClusterProperty = {
   source:
     "KEP-3386, Evented PLEG: GetContainerEvents; containerd internal/cri/server/restart.go; moby daemon.go, restore",
   monitor(context) {
-    /** What each runtime had on its disk when it crashed. */
+    /** The disk contents of each runtime at the time of its crash. */
     const crashed = new Map<number, RuntimeDurable>();
     const violate = (id: string, { container, podNamespace, podName }: RuntimeContainer) =>
       context.violate(`${id} does not report how container ${container} of pod ${podNamespace}/${podName} has ended`);
@@ -40,7 +43,10 @@ function sameIn({ containers }: RuntimeState, { id }: RuntimeContainer): Runtime
   return containers.find((one) => one.id === id);
 }
 
-/** The incarnation of a runtime is the time of its start. */
+/**
+ * Whether a restarted runtime fails to show the exit of a container that exited or was lost while it was down.
+ * `state.incarnation` serves as the time of the restart.
+ */
 function isMissed(old: RuntimeContainer, state: RuntimeState, isRebooted: boolean): boolean {
   const now = sameIn(state, old);
   if (now === undefined) return false;

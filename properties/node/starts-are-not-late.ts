@@ -9,7 +9,10 @@ import { isListing, unmet } from "./kubelet/secrets.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
-/** Pods that wait for a network, volumes or Secrets are exempt, and containers whose image must not be pulled. */
+/**
+ * Checks that the kubelet starts sandboxes and containers as soon as it can. Pods that wait for a network, volumes or
+ * Secrets are exempt, and so are containers whose image must not be pulled.
+ */
 export const startsAreNotLate: ClusterProperty = {
   id: "node/starts-are-not-late",
   kind: "always",
@@ -24,7 +27,7 @@ function listen(kubelet: KubeletView): KubeletListener {
   const { config } = kubelet;
   /** By pod: how many of its calls have failed, and until when it may wait for that. */
   const failed = new Map<Uid, { readonly times: number; readonly untilNow: Micros }>();
-  /** By pod and container. */
+  /** The number of restarts, by pod and container. */
   const restarts = new Map<string, number>();
   /** By pod: a container that was killed in order to start it again, until the next start begins. */
   const replaced = new Map<Uid, string>();
@@ -78,7 +81,10 @@ function listen(kubelet: KubeletView): KubeletListener {
   };
 }
 
-/** A backoff that was forgotten begins with the first wait again, which may be set above the limit. */
+/**
+ * Returns the longest backoff that is possible after `failures` failures. A backoff that was reset starts at `firstUs`
+ * again, which may be configured above `maxUs`.
+ */
 function longestBackoffUs(failures: number, firstUs: Micros, maxUs: Micros): Micros {
   return backoffUs(failures, firstUs, Math.max(firstUs, maxUs));
 }

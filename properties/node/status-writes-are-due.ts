@@ -7,7 +7,10 @@ import { podText } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
-/** The time in which a kubelet waits for the answer to a write does not count. */
+/**
+ * Checks that a kubelet writes the latest status of each pod promptly, and retries failed writes. Time in which it
+ * waits for the response to a write does not count.
+ */
 export const statusWritesAreDue: ClusterProperty = {
   id: "node/status-writes-are-due",
   kind: "always",
@@ -21,7 +24,7 @@ export const statusWritesAreDue: ClusterProperty = {
 interface Write {
   readonly status: PodStatus;
   readonly number: number;
-  /** The version of the pod after it; 0: it has not succeeded; Infinity: the pod is gone. */
+  /** The pod's resourceVersion after the write: 0 if the write has not succeeded, and Infinity if the pod is gone. */
   version: number;
 }
 
@@ -81,10 +84,13 @@ function openWrites({ state }: KubeletView): number {
   return count;
 }
 
-/** A kubelet that has no value for one of these leaves that of the API. */
+/** The status fields for which the kubelet keeps the value in the API if it has none of its own. */
 const PLAIN_FIELDS = ["podIP", "hostIP", "startTime"] as const;
 
-/** Whether a status or a patch has the phase, reasons, conditions, addresses, start and containers of the kubelet's own. */
+/**
+ * Whether a stored status or a patch agrees with the kubelet's own status in phase, reasons, conditions, addresses,
+ * start time and containers.
+ */
 function shows(status: PodStatus | undefined, own: PodStatus): boolean {
   return (
     status !== undefined &&

@@ -8,7 +8,10 @@ import { isActive, isReady, isTrue, phaseOf, same, uidOf } from "../cluster/obje
 import { type RunningLedger, runningLedgerOf } from "../cluster/running.ts";
 import { statusNamed } from "./kubelet/pods.ts";
 
-/** A pod whose worker is in the middle of a sync is exempt until that ends. */
+/**
+ * Checks that the API eventually shows the status that a pod's kubelet has computed. A pod whose worker is in the
+ * middle of a sync is exempt until that sync ends.
+ */
 export const statusesReachTheApi: ClusterProperty = {
   id: "node/statuses-reach-the-api",
   kind: "eventually",

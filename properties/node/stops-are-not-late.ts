@@ -49,7 +49,10 @@ export const stopsAreNotLate: ClusterProperty = {
     })),
 };
 
-/** Whether something has stayed for more than so many rounds of housekeeping, while the kubelet knew what runs. */
+/**
+ * Whether the leftover named `what` has existed for more than `rounds` rounds of housekeeping, while the kubelet had a
+ * current view of its runtime.
+ */
 function hasStayed(kubelet: KubeletView, what: string, rounds: number): boolean {
   const us = Math.min(kubelet.heldUs(`${what} stays`), kubelet.now - kubelet.syncedNow);
   return us > rounds * kubelet.config.housekeepingUs + SECOND_US;
@@ -87,7 +90,7 @@ function undoneLater(kubelet: KubeletView, worker: PodWorker): string | null {
   }
   if (worker.calls.length > 0) return null;
   if (worker.phase === "terminating") return `go on with the termination of ${podText(worker)}`;
-  // One round removes the sandboxes, and the next one the worker.
+  // Allow two rounds of housekeeping: the first removes the sandboxes, and the second removes the worker.
   const isLeft =
     !kubelet.isInApi(worker) && hasStayed(kubelet, `${worker.uid} ${kubelet.snapshot(worker).sandboxes.length}`, 2);
   return isLeft ? `remove what is left of ${podText(worker)}` : null;

@@ -16,7 +16,10 @@ import {
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** Evictions, preemptions and rejections have properties of their own. */
+/**
+ * Checks that a kubelet stops pods and containers only for a valid reason. Separate properties check evictions,
+ * preemptions and rejections.
+ */
 export const stopsHaveAReason: ClusterProperty = {
   id: "node/stops-have-a-reason",
   kind: "always",

@@ -10,10 +10,13 @@ import { probeOf } from "./kubelet/probes.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
-/** No container gets less time between SIGTERM and SIGKILL. */
+/** The minimum time that any container gets between SIGTERM and SIGKILL. */
 const GRACE_MIN_US = 2 * SECOND_US;
 
-/** When a grace period ends. It is a span if several changes of the pod have reached the kubelet at once. */
+/**
+ * The end of a grace period. It is only known to lie in a range if several changes of the pod have reached the kubelet
+ * at once.
+ */
 interface Grace {
   readonly earliestNow: Micros;
   readonly latestNow: Micros;
@@ -34,7 +37,7 @@ export const stopsKeepToTheGracePeriod: ClusterProperty = {
 
 function listen(kubelet: KubeletView): KubeletListener {
   const ofPods = new Map<Uid, Grace>();
-  /** The containers that are being stopped while their pod stays. */
+  /** The grace periods of the containers that are being stopped while their pod keeps running. */
   const ofContainers = new Map<string, Grace>();
   /** By container: when its preStop hook began. */
   const hooks = new Map<string, Micros>();
@@ -69,13 +72,19 @@ function listen(kubelet: KubeletView): KubeletListener {
   };
 }
 
-/** How long a hook takes by its spec; Infinity: the container decides. One with `tcpSocket` fails at once. */
+/**
+ * Returns how long a hook takes according to its spec, or Infinity if that depends on the container. A hook with
+ * `tcpSocket` fails at once.
+ */
 function ownDurationUs({ sleep, tcpSocket }: LifecycleHandler): Micros {
   if (tcpSocket !== undefined) return 0;
   return sleep === undefined ? Infinity : (sleep.seconds ?? 0) * SECOND_US;
 }
 
-/** Only the grace period cuts a hook short, and one that sleeps ends when it has slept. */
+/**
+ * Describes what is wrong with the time at which a preStop hook is set to end, or returns null. Only the grace period
+ * may cut a hook short, and a sleep hook must end when its sleep is over.
+ */
 function wrongHookEnd(now: Micros, grace: Grace, { lifecycle }: Container, endNow: Micros): string | null {
   const ownNow = now + ownDurationUs(lifecycle?.preStop ?? {});
   if (endNow > Math.min(ownNow, grace.latestNow)) return "outlast its grace period or its sleep";
@@ -122,7 +131,10 @@ function requestedUs(pod: Pod): Micros {
   return isDeleting(pod) ? Math.max(1, pod.metadata.deletionGracePeriodSeconds ?? 0) * SECOND_US : specifiedUs(pod);
 }
 
-/** The grace period of a terminating pod. A shorter one begins again, unless the pod is gone from the API. */
+/**
+ * Returns the grace period of a terminating pod, given the one known so far. If the pod gets a shorter grace period,
+ * that starts from now, unless the pod is gone from the API.
+ */
 function podGrace(now: Micros, { pod, cause, isRemoved }: PodWorker, known: Grace | undefined): Grace {
   const us = requestedUs(pod);
   if (known === undefined) {
@@ -140,7 +152,10 @@ function podGrace(now: Micros, { pod, cause, isRemoved }: PodWorker, known: Grac
   return { ...known, earliestNow: Math.min(known.earliestNow, now + us), latestNow };
 }
 
-/** A failed probe may have its own grace period. It does not apply if the whole pod stops. */
+/**
+ * Returns the grace period of a container that is stopped while its pod is not terminating. A failed probe may have its
+ * own grace period, which does not apply if all containers of the pod stop.
+ */
 function containerGrace(kubelet: KubeletView, worker: PodWorker, spec: Container, real: RuntimeContainer): Grace {
   const { pod } = worker;
   const snapshot = kubelet.snapshot(worker);

@@ -7,9 +7,10 @@ import { subMap } from "../cluster/ledger.ts";
 import { isTerminal, phaseOf } from "../cluster/objects.ts";
 
 /**
- * Patches of a status have no resourceVersion, as in Kubernetes. So the phase may change by one that was sent before the
- * pod ended, by a controller whose cache lacks the end, and by a kubelet whose pod somebody else has ended since its start
- * (status_manager.go, mergePodStatus; podgc, markFailedAndDeletePodWithCondition).
+ * Checks that a pod that has succeeded or failed keeps that phase. As in Kubernetes, status patches have no
+ * resourceVersion, so three exceptions are allowed: a patch that was sent before the pod terminated, a patch from a
+ * controller whose cache does not show the termination yet, and a patch from a kubelet whose pod another client has
+ * terminated since the kubelet started (status_manager.go, mergePodStatus; podgc, markFailedAndDeletePodWithCondition).
  */
 export const terminalPhaseAbsorbing: ClusterProperty = {
   id: "node/terminal-phase-absorbing",

@@ -5,7 +5,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isTerminal, phaseOf, uidOf } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
-/** Pods that others have ended or removed without their kubelet's consent are exempt. */
+/**
+ * Checks that no container of a pod in a terminal phase runs or is started. Pods that were terminated or removed
+ * without their kubelet's consent are exempt.
+ */
 export const terminalPhaseMeansNothingRuns: ClusterProperty = {
   id: "node/terminal-phase-means-nothing-runs",
   kind: "always",

@@ -9,8 +9,9 @@ const STARTS: readonly string[] = ["runPodSandbox", "createContainer", "startCon
 const ORDER = { sync: 0, terminating: 1, terminated: 2 } as const;
 
 /**
- * A restarted kubelet has forgotten its own decisions. It only has to respect what the API shows: the pod is being
- * deleted, has ended, or is gone.
+ * Checks that a kubelet never starts a container or sandbox of a pod that it has begun to terminate. A restarted
+ * kubelet has forgotten its own decisions, so it only has to respect what the API shows: that the pod is being deleted,
+ * has terminated, or is gone.
  */
 export const terminatingNeverRestarted: ClusterProperty = {
   id: "node/terminating-never-restarted",

@@ -7,7 +7,10 @@ import { claimKeys } from "../scheduler/naive/storage.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** The controller detaches a disk as soon as its node does not list it. */
+/**
+ * Checks that a node's `volumesInUse` lists exactly the volumes of the pods that may still run. This matters because
+ * the attach-detach controller detaches a volume as soon as its node does not list it.
+ */
 export const volumesInUseAreTrue: ClusterProperty = {
   id: "node/volumes-in-use-are-true",
   kind: "always",
@@ -23,7 +26,10 @@ export const volumesInUseAreTrue: ClusterProperty = {
             if (claim !== undefined) kubelet.violate(`reports claim ${claim} as in use, although nothing is attached`);
           },
         };
-      /** Counts the changes of pods and the requests about the node. After each, the kubelet has another round. */
+      /**
+       * Counts the phase changes of pods and the patches of the Node. After each of them, the kubelet gets another
+       * status period to report the volumes.
+       */
       let changes = 0;
       return {
         changed(worker, old) {
@@ -54,7 +60,11 @@ function listedBy(request: ApiRequest): readonly string[] | undefined {
   return isOfNode ? (request.patch as unknown as Node).status?.volumesInUse : undefined;
 }
 
-/** A pod may terminate, and an orphan be found, in the step of the report, before or after it. */
+/**
+ * Describes what is wrong with the volumes that a kubelet reports as in use, or returns null. The states before and
+ * after the step both count, because in the same step a pod may terminate, or an orphan be found, before or after the
+ * report.
+ */
 function wrongIn(kubelet: KubeletView, listed: readonly string[]): string | null {
   const { state, before } = kubelet;
   const known = kubelet.node?.status?.volumesInUse ?? [];
@@ -74,7 +84,10 @@ function claimsUsed({ workers }: KubeletState): readonly string[] {
   return claims;
 }
 
-/** A kubelet does not know the volumes of containers without a pod. */
+/**
+ * Whether a kubelet knows the pod of everything that runs on its node. It cannot know which volumes a container without
+ * a pod uses.
+ */
 function knowsWhatRuns({ pods }: KubeletView, { runtime, workers }: KubeletState): boolean {
   let isKnown = runtime.isSynced && pods?.synced === true;
   mapEach(runtime.pods, "", null, (_, uid) => {

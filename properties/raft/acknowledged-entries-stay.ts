@@ -3,8 +3,9 @@ import { lastIndex } from "./log.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
 /**
- * The leader counts on acknowledged entries, and never overwrites its own log. A stale append or snapshot of the same
- * term is no reason to drop them, nor is a restart.
+ * Checks that a follower keeps every entry that it has acknowledged within a term. The leader relies on acknowledged
+ * entries, and never overwrites its own log, so neither a stale append or snapshot of the same term nor a restart is a
+ * reason to drop them.
  */
 export const acknowledgedEntriesStay: RaftProperty = {
   id: "raft/acknowledged-entries-stay",

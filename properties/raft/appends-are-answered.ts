@@ -2,7 +2,10 @@ import { termAt } from "./log.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, type MessageOf, type RaftStep, sentTo } from "./steps.ts";
 
-/** Entries that are compacted are committed, so they match. */
+/**
+ * Checks a follower's responses to appends. Compacted entries are committed, so they count as matching the leader's
+ * log.
+ */
 export const appendsAreAnswered: RaftProperty = {
   id: "raft/appends-are-answered",
   kind: "always",

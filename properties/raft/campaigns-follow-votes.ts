@@ -4,7 +4,10 @@ import { inForce, isQuorum } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, isTimer, type RaftStep, sentTo } from "./steps.ts";
 
-/** The first answer of each member counts. A candidate that can no longer win becomes a follower. */
+/**
+ * Checks that a campaign proceeds exactly when a quorum has granted its votes. Only the first answer of each member
+ * counts, and a candidate that can no longer win must become a follower.
+ */
 export const campaignsFollowVotes: RaftProperty = {
   id: "raft/campaigns-follow-votes",
   kind: "always",
@@ -13,7 +16,7 @@ export const campaignsFollowVotes: RaftProperty = {
   source:
     'Thesis 9.6: "a candidate only increments its term if it first learns from a majority of the cluster that they would be willing to grant the candidate their votes"; Raft fig. 2, candidates',
   monitor(context) {
-    /** By process index: the answers to its present campaign. */
+    /** The answers to each member's current campaign, by process index. */
     const answers: Map<MemberId, boolean>[] = context.processes.map(() => new Map());
     return auditSteps(context, ["timer", "timeoutNow", "requestPreVoteReply", "requestVoteReply"], (step) => {
       const { process, before, after, input } = step;

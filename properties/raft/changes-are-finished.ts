@@ -3,7 +3,10 @@ import { inForce, inForceSince, isJoint, isVoter } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { ACKNOWLEDGEMENTS, auditSteps, hasCommittedInTerm, type RaftStep } from "./steps.ts";
 
-/** A leader waits with leaving while it transfers leadership, or has committed nothing in its term. */
+/**
+ * Checks what a leader does once a membership change is committed. The leader may postpone leaving a joint
+ * configuration while it transfers leadership, or has committed nothing in its term.
+ */
 export const changesAreFinished: RaftProperty = {
   id: "raft/changes-are-finished",
   kind: "always",

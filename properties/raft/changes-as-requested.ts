@@ -12,7 +12,11 @@ import {
   responseKind,
 } from "./steps.ts";
 
-/** A voter that is demoted in a joint configuration becomes a learner only when that is left. */
+/**
+ * Checks that a leader accepts exactly the safe and valid membership changes, and appends the configuration that they
+ * describe. A voter that is demoted in a joint configuration becomes a learner only when the joint configuration is
+ * left.
+ */
 export const changesAsRequested: RaftProperty = {
   id: "raft/changes-as-requested",
   kind: "always",

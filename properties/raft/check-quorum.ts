@@ -5,7 +5,10 @@ import { inForce, isMember, isQuorum, isVoter } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { ACKNOWLEDGEMENTS, auditSteps, isOverdue, isTimer, type RaftStep } from "./steps.ts";
 
-/** A member that was added during a period counts as heard from, because it has had no time to answer. */
+/**
+ * Checks that, with `checkQuorum`, a leader steps down exactly if no quorum has answered it for an election timeout. A
+ * member that was added during that period counts as having answered, because it has had no time to.
+ */
 export const checkQuorum: RaftProperty = {
   id: "raft/check-quorum",
   kind: "always",
@@ -32,7 +35,7 @@ export const checkQuorum: RaftProperty = {
   },
 };
 
-/** The time since a leader's last check. */
+/** The period since a leader's last quorum check. */
 interface Period {
   heard: MemberId[];
   heartbeats: number;

@@ -2,7 +2,10 @@ import { commitsAsLeader } from "./commit.ts";
 import { termAt } from "./log.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
-/** This rule prevents the loss of figure 8 in the paper. */
+/**
+ * Checks that a leader commits by counting replicas only for entries of its own term. This rule prevents the loss of a
+ * committed entry shown in figure 8 of the Raft paper.
+ */
 export const commitOnlyCurrentTerm: RaftProperty = {
   id: "raft/commit-only-current-term",
   kind: "always",

@@ -3,7 +3,10 @@ import { inForce, isQuorum } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { ACKNOWLEDGEMENTS, auditSteps, hasRoom, progressOf, type RaftStep } from "./steps.ts";
 
-/** A follower whose window is full, or whose log is still probed, is told later. */
+/**
+ * Checks that a leader commits an entry as soon as a quorum has acknowledged it, and tells its followers at once. A
+ * follower whose in-flight window is full, or whose log is still being probed, may be told later.
+ */
 export const commitsArePrompt: RaftProperty = {
   id: "raft/commits-are-prompt",
   kind: "always",

@@ -3,10 +3,11 @@ import { lastIndex, termAt } from "./log.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
 /**
- * The quorum that committed the entry may include this member, and a later leader may need its vote.
+ * Checks that a member never removes a committed entry from its log. The quorum that committed the entry may include
+ * this member, and a later leader may need its vote.
  *
  * A member in an earlier term than that of the commit was not in that quorum. A deposed leader without the entry may
- * still overwrite its copy: only the leaders of later terms must have it (Leader Completeness).
+ * still overwrite that member's copy: only the leaders of later terms must have the entry (Leader Completeness).
  */
 export const committedEntriesStay: RaftProperty = {
   id: "raft/committed-entries-stay",
@@ -15,7 +16,10 @@ export const committedEntriesStay: RaftProperty = {
   source:
     'Raft 5.3: "A log entry is committed once the leader that created the entry has replicated it on a majority of the servers", which is to say that it stays there; etcd-io/raft 80615be',
   monitor(context) {
-    /** A member that has committed the entry at `index` by this term, and whose log still tells the entry's term. */
+    /**
+     * Returns a running member that has committed the entry at `index` in term `byTerm` or earlier, and whose log still
+     * has the entry's term.
+     */
     function whoCommitted(index: Index, byTerm: Term): Member | undefined {
       return context.processes.find(
         ({ status, state }) =>

@@ -24,7 +24,10 @@ export const configurationInForce: RaftProperty = {
       );
     }
 
-    /** The configuration in force after the log has changed from index `changed` on. */
+    /**
+     * Checks that the configuration in force is the latest one in the log, after the log has changed from index
+     * `changed` on.
+     */
     function expectLatest(process: Member, state: MemberState, known: Configurations, changed: Index): void {
       const { log } = state;
       const behind = state.snapshot === null ? log.prevIndex : Math.max(state.snapshot.index, log.prevIndex);

@@ -5,9 +5,10 @@ import { currentLeader, inForce, isQuorum, takesPart } from "./quorum.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
 /**
- * This is checked when a leader commits an entry, when a client is told so, and at the end.
+ * Checks that committed entries are on the disks of a quorum: when a leader commits an entry, when a client is told so,
+ * and at the end of the run.
  *
- * A disk that was lost permanently counts with its last content, because no leader can know of the loss.
+ * A disk that was lost permanently counts with its last contents, because no leader can know of the loss.
  */
 export const durableAcknowledgements: RaftProperty = {
   id: "raft/durable-acknowledgements",

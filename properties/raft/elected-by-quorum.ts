@@ -12,8 +12,9 @@ interface Grant {
 }
 
 /**
- * The votes count as they were sent, not as the candidate believes. The quorum is that of the configuration in force in
- * the candidate's log. A member whose demotion is not committed yet may still lead.
+ * Checks that a new leader was sent the votes of a quorum. Votes count as they were actually sent, not as the candidate
+ * has recorded them. The quorum is that of the configuration in force in the candidate's log. A member whose demotion
+ * is not committed yet may still lead.
  */
 export const electedByQuorum: RaftProperty = {
   id: "raft/elected-by-quorum",
@@ -70,7 +71,8 @@ export const electedByQuorum: RaftProperty = {
 };
 
 /**
- * Thesis 4.2.2: a server "might still be needed until the C_new entry is committed", even if that takes its vote away.
+ * Whether a member was a voter before its newest configuration, and that configuration is not committed yet. Thesis
+ * 4.2.2: a server "might still be needed until the C_new entry is committed", even if that entry takes its vote away.
  */
 function wasVoter({ configurations, commitIndex, config }: MemberState): boolean {
   const newest = configurations.at(-1)!;

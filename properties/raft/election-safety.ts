@@ -10,8 +10,8 @@ interface Leadership {
 }
 
 /**
- * Raft fig. 3, Election Safety. A member that leads the same term again after a restart has forgotten its vote, so that
- * counts, too.
+ * Checks that each term has at most one leader (Raft fig. 3, Election Safety). A member that leads the same term again
+ * after a restart also violates this, because it must have forgotten its vote.
  */
 export const electionSafety: RaftProperty = {
   id: "raft/election-safety",

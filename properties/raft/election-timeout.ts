@@ -4,7 +4,10 @@ import { inForce, inForceSince, isVoter } from "./quorum.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";
 import { auditSteps, isTimer } from "./steps.ts";
 
-/** A voter that is outside its newest configuration campaigns until it knows that this is committed (thesis 4.2.2). */
+/**
+ * Checks that a voter campaigns when its election timer fires, and not earlier. A former voter that is not in its
+ * newest configuration keeps campaigning until it knows that this configuration is committed (thesis 4.2.2).
+ */
 export const electionTimeout: RaftProperty = {
   id: "raft/election-timeout",
   kind: "always",

@@ -6,7 +6,8 @@ import type { MemberState, RaftProperty } from "./raft-property.ts";
 import { auditSteps, hasRoom, type MessageOf, progressOf, windowOf } from "./steps.ts";
 
 /**
- * An append is in flight until its entries are acknowledged or sent again. Heartbeats have no entries, and never wait.
+ * Checks that a leader respects its limits on the size and number of appends in flight. An append is in flight until
+ * its entries are acknowledged or sent again. Heartbeats have no entries, and never wait.
  */
 export const flowControl: RaftProperty = {
   id: "raft/flow-control",
@@ -42,9 +43,9 @@ export const flowControl: RaftProperty = {
 
 /** The appends with entries that a leader has sent to one peer. */
 interface Flow {
-  /** The last index of each. */
+  /** The index of the last entry of each append in flight. */
   inFlight: Index[];
-  /** The peer has answered anything since the last one. */
+  /** Whether the peer has sent any response since the last append. */
   isAnswered: boolean;
 }
 

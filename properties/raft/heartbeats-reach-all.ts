@@ -3,7 +3,10 @@ import { inForce } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, isTimer } from "./steps.ts";
 
-/** A peer whose next entry is compacted gets the snapshot instead. */
+/**
+ * Checks that a leader sends to every member once per heartbeat interval. A peer whose next entry is compacted gets the
+ * snapshot instead of a heartbeat.
+ */
 export const heartbeatsReachAll: RaftProperty = {
   id: "raft/heartbeats-reach-all",
   kind: "always",

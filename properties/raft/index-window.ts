@@ -5,10 +5,11 @@ const TRIM_FROM = 4_096;
 const LENGTH_MAX = 131_072;
 
 /**
- * Remembers something for each index of the log, while some member may still return to that index.
+ * Stores a value for each log index, for as long as some member's log may still contain that index.
  *
- * The window grows at its end, and now and then loses everything below the lowest index that a log in the cluster still
- * has. If a member stays behind for very long, the older half goes all the same, so memory does not grow with the run.
+ * The window grows at its end, and periodically drops everything below the lowest index that any log in the cluster
+ * still has. If a member stays behind for very long, the older half is dropped anyway, so that memory does not grow
+ * with the length of the run.
  */
 export class IndexWindow<T> {
   readonly #context: RaftContext;

@@ -2,7 +2,10 @@ import type { Index, Log } from "../../models/raft/types.ts";
 import { entryAt, firstChange, lastIndex, sameEntry } from "./log.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
-/** Raft fig. 3, Leader Append-Only. Compaction deletes nothing, because the snapshot has those entries. */
+/**
+ * Checks that a leader never overwrites or deletes entries in its own log (Raft fig. 3, Leader Append-Only). Compaction
+ * does not count as deletion, because the snapshot covers those entries.
+ */
 export const leaderAppendOnly: RaftProperty = {
   id: "raft/leader-append-only",
   kind: "always",

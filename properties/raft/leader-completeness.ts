@@ -16,8 +16,8 @@ interface Committed {
 }
 
 /**
- * Raft fig. 3, Leader Completeness. A leader of an earlier term that is elected late, by delayed votes, need not have
- * the entry.
+ * Checks that the leader of a later term has every committed entry (Raft fig. 3, Leader Completeness). A leader of an
+ * earlier term that is elected late, by delayed votes, need not have the entry.
  */
 export const leaderCompleteness: RaftProperty = {
   id: "raft/leader-completeness",
@@ -26,7 +26,7 @@ export const leaderCompleteness: RaftProperty = {
   source:
     'Raft fig. 3, Leader Completeness: "if a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all higher-numbered terms"',
   monitor(context) {
-    /** By the term of the commit, in ascending order. */
+    /** The last committed entry of each term, in ascending order of the term of the commit. */
     const committed: Committed[] = [];
     let highest: Index = 0;
     let latestLeaderTerm: Term = 0;

@@ -2,9 +2,9 @@ import { currentLeader, describeMembers, inForce, inForceSince, isMember, isVote
 import type { RaftProperty } from "./raft-property.ts";
 
 /**
- * This concerns the members of the leader's configuration. A member that was removed and not told may campaign without
- * end; it does not count unless it deposes the leader. Thesis 4.2.2: a leader without a vote "steps down once the C_new
- * entry is committed".
+ * Checks that eventually one member leads, and that all running members of its configuration follow it. A member that
+ * was removed and not told so may campaign forever; it does not count unless it deposes the leader. Thesis 4.2.2: a
+ * leader without a vote "steps down once the C_new entry is committed".
  */
 export const leaderIsElected: RaftProperty = {
   id: "raft/leader-is-elected",

@@ -2,8 +2,9 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
 /**
- * Such a member grants no pre-vote, and with CheckQuorum no vote, unless the leader has asked for the election. So a
- * member that rejoins after a partition disrupts nothing.
+ * Checks that a member that has recently heard from a leader grants no pre-vote, and with CheckQuorum no vote, unless
+ * the leader has asked for the election. This keeps a member that rejoins after a partition from disrupting the
+ * cluster.
  */
 export const leaderStickiness: RaftProperty = {
   id: "raft/leader-stickiness",

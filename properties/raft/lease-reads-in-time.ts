@@ -6,8 +6,10 @@ import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, hasCommittedInTerm, type RaftStep, responseKind, sentTo } from "./steps.ts";
 
 /**
- * The lease begins when the leader sends a round that a quorum answers, and is lost for the term when it tells a member
- * to campaign. After a change of the configuration, or with many rounds unanswered, the leader may do without it.
+ * Checks that a leader answers reads without a quorum exactly while its lease lasts. The lease begins when the leader
+ * sends a heartbeat round that a quorum then answers. It is lost for the rest of the term when the leader tells a
+ * member to campaign. After a configuration change, or with many unanswered rounds, the leader may choose not to use
+ * its lease.
  */
 export const leaseReadsInTime: RaftProperty = {
   id: "raft/lease-reads-in-time",
@@ -45,7 +47,10 @@ interface Lease {
   readonly acked: Map<MemberId, number>;
   until: Micros;
   isLost: boolean;
-  /** The leader knows of the whole lease. */
+  /**
+   * Whether the leader must know the full length of its lease, and so must use it. False after a configuration change,
+   * or after too many unanswered rounds.
+   */
   isExact: boolean;
 }
 

@@ -3,10 +3,11 @@ import type { Index, MemberId } from "../../models/raft/types.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
 /**
- * A client learns of a write by its acknowledgement, or by a read.
+ * Checks that a read sees every write that any client had learned of before the read began, through an acknowledgement
+ * or through another read.
  *
  * All writes go through the log, so a read sees the state at some index, and real-time order becomes a comparison of
- * indexes. Clients learn something when their reply arrives, in true time.
+ * indexes. A client learns of a write when its reply arrives, in true time.
  */
 export const linearizableReads: RaftProperty = {
   id: "raft/linearizable-reads",
@@ -17,7 +18,10 @@ export const linearizableReads: RaftProperty = {
   monitor(context) {
     let told: Index = 0;
     let toldBy: MemberId = "";
-    /** By process index: the reads under way, and what clients knew when they began. */
+    /**
+     * The pending reads of each member, by process index, each with the highest log index that clients had learned of
+     * when it began.
+     */
     const asked: Map<RequestId, Index>[] = [];
 
     return {

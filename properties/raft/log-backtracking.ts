@@ -2,7 +2,10 @@ import { termAt } from "./log.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, lastIndexUpToTerm, progressOf, type RaftStep, sentTo } from "./steps.ts";
 
-/** A leader sends its snapshot exactly if it has compacted the entry at which it has to go on. */
+/**
+ * Checks how a leader backs up after a follower has rejected an append. The leader must send its snapshot exactly if it
+ * has compacted the entry from which it has to continue.
+ */
 export const logBacktracking: RaftProperty = {
   id: "raft/log-backtracking",
   kind: "always",

@@ -4,8 +4,8 @@ import { lastIndex, termAt } from "./log.ts";
 import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 
 /**
- * In one incarnation commitIndex and lastApplied never decrease, and lastApplied <= commitIndex <= last index. All
- * members commit the same entry at an index, also after restarts.
+ * Checks that, within one incarnation of a member, commitIndex and lastApplied never decrease, and lastApplied <=
+ * commitIndex <= last index. All members must commit the same entry at an index, also after restarts.
  */
 export const monotonicCommitIndex: RaftProperty = {
   id: "raft/monotonic-commit-index",

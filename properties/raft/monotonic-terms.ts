@@ -2,8 +2,8 @@ import type { Term } from "../../models/raft/types.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
 /**
- * A member lets others know its term by a request for votes or by an answer. It may forget a term if it crashes before
- * that.
+ * Checks that a member never returns to an earlier term once it has revealed a later one, in a request for votes or in
+ * a response. It may forget a term if it crashes before revealing it.
  */
 export const monotonicTerms: RaftProperty = {
   id: "raft/monotonic-terms",

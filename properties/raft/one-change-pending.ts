@@ -3,8 +3,8 @@ import { inForceSince } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
 /**
- * Without an entry of its own term committed, an uncommitted change of an earlier leader may still win over the new
- * one.
+ * Checks that a leader changes the membership only after the previous change and an entry of its own term are
+ * committed. Without such an entry, an uncommitted change of an earlier leader could still override the new one.
  */
 export const oneChangePending: RaftProperty = {
   id: "raft/one-change-pending",

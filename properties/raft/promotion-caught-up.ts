@@ -3,8 +3,9 @@ import { inForce } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
 /**
- * The learner's disk counts, not what the leader believes of it. But a deposed leader cannot know that a later one has
- * cut off what the learner acknowledged.
+ * Checks that a learner is promoted only when it has nearly all of the leader's log. The property looks at the
+ * learner's disk, not at the leader's record of its progress. It allows for a deposed leader, which cannot know that a
+ * later leader has truncated entries that the learner acknowledged.
  */
 export const promotionCaughtUp: RaftProperty = {
   id: "raft/promotion-caught-up",

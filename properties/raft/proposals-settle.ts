@@ -3,15 +3,16 @@ import { currentLeader, describeMembers, inForce, isMember, takesPart } from "./
 import type { Member, RaftProperty } from "./raft-property.ts";
 import { graceUs } from "./settling.ts";
 
-/** The ids of proposals that the harness makes after the faults begin with this. */
+/** The prefix of the IDs of the probe proposals, which the harness sends after the faults have ended. */
 export const PROBE = "probe";
 
 /**
- * This covers commands, changes of the membership and transfers of leadership. They need no answer if the member that
- * took them has crashed or was removed. The probes that the harness makes after the heal must commit.
+ * Checks that every proposal is eventually answered: commands, membership changes and leadership transfers. A proposal
+ * needs no answer if the member that accepted it has crashed or was removed. The probe proposals that the harness sends
+ * after the faults have ended must commit.
  *
  * A deposed leader learns the fate of its proposal when it applies the entry at that index. Until the cluster's log has
- * grown so far, the answer may wait; `raft/members-converge` checks that the member then applies it.
+ * grown that far, the answer may wait; `raft/members-converge` checks that the member then applies the entry.
  */
 export const proposalsSettle: RaftProperty = {
   id: "raft/proposals-settle",
@@ -28,7 +29,7 @@ export const proposalsSettle: RaftProperty = {
       const proposals = open[process.index];
       if (proposals === undefined) return null;
       for (const [id, madeAt] of proposals) {
-        // They are in the order of their times.
+        // The proposals are ordered by time, so if this one is still within its grace time, all later ones are too.
         if (context.now() - madeAt <= graceUs(leader)) return null;
         const waiting = process.state.pendingProposals.find((proposal) => proposal.id === id);
         if (waiting === undefined || waiting.index <= process.state.lastApplied) return id;

@@ -9,7 +9,7 @@ const NO_CONFIGURATION: Configuration = Object.freeze({
   learnersNext: [],
 });
 
-/** Up to this size, all sets of members are tried. */
+/** The maximum number of voters for which every subset is tried in the search for disjoint quorums. */
 const MEMBERS_TRIED_MAX = 14;
 
 /** The configuration in force at a member: the latest in its log. */
@@ -28,7 +28,7 @@ export function isJoint(configuration: Configuration): boolean {
   return configuration.votersOutgoing.length > 0;
 }
 
-/** Whether a member is a voter in either half. */
+/** Whether a member is a voter. In a joint configuration, it may be a voter of either half. */
 export function isVoter(configuration: Configuration, id: MemberId): boolean {
   return configuration.voters.includes(id) || configuration.votersOutgoing.includes(id);
 }
@@ -53,8 +53,8 @@ function isMajority(voters: readonly MemberId[], members: readonly MemberId[]): 
 }
 
 /**
- * A quorum of the first configuration that shares no member with some quorum of the second; null if all intersect. It
- * tries every set of voters, so it relies on no theorem.
+ * Returns a quorum of the first configuration that shares no member with some quorum of the second, or null if all
+ * their quorums intersect. It tries every subset of the voters, and so relies on no theorem.
  */
 export function disjointQuorum(first: Configuration, second: Configuration): readonly MemberId[] | null {
   const all = [...new Set([...first.voters, ...first.votersOutgoing, ...second.voters, ...second.votersOutgoing])];
@@ -79,7 +79,10 @@ export function memberOf(processes: readonly Member[], id: MemberId): Member | n
   return null;
 }
 
-/** Whether the cluster may wait for a member: it is up, and not cut off permanently after the heal. */
+/**
+ * Whether a member is expected to make progress: it is up, and is not permanently partitioned away after the faults
+ * have ended.
+ */
 export function takesPart({ status, apart }: Pick<Member, "status" | "apart">): boolean {
   return status === "up" && apart !== true;
 }
@@ -93,7 +96,7 @@ export function currentLeader(processes: readonly Member[]): Member | null {
   return best;
 }
 
-/** Why there is no leader: the role and term of each member that is up. */
+/** Describes the role and term of each running member, to explain why there is no leader. */
 export function describeMembers(processes: readonly Member[]): string {
   return processes
     .map(({ id, status, state }) =>

@@ -11,7 +11,8 @@ export const quorumsIntersect: RaftProperty = {
     'Raft thesis 4.1: "any majority of the old cluster overlaps with any majority of the new cluster"; Raft 6: with joint consensus, "it is not possible for C_old and C_new to both make unilateral decisions"',
   monitor(context) {
     /**
-     * Configurations that are safe after the one before them. Logs share entries, so most pairs are checked only once.
+     * Maps each configuration that has been checked to the predecessor with which it was checked. Logs share their
+     * entries, so most pairs are checked only once.
      */
     const safeAfter = new WeakMap<Configuration, Configuration>();
 

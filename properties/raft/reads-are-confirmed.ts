@@ -7,10 +7,10 @@ import type { RaftContext, RaftProperty } from "./raft-property.ts";
 const ROUNDS_MAX = 4_096;
 
 /**
- * A quorum has to answer a message that the leader sent after the read arrived. This makes the read linearizable,
- * whether or not there was another leader whose writes it could have missed.
+ * Checks that, before a read is answered, a quorum has answered a message that the leader sent after the read arrived.
+ * This makes the read linearizable, whether or not there was another leader whose writes it could have missed.
  *
- * With leases the clock takes the quorum's place, and only `raft/linearizable-reads` can judge.
+ * With lease reads the clock replaces the quorum, and only `raft/linearizable-reads` can check them.
  */
 export const readsAreConfirmed: RaftProperty = {
   id: "raft/reads-are-confirmed",

@@ -1,7 +1,10 @@
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, namesLeader, type RaftStep, sentTo } from "./steps.ts";
 
-/** At most `pendingProposalsMax` reads wait at a follower; the oldest makes room. */
+/**
+ * Checks that a follower forwards a read to its leader exactly if `forwardReads` is on. At most `pendingProposalsMax`
+ * reads wait at a follower; the oldest is dropped to make room for another.
+ */
 export const readsAreForwarded: RaftProperty = {
   id: "raft/reads-are-forwarded",
   kind: "always",

@@ -12,8 +12,9 @@ interface OpenRead {
 }
 
 /**
- * A read needs no answer if its member has crashed or was removed, or if a message between a follower and its leader
- * was lost: then the user of Raft asks again. Such reads end with the term at the latest.
+ * Checks that every read is eventually answered. A read needs no answer if its member has crashed or was removed, or if
+ * a message between a follower and its leader was lost: the application then retries. Such reads end with the term at
+ * the latest.
  */
 export const readsEnd: RaftProperty = {
   id: "raft/reads-end",
@@ -26,7 +27,10 @@ export const readsEnd: RaftProperty = {
     const open: Map<RequestId, OpenRead>[] = [];
     let count = 0;
 
-    /** Request ids are unique, so a read can be found by its id in any message. */
+    /**
+     * Records which process has to act next on a read. Request IDs are unique, so a read can be found by its ID in any
+     * message.
+     */
     function passTurn(id: RequestId, turn: Turn): void {
       for (const reads of open) {
         const read = reads?.get(id);

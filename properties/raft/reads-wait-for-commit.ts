@@ -1,7 +1,10 @@
 import type { RaftProperty } from "./raft-property.ts";
 import { hasCommittedInTerm } from "./steps.ts";
 
-/** Until then its commit index may be behind what its predecessor has acknowledged. */
+/**
+ * Checks that a leader serves reads only after it has committed an entry of its own term. Until then, its commit index
+ * may be behind writes that its predecessor has acknowledged.
+ */
 export const readsWaitForCommit: RaftProperty = {
   id: "raft/reads-wait-for-commit",
   kind: "always",

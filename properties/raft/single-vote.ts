@@ -1,7 +1,10 @@
 import type { MemberId, Term } from "../../models/raft/types.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
-/** A vote counts when it is sent. A member may forget a decision in a crash if it has told nobody. */
+/**
+ * Checks that a member votes for at most one candidate in a term. A vote counts once it is sent, so a member may forget
+ * in a crash a vote that it has not sent yet.
+ */
 export const singleVote: RaftProperty = {
   id: "raft/single-vote",
   kind: "always",

@@ -4,7 +4,7 @@ import type { MemberState } from "./raft-property.ts";
 
 const ROLES: readonly unknown[] = ["follower", "preCandidate", "candidate", "leader"] satisfies MemberState["role"][];
 
-/** A record, so that the compiler refuses it when a field is missing. */
+/** The fields of a member's state. They are listed as a record, so that the compiler reports a missing field. */
 const FIELDS: Record<keyof MemberState, true> = {
   config: true,
   role: true,
@@ -25,7 +25,7 @@ const FIELDS: Record<keyof MemberState, true> = {
 };
 const FIELD_NAMES = Object.keys(FIELDS);
 
-/** The fields `role` and `currentTerm` of the model's state. */
+/** The state format for properties that read only the fields `role` and `currentTerm` of the Raft model's state. */
 export const ROLE_AND_TERM: StateFormat = {
   owner: "a member of the Raft model",
   advice:
@@ -33,7 +33,7 @@ export const ROLE_AND_TERM: StateFormat = {
   matches: ({ state }) => isObject(state) && ROLES.includes(state["role"]) && Number.isInteger(state["currentTerm"]),
 };
 
-/** The whole state of the model. */
+/** The state format for properties that need the whole state of the Raft model. */
 export const RAFT_STATE: StateFormat = {
   ...ROLE_AND_TERM,
   matches: (process) =>

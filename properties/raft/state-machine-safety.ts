@@ -16,8 +16,9 @@ interface Applied {
 }
 
 /**
- * Raft fig. 3, State Machine Safety. The application's state also shows an entry that was skipped or applied twice.
- * Restarts and installed snapshots are compared, too.
+ * Checks that members that have applied the same index have applied the same entries (Raft fig. 3, State Machine
+ * Safety). Comparing the application's states also reveals an entry that was skipped or applied twice. States after
+ * restarts and installed snapshots are compared too.
  */
 export const stateMachineSafety: RaftProperty = {
   id: "raft/state-machine-safety",
@@ -28,7 +29,10 @@ export const stateMachineSafety: RaftProperty = {
   monitor: (context) => watchApplied(context, true),
 };
 
-/** The same for applications whose states may differ after the same entries: it compares only the entries. */
+/**
+ * A variant of State Machine Safety that compares only the applied entries, for applications whose states may differ
+ * after the same entries.
+ */
 export const stateMachineSafetyOfEntries: RaftProperty = {
   ...stateMachineSafety,
   summary: "Members apply the same entry at an index.",

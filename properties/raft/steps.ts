@@ -1,4 +1,4 @@
-/** What the properties that judge whole steps of a member share. */
+/** Helpers for the properties that check a whole step of a member: its input, its state change and its outputs. */
 import type {
   Index,
   Log,
@@ -17,7 +17,7 @@ export type RaftStep = AuditedStep<RaftTypes<unknown>>;
 
 export type MessageOf<Kind> = Extract<RaftMessage<unknown>, { readonly kind: Kind }>;
 
-/** A monitor that judges the steps with these inputs. */
+/** Creates a monitor that checks each step of a member whose input is of one of the given kinds. */
 export const auditSteps = stepAuditor<RaftTypes<unknown>>();
 
 /** The messages by which followers answer a leader. */
@@ -50,7 +50,10 @@ export function namesLeader(step: RaftStep): boolean {
   );
 }
 
-/** What a leader knows of a peer. */
+/**
+ * Returns a leader's replication progress for a peer, or undefined if the member is not the leader or does not track
+ * that peer.
+ */
 export function progressOf({ leader }: MemberState, peer: MemberId): Progress | undefined {
   if (leader !== null) for (const progress of leader.progress) if (progress.id === peer) return progress;
   return undefined;

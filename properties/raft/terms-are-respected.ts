@@ -2,8 +2,9 @@ import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, type RaftStep } from "./steps.ts";
 
 /**
- * `raft/votes-are-answered` judges requests for votes. A granted pre-vote has the term of an election that may never be
- * held.
+ * Checks that a member adopts the higher term of a message, and that a message of an earlier term changes nothing.
+ * `raft/votes-are-answered` checks requests for votes. The term of a granted pre-vote must not be adopted, because that
+ * election may never be held.
  */
 export const termsAreRespected: RaftProperty = {
   id: "raft/terms-are-respected",

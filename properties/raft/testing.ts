@@ -1,4 +1,4 @@
-/** A hand-driven cluster, to show a property what it should see and what it should not. */
+/** A scripted Raft cluster for tests, which shows a property both correct and violating behaviour. */
 import { emptyVector, type Input, slice, vectorFrom } from "../../models/kernel/index.ts";
 import type {
   Configuration,
@@ -30,8 +30,8 @@ export function configurationOf(
 }
 
 /**
- * A log of commands with these terms, from index 1 on, or of the given entries. Equal indexes and terms are equal
- * entries.
+ * Builds a log from index 1 on. Each item is an entry, or a term that stands for a command entry of that term. Commands
+ * with the same index and term are equal.
  */
 export function logOf(...items: readonly (number | Entry)[]): Log {
   const entries = items.map((item, i) => (typeof item === "number" ? commandOf(item, `c${i + 1}.${item}`) : item));
@@ -91,19 +91,19 @@ export function leaderOf(matchIndexes: Readonly<Record<string, number>> = {}): L
   };
 }
 
-/** Something arrives from a member. */
+/** Returns the input with which a member receives a message. */
 export function received(from: string, message: RaftMessage<unknown>): RaftInput {
   return { kind: "receive", now: 0, wall: 0, from, message };
 }
 
 const TICK: RaftInput = { kind: "timer", now: 0, wall: 0, name: "election" };
 
-/** A timer fires at a local time. */
+/** Returns the input with which a timer fires at a local time. */
 export function fired(name: string, now = 0): RaftInput {
   return { kind: "timer", now, wall: 0, name };
 }
 
-/** The request `r` arrives. */
+/** Returns the input with which a client's request with the ID `r` arrives. */
 export function asked(body: RaftRequest, now = 0): RaftInput {
   return { kind: "request", now, wall: 0, id: "r", body };
 }
@@ -139,7 +139,7 @@ export function appendReplyOf(matchIndex: number, changes: Partial<AppendReply> 
   };
 }
 
-/** A cluster of members whose steps are dictated, and the monitor of one property that watches it. */
+/** A test harness that feeds scripted steps of Raft members to the monitor of one property. */
 export class Drill {
   /** Explanations of all violations, in their order. */
   readonly violations: string[] = [];
@@ -184,7 +184,7 @@ export class Drill {
     return this;
   }
 
-  /** Of a member's log, this much is on its disk. */
+  /** Sets the log on a member's disk, without changing its state in memory. */
   writeLog(id: string, log: Log): this {
     const member = this.member(id);
     member.durable = { ...member.durable, log };
@@ -208,7 +208,7 @@ export class Drill {
     return this.step(id, { role: "follower", currentTerm: term, leaderId, leader: null, ...changes });
   }
 
-  /** A member crashes; its disk holds what it holds. */
+  /** Crashes a member. Its disk keeps its current contents. */
   crash(id: string): this {
     const member = this.member(id);
     member.status = "down";
@@ -272,7 +272,10 @@ export class Drill {
     return this;
   }
 
-  /** The first violation once a member's last step is judged: that happens when it takes the next. */
+  /**
+   * Lets a member take another step, and returns the first violation, or null. The extra step is needed because a step
+   * is checked only when the member takes its next one.
+   */
   judged(id: string): string | null {
     return this.step(id, {}, fired("next")).violated;
   }

@@ -1,7 +1,10 @@
 import { inForce, isVoter } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
-/** It sends no pre-votes: members would refuse those, because the leader is alive. */
+/**
+ * Checks that a voter starts an election at once when the leader tells it to take over. The voter must skip the
+ * pre-vote, which the other members would refuse because the leader is alive.
+ */
 export const transferStartsElection: RaftProperty = {
   id: "raft/transfer-starts-election",
   kind: "always",

@@ -2,7 +2,8 @@ import { lastIndex } from "./log.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
 /**
- * With a longer log the leader would refuse the target its vote, and so would every follower that has the new entries.
+ * Checks that a leader appends nothing while it transfers leadership. With a longer log, the leader would refuse the
+ * target its vote, and so would every follower that has the new entries.
  */
 export const transferStopsProposals: RaftProperty = {
   id: "raft/transfer-stops-proposals",

@@ -1,7 +1,10 @@
 import { inForce } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
-/** Another member cannot win the election, or has to step down at once. */
+/**
+ * Checks that leadership is transferred only to voters. Any other member could not win the election, or would have to
+ * step down at once.
+ */
 export const transferToVoter: RaftProperty = {
   id: "raft/transfer-to-voter",
   kind: "always",

@@ -3,7 +3,10 @@ import { lastIndex, lastTerm } from "./log.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";
 import { auditSteps, type MessageOf, type RaftStep, sentTo } from "./steps.ts";
 
-/** With CheckQuorum, a member that hears from a leader ignores the request, unless a transfer caused the election. */
+/**
+ * Checks a member's responses to requests for votes and pre-votes. With CheckQuorum, a member that has recently heard
+ * from a leader ignores the request, unless a leadership transfer caused the election.
+ */
 export const votesAreAnswered: RaftProperty = {
   id: "raft/votes-are-answered",
   kind: "always",

@@ -3,8 +3,8 @@ import { decisionsOf, evidenceOf } from "./decisions.ts";
 import { naiveRefusals } from "./feasible.ts";
 
 /**
- * Judged by what the scheduler knew: the nodes and pods of its snapshot, assumed and nominated pods, claims and
- * volumes.
+ * Checks that the node chosen for a pod passes every filter, based on what the scheduler knew: the nodes and pods of
+ * its snapshot, assumed and nominated pods, claims and volumes.
  */
 export const boundPodsPassedFilters: ClusterProperty = {
   id: "scheduler/bound-pods-passed-filters",

@@ -6,7 +6,10 @@ import { cachedObject } from "../cluster/informers.ts";
 import { keyOf } from "../cluster/objects.ts";
 import { informed, informerObjects, writesOf } from "./decisions.ts";
 
-/** `apiserver/informers-go-forward` and `apiserver/informers-catch-up` compare the informers with the store. */
+/**
+ * Checks that a scheduler's cache matches its informers. `apiserver/informers-go-forward` and
+ * `apiserver/informers-catch-up` compare the informers with the store.
+ */
 export const cacheIsWhatIsBound: ClusterProperty = {
   id: "scheduler/cache-is-what-is-bound",
   kind: "always",
@@ -45,7 +48,10 @@ function isUntouched(before: SchedulerState, after: SchedulerState): boolean {
   );
 }
 
-/** The cache has the nodes of the informer, and deleted nodes only as long as they have pods. */
+/**
+ * Describes a wrong node in the scheduler's cache, or returns null. The cache must have the nodes of the informer, and
+ * may keep a deleted node only while it has pods.
+ */
 function wrongNode(state: SchedulerState): string | null {
   const nodes = informerObjects(state, "nodes") ?? emptyOrderedMap<KubeObject>();
   let wrong: string | null = null;
@@ -71,7 +77,10 @@ function versionOf({ metadata }: KubeObject | Node): string {
   return `${metadata.uid} ${metadata.resourceVersion}`;
 }
 
-/** Every pod in the cache is bound to its node, or assumed there and being bound. */
+/**
+ * Describes a wrong pod in the scheduler's cache, or returns null. Every cached pod must be bound to its node, or be
+ * assumed there while its binding is in progress.
+ */
 function wrongPod(state: SchedulerState): string | null {
   const pods = informerObjects(state, "pods") ?? emptyOrderedMap<KubeObject>();
   let wrong: string | null = null;
@@ -106,7 +115,7 @@ function wrongCached(state: SchedulerState, cached: CachedPod, uid: Uid, pod: Po
   return `counts ${key} at version ${resourceVersion}, but knows version ${pod.metadata.resourceVersion}`;
 }
 
-/** Every bound pod is in the cache. */
+/** Describes a bound pod that is missing from the scheduler's cache, or returns null. */
 function missingPod(state: SchedulerState): string | null {
   for (const [key, object] of informed(state, "pods")) {
     const { spec, metadata } = object as Pod;
@@ -117,7 +126,7 @@ function missingPod(state: SchedulerState): string | null {
   return null;
 }
 
-/** Only waiting pods are nominated. */
+/** Describes a nomination for a pod that does not exist or no longer waits for a node, or returns null. */
 function phantom(state: SchedulerState): string | null {
   let wrong: string | null = null;
   mapEach(state.queue.nominator.byPod, "", null, ({ node, pod: { pod } }, uid) => {
@@ -132,7 +141,10 @@ function phantom(state: SchedulerState): string | null {
   return wrong;
 }
 
-/** Filters count a nominated pod once, on its node, until it is assumed (schedule_one.go, assume). */
+/**
+ * Describes an error in the room that the scheduler reserves for nominated pods, or returns null. Filters must count a
+ * nominated pod once, on its node, until it is assumed (schedule_one.go, assume).
+ */
 function wrongRoom(before: SchedulerState, { queue: { nominator }, cache }: SchedulerState): string | null {
   const counted = mapEntries(nominator.byNode).flatMap(([node, pods]) => pods.map((info) => ({ node, info })));
   for (const { node, info } of counted) {
@@ -144,7 +156,7 @@ function wrongRoom(before: SchedulerState, { queue: { nominator }, cache }: Sche
   return counted.length === size ? null : `keeps room for ${counted.length} pods, but has nominated ${size}`;
 }
 
-/** Every assumed claim and volume is being written for some pod. */
+/** Describes an assumed claim or volume that the scheduler is not writing for any pod, or returns null. */
 function leftOver(state: SchedulerState): string | null {
   const { claims, volumes } = state.storage;
   if (claims.size + volumes.size === 0) return null;

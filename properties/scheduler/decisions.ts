@@ -1,4 +1,6 @@
-/** The decisions of schedulers, with what they knew, so that properties can make them again. */
+/**
+ * Records the decisions of schedulers together with what each scheduler knew, so that properties can recompute them.
+ */
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import { type Micros, mapEntries, mapHas, type ProcessId } from "../../models/kernel/index.ts";
 import type { KubeObject, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
@@ -10,14 +12,14 @@ import { keyOf } from "../cluster/objects.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
 import { type Known, labelsOf, onNode, storageOf } from "./feasible.ts";
 
-/** In a larger cluster, the scheduler does not look at all nodes. */
+/** The largest cluster in which the scheduler evaluates every node. */
 export const NODES_MAX = 99;
 
 export class Decided {
   readonly process: ClusterProcess;
   readonly decision: Decision;
   readonly state: SchedulerState;
-  /** By the scheduler's own clock. */
+  /** The time of the decision, by the scheduler's own clock. */
   readonly nowUs: Micros;
   readonly #shared: ReadonlySet<string>;
   #known: Known | null = null;
@@ -47,7 +49,7 @@ export class Decided {
     return this.decision.pod.pod;
   }
 
-  /** `default/web-x`. */
+  /** The pod's namespace and name, such as `default/web-x`. */
   get name(): string {
     const { namespace, name } = this.pod.metadata;
     return `${namespace}/${name}`;
@@ -65,10 +67,10 @@ export class Decided {
 }
 
 /**
- * As {@link knownAmong}, with the nodes and pods of a snapshot.
+ * Returns a scheduler's view as {@link knownAmong} does, with the nodes and pods of a snapshot.
  *
- * @param but leaves out the writes for this pod
- * @param counts selects among the other writes
+ * @param but the pod whose pending volume writes are omitted
+ * @param counts selects which of the other pending writes are included
  */
 export function knownFrom(
   state: SchedulerState,

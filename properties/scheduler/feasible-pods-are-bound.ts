@@ -43,7 +43,10 @@ function waitingPods(ledger: ClusterLedger): readonly Pod[] {
   return [...ledger.all<Pod>("pods").values()].map(({ object }) => object).filter(waitsForNode);
 }
 
-/** The victims of contested pods are created again and again. Both fit for a moment each time, and then wait again. */
+/**
+ * Returns a test for the pods that need not be bound: nominated pods whose victims keep being created again, and pods
+ * of a lower priority, which may be those victims. Both fit for a moment each time, and then wait again.
+ */
 function isExemptIn(ledger: ClusterLedger): (pod: Pod) => boolean {
   const contested = contestedPods(ledger);
   const contestedPriority = Math.max(Number.NEGATIVE_INFINITY, ...contested.map(priorityOf));

@@ -22,7 +22,10 @@ export interface Known {
   readonly storage: Storage;
   /** Nominated pods by the name of their node. */
   readonly nominated: ReadonlyMap<string, readonly Pod[]>;
-  /** The pods on nodes at the start of the cycle, even if some are removed for a trial. */
+  /**
+   * The pods that were on nodes at the start of the scheduling cycle, including any that are removed to try out a
+   * preemption.
+   */
   readonly atStart: readonly Pod[];
 }
 
@@ -51,9 +54,10 @@ function refusalsAmong({ cluster, storage }: Known, pods: readonly Pod[], pod: P
 }
 
 /**
- * The plugins that refuse the node if other pods come to it first. As in Kubernetes, the anti-affinity of these other
- * pods is ignored if neither the pod nor any pod on a node has required terms that matter: PreFilter has answered Skip
- * (interpodaffinity/filtering.go). The same goes for their ReadWriteOncePod claims.
+ * Returns the plugins that refuse the node for a pod if the pods in `others` are placed on it first. As in Kubernetes,
+ * the anti-affinity of these other pods is ignored if neither the pod nor any pod on a node has relevant required
+ * terms, because PreFilter then returns Skip (interpodaffinity/filtering.go). The same holds for their ReadWriteOncePod
+ * claims.
  */
 export function refusalsBeside(known: Known, others: readonly Pod[], pod: Pod, node: Node): readonly string[] {
   return refusalsAmong(known, [...known.cluster.pods, ...others], pod, node).filter((plugin) => {
@@ -75,7 +79,10 @@ function isAffinitySkipped({ cluster, atStart }: Known, pod: Pod): boolean {
   );
 }
 
-/** The pods that are nominated to the node and take precedence over this one, as if they were there. */
+/**
+ * Returns the other pods that are nominated to the node and have at least this pod's priority, as if they were bound to
+ * it.
+ */
 export function nominatedBefore({ nominated }: Known, pod: Pod, node: Node): readonly Pod[] {
   const { name } = node.metadata;
   return (nominated.get(name) ?? [])
@@ -98,7 +105,7 @@ export function waitsForNode(pod: Pod): boolean {
   return !isDeleting(pod) && !isTerminal(pod);
 }
 
-/** Everything that the store has. */
+/** Returns the filters' view of the cluster, built from the objects in the store. */
 export function knownToStore(ledger: ClusterLedger): Known {
   const pods: Pod[] = [];
   const nominated = new Map<string, Pod[]>();
@@ -147,9 +154,10 @@ export function storageOf(objects: <O>(resource: string) => readonly O[]): Stora
 }
 
 /**
- * Nominated pods that may never get their room. A pod elsewhere in the zone keeps them away, and after it is preempted,
- * its replacement may go to another node of the zone ("cross node preemption" does not exist). And the replacement of a
- * victim may be bound during their backoff, if a nomination does not keep it away (see {@link mayReturn}).
+ * Returns the nominated pods that may never be bound. That can happen in two ways. A pod elsewhere in the zone may keep
+ * them away, and after it is preempted, its replacement may go to another node of the zone (there is no "cross node
+ * preemption"). Or the replacement of a victim may be bound during their backoff, if their nomination does not keep it
+ * away (see {@link mayReturn}).
  */
 export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
   const pods = [...ledger.all<Pod>("pods").values()].map(({ object }) => object);
@@ -164,9 +172,9 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
 }
 
 /**
- * Whether a pod like the victim would be in the preemptor's way again, and yet passes the filters. These do not ask for
- * the anti-affinity of a nominated pod or for its ReadWriteOncePod claims (see {@link refusalsBeside}), nor for its
- * spread constraints.
+ * Whether a replacement of the victim would block the preemptor again, and still pass the filters. The filters do not
+ * consider a nominated pod's anti-affinity or ReadWriteOncePod claims (see {@link refusalsBeside}), nor its spread
+ * constraints.
  */
 function mayReturn(ledger: ClusterLedger, preemptor: Pod, victim: Pod): boolean {
   const { labels, namespace } = victim.metadata;

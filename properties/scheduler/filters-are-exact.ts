@@ -6,8 +6,9 @@ import { FILTER_PLUGINS, isRefusedBy } from "./refusals.ts";
 import { claimKeys } from "./volumes.ts";
 
 /**
- * A filter that is wrong about a node seldom changes the decision: another node may score higher, or a later filter may
- * refuse the node too. And a rejected pod is only tried again for events of the plugins that it names.
+ * Checks the result of the filters for every node, and not only for the chosen one. A wrong filter result seldom
+ * changes the decision, because another node may score higher, or a later filter may refuse the node too. The plugins
+ * that a rejected pod names matter too, because it is only retried for their events.
  */
 export const filtersAreExact: ClusterProperty = {
   id: "scheduler/filters-are-exact",
@@ -52,8 +53,8 @@ function wrongPlugins({ known, pod, decision: { unschedulablePlugins: named } }:
 }
 
 /**
- * The plugin that refuses the node first. All that refuse it if the order is another one: PreFilters judge claims and
- * names of nodes before any filter, and a node with nominated pods is filtered twice.
+ * Returns the plugin that refuses the node first. Returns all plugins that refuse it if the usual order does not apply:
+ * PreFilters check claims and node names before any filter, and a node with nominated pods is filtered twice.
  */
 function firstToRefuse(known: Known, pod: Pod, node: Node): readonly string[] {
   const nominated = nominatedBefore(known, pod, node);

@@ -9,8 +9,9 @@ import { isPromised } from "./hints/promises.ts";
 import { nodeGained, trialsOf } from "./hints/trials.ts";
 
 /**
- * Judges each event in the step in which the scheduler sees it, plugin by plugin. The pod need not fit afterwards, and
- * no later event can hide a missing hint. Events during an attempt are judged when it fails.
+ * Checks that a rejected pod is queued again when an event makes one of its rejecting plugins accept a node. Each event
+ * is checked plugin by plugin, in the step in which the scheduler sees it. So the pod need not fit afterwards, and no
+ * later event can hide a missing queueing hint. Events during a scheduling attempt are checked when the attempt fails.
  */
 export const helpfulEventsRequeue: ClusterProperty = {
   id: "scheduler/helpful-events-requeue",
@@ -42,7 +43,10 @@ export const helpfulEventsRequeue: ClusterProperty = {
   },
 };
 
-/** The pods that waited for an event before the step, and still do. A preemptor does so when its requests have ended. */
+/**
+ * Returns the unschedulable pods that waited for an event before the step, and still do. A preemptor counts as waiting
+ * once its preemption requests have completed.
+ */
 function stillWaiting(old: SchedulerState, state: SchedulerState): readonly QueuedPod[] {
   return mapEntries(state.queue.pods).flatMap(([key, queued]) => {
     const { uid, place, gatingPlugin } = queued;

@@ -6,7 +6,8 @@ import { informed } from "./decisions.ts";
 import { waitsForNode } from "./feasible.ts";
 
 /**
- * The safety side of `scheduler/feasible-pods-are-bound`: a pod that is in none of these places would wait for ever.
+ * Checks that every pod that waits for a node is in the scheduler's queue, being tried, or being bound. This is the
+ * safety counterpart of `scheduler/feasible-pods-are-bound`: a pod in none of these places would wait forever.
  */
 export const noPodIsLost: ClusterProperty = {
   id: "scheduler/no-pod-is-lost",

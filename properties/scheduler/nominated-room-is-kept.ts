@@ -11,10 +11,13 @@ interface Nomination {
 
 const NOBODY: ReadonlyMap<string, readonly Pod[]> = new Map();
 
-/** These notes end all earlier nominations of a scheduler. */
+/** The notes after which all earlier nominations of a scheduler no longer count. */
 const ENDS = ["scheduler/preemption-failed", "scheduler/leads", "scheduler/exited"];
 
-/** Counts from the moment of the decision. If another pod took the room, that pod would be preempted next. */
+/**
+ * Checks that the room freed for a nominated pod is not given to a less important pod, from the moment of the
+ * preemption decision. If such a pod took the room, it would be preempted next.
+ */
 export const nominatedRoomIsKept: ClusterProperty = {
   id: "scheduler/nominated-room-is-kept",
   kind: "always",
@@ -74,7 +77,10 @@ function forgetSettled(own: Map<Uid, Nomination>, { process, state }: Decided): 
   }
 }
 
-/** Whether the pod fits on its node only because the nominated one is not there yet. */
+/**
+ * Whether a decision gives a pod the room of a nominated pod: the pod fits on the node only because the nominated pod
+ * is not there yet.
+ */
 function isRobbed({ pod: other, node: nominated }: Nomination, { pod, decision, known }: Decided): boolean {
   if (nominated !== decision.node || priorityOf(other) < priorityOf(pod)) return false;
   const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);

@@ -5,8 +5,8 @@ import { isDeleting, keyOf } from "../cluster/objects.ts";
 import { contestedExemption, contestedPods, priorityOf, waitsForNode } from "./feasible.ts";
 
 /**
- * Ignores pods whose victims may be created again, get in their way, and be preempted again; and pods whose victims
- * cannot go.
+ * Checks that a nominated pod is eventually bound, or loses its nomination. The property ignores pods whose victims may
+ * be created again, block them, and be preempted again, and pods whose victims cannot terminate.
  */
 export const nominationsEnd: ClusterProperty = {
   id: "scheduler/nominations-end",

@@ -7,7 +7,10 @@ import { uidOf } from "../cluster/objects.ts";
 import { informed, informerObjects } from "./decisions.ts";
 import { waitsForNode } from "./feasible.ts";
 
-/** This is how a new leader learns of the nominations of the old one. Filters rely on these nominations. */
+/**
+ * Checks that a scheduler updates its nominations when the `nominatedNodeName` of a waiting pod changes. That is how a
+ * new leader learns of the nominations of the old one, and the filters rely on these nominations.
+ */
 export const nominationsFollowStatuses: ClusterProperty = {
   id: "scheduler/nominations-follow-statuses",
   kind: "always",

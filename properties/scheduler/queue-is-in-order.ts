@@ -36,7 +36,7 @@ function whyNot({ phase, api }: SchedulerState, pod: Pod): string | null {
   return waitsForNode(pod) ? null : "the pod has a node, is being deleted, or names another scheduler";
 }
 
-/** An active pod that should have been tried first. */
+/** Describes a pod in the active queue that should have been tried before this one, or returns null. */
 function overtaken(state: SchedulerState, pod: Pod, sinceUs: (uid: Uid) => Micros): string | null {
   for (const [key, { place, uid }] of mapEntries(state.queue.pods)) {
     const other = place === "active" ? (cachedObject(state, "pods", key) as Pod | null) : null;

@@ -13,13 +13,13 @@ import { statusPatchIn } from "./status-patches.ts";
 import { isMarkedAsVictim } from "./victims.ts";
 import { isBound, volumesToBind } from "./volumes.ts";
 
-/** What the decisions of one scheduler allow it to do with a pod. */
+/** The requests that one scheduler's decisions allow it to send for a pod. */
 interface Permits {
   /** The node of the pod's last decision, until its binding is sent. */
   node: string;
-  /** The claims that must be bound before that. */
+  /** The claims that must be bound before the pod's binding is sent. */
   claims: readonly string[];
-  /** Whether its last decision gave it a node. A binding that fails clears the nomination. */
+  /** Whether the pod's last decision gave it a node. A binding that fails clears the nomination. */
   wasAssumed: boolean;
   isVictim: boolean;
   /** Whether a more important pod was nominated to the same node. */
@@ -41,7 +41,10 @@ export const requestsFollowDecisions: ClusterProperty = {
       if (!own.has(uid)) own.set(uid, { node: "", claims: [], wasAssumed: false, isVictim: false, isOutranked: false });
       return own.get(uid)!;
     };
-    /** Pods that have had the condition of a victim. Others may have reset it since. */
+    /**
+     * The pods that have had the condition that marks a preemption victim. Another client may have reset the condition
+     * since.
+     */
     const marked = new Set<Uid>();
     ledger.on<Pod>("pods", ({ after }) => {
       if (after !== null && isMarkedAsVictim(after)) marked.add(uidOf(after));

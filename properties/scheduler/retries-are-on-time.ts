@@ -6,8 +6,8 @@ import { cachedObject } from "../cluster/informers.ts";
 import { backoffUs, type Wait, waitsOf } from "./waits.ts";
 
 /**
- * A timer may fire late: after a pause, or when the rate of the clock changes. So a pod is only late when the scheduler
- * has passed it over in this many steps that are this far apart.
+ * A pod counts as late only after the scheduler has passed it over in `STEPS_MAX` steps that are at least `APART_US`
+ * apart, because a timer may fire late after a pause, or when the rate of the clock changes.
  */
 const STEPS_MAX = 4;
 const APART_US = 500_000;
@@ -18,7 +18,11 @@ interface Lateness {
   readonly atUs: Micros;
 }
 
-/** Times are those of the scheduler's own clock. Renewals of its lease make a leader take steps. */
+/**
+ * Checks that a pod is tried when its scheduling gates are gone, its backoff is over, or it has been unschedulable for
+ * 5 min. Times use the scheduler's own clock. Lease renewals ensure that a leader keeps taking steps in which this can
+ * be checked.
+ */
 export const retriesAreOnTime: ClusterProperty = {
   id: "scheduler/retries-are-on-time",
   kind: "always",
@@ -101,7 +105,7 @@ function isFlushedEarly({ config }: SchedulerState, old: QueuedPod | undefined, 
   return old?.place === "unschedulable" && now.place !== "unschedulable" && waitedUs < config.unschedulableFlushUs;
 }
 
-/** When a pod must leave its place. */
+/** Returns the time by which a pod must leave its current part of the scheduling queue. */
 function dueUs(state: SchedulerState, { place, gatingPlugin }: QueuedPod, wait: Wait): Micros {
   const { config, attempt, bindings } = state;
   switch (place) {

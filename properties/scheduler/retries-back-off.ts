@@ -5,7 +5,10 @@ import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
 import { backoffUs } from "./waits.ts";
 
 interface Tries {
-  /** The number of rejections, and of errors in a row. While there are errors, only these count. */
+  /**
+   * The number of times the pod was rejected, and the number of consecutive errors. While there are errors, only they
+   * determine the backoff.
+   */
   readonly failures: number;
   readonly errors: number;
   readonly atUs: Micros;
@@ -16,7 +19,10 @@ interface Tries {
 /** After these notes the queue starts empty, or a pod is tried at once. */
 const ENDS = ["scheduler/leads", "scheduler/exited", "scheduler/restarted", "scheduler/queue/activated"];
 
-/** Times are those of the scheduler's own clock. */
+/**
+ * Checks that a pod that fits nowhere is retried only after an exponential backoff. Times use the scheduler's own
+ * clock.
+ */
 export const retriesBackOff: ClusterProperty = {
   id: "scheduler/retries-back-off",
   kind: "always",

@@ -24,7 +24,10 @@ export const smallestVolumesAreChosen: ClusterProperty = {
   },
 };
 
-/** Of several equal volumes, both implementations take the first by name. */
+/**
+ * Describes how the volumes that a scheduler chose for a pod differ from the smallest suitable ones, or returns null.
+ * Among equal volumes, both the scheduler and this check take the first by name.
+ */
 function whatIsWrong({ state, pod, known, decision }: Decided): string | null {
   const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
   const writes = mapGet(state.bindings, uidOf(pod))?.toWrite;

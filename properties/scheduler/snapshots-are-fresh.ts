@@ -3,7 +3,10 @@ import { nodesOf } from "../../models/scheduler/framework/snapshot.ts";
 import type { CachedNode, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** Compares the versions of the nodes, and of the pods on each. */
+/**
+ * Checks that a scheduler decides on a snapshot of its cache from when it took up the pod. The property compares the
+ * versions of the nodes, and of the pods on each node.
+ */
 export const snapshotsAreFresh: ClusterProperty = {
   id: "scheduler/snapshots-are-fresh",
   kind: "always",

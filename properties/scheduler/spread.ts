@@ -65,7 +65,10 @@ function ownSelector(state: SchedulerState, pod: Pod): LabelSelector | null {
   return { matchLabels, matchExpressions };
 }
 
-/** How far the domain of the node would be ahead of the emptiest one with the pod on it. */
+/**
+ * Returns the skew of a node's topology domain if the pod were placed on that node: how many more matching pods it
+ * would have than the emptiest domain.
+ */
 export function skewWith(
   pods: readonly Pod[],
   nodes: readonly Node[],

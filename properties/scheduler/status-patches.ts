@@ -1,9 +1,9 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Condition, Uid } from "../../models/machinery/kinds/index.ts";
 
-/** What a request changes in the status of a pod. */
+/** The changes that a patch request makes to the status of a pod. */
 export interface StatusPatch {
-  /** Empty if the request names none, and so applies to any pod of that name. */
+  /** The UID that the patch requires. Empty if it names none, and so applies to any pod of that name. */
   readonly uid: Uid;
   readonly conditions: readonly Condition[];
   /** The new nominated node; empty for none, null if it stays as it is. */
@@ -15,7 +15,7 @@ interface Body {
   readonly status?: { readonly conditions?: readonly Condition[]; readonly nominatedNodeName?: string | null };
 }
 
-/** Null for any other request. */
+/** Parses a patch of a pod's status. Returns null for any other request. */
 export function statusPatchIn(request: ApiRequest): StatusPatch | null {
   if (request.verb !== "patch" || request.resource !== "pods" || request.subresource !== "status") return null;
   const { metadata, status: { conditions = [], nominatedNodeName } = {} } = request.patch as Body;

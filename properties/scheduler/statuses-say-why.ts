@@ -8,7 +8,10 @@ import { type StatusPatch, statusPatchIn } from "./status-patches.ts";
 import { mayPreempt } from "./victims.ts";
 import { claimKeys } from "./volumes.ts";
 
-/** Judged by the status that the scheduler's informer has, with the patch that the scheduler sends. */
+/**
+ * Checks that, after a failed scheduling attempt, the pod's status gives the reason and the nominated node. The
+ * property looks at the status in the scheduler's informer, with the patch that the scheduler sends applied to it.
+ */
 export const statusesSayWhy: ClusterProperty = {
   id: "scheduler/statuses-say-why",
   kind: "always",
@@ -53,7 +56,10 @@ function newPatchOf({ state, pod, nowUs }: Decided): StatusPatch | undefined {
     .findLast(({ uid }) => uid === uidOf(pod));
 }
 
-/** A pod that has looked for victims in vain gives up its node. One that has not looked keeps it. */
+/**
+ * Returns the acceptable values of a pod's nominated node after a failed attempt, where `before` is the previous value.
+ * A pod that has searched for victims in vain loses its nomination; a pod that has not searched keeps it.
+ */
 function expectedNominations(decided: Decided, before: string): readonly string[] {
   const { decision, known, pod } = decided;
   if (decision.nominated !== "") return [decision.nominated];

@@ -16,7 +16,7 @@ export function nodeOf(name: string, { zone = "a", cpu = "2", pods = "10", label
   });
 }
 
-/** A waiting pod, or one on a node. */
+/** Creates a pending test pod, which waits for a node unless one is given. */
 export function pendingPod(name: string, { cpu = "1", priority = 0, status = {}, ...more }: Loose = {}): Loose {
   const { spec = {}, ...rest } = more;
   const containers = [{ name: "main", image: "web:1", resources: { requests: { cpu, memory: "64Mi" } } }];

@@ -7,7 +7,7 @@ import { decisionsOf, evidenceOf } from "./decisions.ts";
 import { priorityOf } from "./feasible.ts";
 import { statusPatchIn } from "./status-patches.ts";
 
-/** What a decision to preempt has left to do. */
+/** The actions that a scheduler must still complete after deciding to preempt. */
 interface Duties {
   readonly victims: readonly Pod[];
   /** The UIDs of pods whose nomination must be cleared. */
@@ -17,7 +17,10 @@ interface Duties {
 /** After these notes, a preemption need not go on. */
 const ENDS = ["scheduler/preemption-failed", "scheduler/exited"];
 
-/** If a preemptor were tried earlier, it would choose further victims. */
+/**
+ * Checks that a preemptor is tried again only after its victims are deleted, and lower-priority nominations to its node
+ * are cleared. If it were tried earlier, it would choose further victims.
+ */
 export const victimsGoFirst: ClusterProperty = {
   id: "scheduler/victims-go-first",
   kind: "always",
@@ -27,7 +30,7 @@ export const victimsGoFirst: ClusterProperty = {
   monitor(context) {
     const ledger = clusterLedgerOf(context);
     const decisions = decisionsOf(context);
-    /** By scheduler, and by the UID of the preemptor. */
+    /** The unfinished preemptions, by scheduler and then by the UID of the preemptor. */
     const open = new Map<ProcessId, Map<Uid, Duties>>();
     const stays = (victim: Pod) => {
       const stored = ledger.byUid(uidOf(victim))?.object as Pod | undefined;

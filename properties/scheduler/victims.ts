@@ -11,7 +11,7 @@ export function isMarkedAsVictim({ status }: Pod): boolean {
   return condition?.status === "True" && condition.reason === "PreemptionByScheduler";
 }
 
-/** No deletion of pods changes the answer of these plugins. */
+/** The plugins whose refusal of a node no preemption can change. */
 const UNRESOLVABLE = ["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity"];
 
 /**
@@ -31,11 +31,13 @@ export function mayPreempt({ pod, known }: Decided): boolean | null {
 
 interface Choice {
   readonly victims: readonly Pod[];
-  /** The criteria, the most important one first. Lower values are better. */
+  /**
+   * The costs of this choice of victims, one for each criterion and the most important first. Lower values are better.
+   */
   readonly costs: readonly number[];
 }
 
-/** The victims on a node; null if there are none, or if deleting pods does not help. */
+/** Returns the victims to preempt on a node, or null if there are none or deleting pods does not help. */
 export function choiceOn(known: Known, pod: Pod, node: Node, budgets: readonly PodDisruptionBudget[]): Choice | null {
   const { pods } = known.cluster;
   const isThere = ({ spec }: Pod) => spec.nodeName === node.metadata.name;
@@ -81,7 +83,7 @@ function moreImportant(one: Pod, two: Pod): number {
   return priorityOf(two) - priorityOf(one) || startOf(one) - startOf(two);
 }
 
-/** A pod that has not started counts as starting now. */
+/** Returns a pod's start time for sorting. A pod that has not started counts as the most recent. */
 function startOf({ status }: Pod): number {
   return status?.startTime === undefined ? Number.MAX_SAFE_INTEGER : microsOf(status.startTime);
 }

@@ -3,13 +3,16 @@ import { BIND_COMPLETED_ANNOTATION } from "../../models/machinery/well-known.ts"
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, clusterLedgerOf } from "../cluster/ledger.ts";
 
-/** Empty if the claim only asks for a volume by name, or has lost it. */
+/**
+ * Returns the name of the volume to which a claim is bound. Empty if the claim only asks for a volume by name, or has
+ * lost its volume.
+ */
 function volumeOf(claim: PersistentVolumeClaim | null): string {
   const isBound = claim?.metadata.annotations?.[BIND_COMPLETED_ANNOTATION] !== undefined;
   return isBound && claim.status?.phase !== "Lost" ? (claim.spec.volumeName ?? "") : "";
 }
 
-/** A volume must be released before another claim gets it. */
+/** Checks that a volume is bound to at most one claim. It must be released before another claim gets it. */
 export const volumeHasOneClaim: ClusterProperty = {
   id: "scheduler/volume-has-one-claim",
   kind: "always",

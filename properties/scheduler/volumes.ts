@@ -41,8 +41,8 @@ export function volumeRefusal(storage: Storage, pod: Pod, node: Node): string | 
 }
 
 /**
- * The claims of a pod that wait for it, each with the smallest volume that is left for it on the node. The smallest
- * claims choose first. A claim without a volume must be provisioned.
+ * Returns the claims of a pod that wait for their first consumer, each with the smallest volume that is left for it on
+ * the node. The smallest claims choose first. A claim that gets no volume must be provisioned.
  */
 export function volumesToBind(storage: Storage, pod: Pod, node: Node) {
   const waiting = claimKeys(pod)

@@ -7,8 +7,9 @@ import { informed, knownAmong, writesOf } from "./decisions.ts";
 import { fitsOn, onNode, waitsForNode } from "./feasible.ts";
 
 /**
- * If such a pod fits, an event was missed that should have let it be tried again. Checked when the cache has changed
- * during a failed attempt, when the queue flushes unschedulable pods, and at the end.
+ * Checks that a pod that waits as unschedulable fits on no node. If such a pod fits, the scheduler has missed an event
+ * that should have requeued it. The check runs when the cache has changed during a failed attempt, when the queue
+ * flushes unschedulable pods, and at the end of the run.
  */
 export const waitingPodsFitNowhere: ClusterProperty = {
   id: "scheduler/waiting-pods-fit-nowhere",

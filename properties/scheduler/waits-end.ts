@@ -8,7 +8,10 @@ import { isDeleting, joinKey, keyOf, uidOf } from "../cluster/objects.ts";
 import { versionOf } from "./decisions.ts";
 import { isBound } from "./volumes.ts";
 
-/** A timeout or a flush would end these waits too, but minutes later, so that liveness properties see nothing. */
+/**
+ * Checks that a pod stops waiting for its claims or its victims as soon as the wait is over. A timeout or a queue flush
+ * would end these waits too, minutes later, so liveness properties would not notice the delay.
+ */
 export const waitsEnd: ClusterProperty = {
   id: "scheduler/waits-end",
   kind: "always",
@@ -36,7 +39,9 @@ function needlessWait(state: SchedulerState): string | null {
   return null;
 }
 
-/** Why the wait is over, by what the informers show; null if it is not. */
+/**
+ * Returns why a pod's wait for its volumes to be bound is over, according to the informers, or null if it is not over.
+ */
 function outcomeOf(state: SchedulerState, { node, written }: BindingCycle): string | null {
   if (cachedObject(state, "nodes", node) === null) return `${node} is gone`;
   let isDone = true;
@@ -57,7 +62,10 @@ function outcomeOf(state: SchedulerState, { node, written }: BindingCycle): stri
   return isDone ? "they are bound" : null;
 }
 
-/** No deletion of a victim will wake a preemptor whose preemption has ended early. */
+/**
+ * Describes a preemptor that stays unschedulable although its preemption has ended early, or returns null. No deletion
+ * of a victim will requeue such a pod.
+ */
 function abandonedPreemptor(ledger: ClusterLedger, old: SchedulerState, state: SchedulerState): string | null {
   if (old.preemptions === state.preemptions) return null;
   for (const [uid, { key, victims }] of mapEntries(old.preemptions)) {

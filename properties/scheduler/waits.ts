@@ -1,4 +1,7 @@
-/** Since when pods wait in the queues of schedulers, and how often they have failed, as an observer counts it. */
+/**
+ * Tracks since when pods have waited in the queues of schedulers, and how often they have failed, independently of the
+ * schedulers' own counts.
+ */
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import { type Micros, mapEntries, mapHas, type ProcessId } from "../../models/kernel/index.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
@@ -8,16 +11,19 @@ import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { subMap } from "../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
 
-/** Times are those of the scheduler's own clock. */
+/** The wait of one pod in a scheduler's queue. Times use the scheduler's own clock. */
 export interface Wait {
   /** When the pod entered the queue, or returned to it. */
   readonly sinceUs: Micros;
   readonly rejections: number;
-  /** The number of errors in a row. While there are errors, only these count. */
+  /** The number of consecutive errors. While there are errors, only they determine the backoff. */
   readonly errors: number;
 }
 
-/** `podInitialBackoffUs` after the first failure, doubled with each further one, up to `podMaxBackoffUs`. */
+/**
+ * Returns a pod's backoff: `podInitialBackoffUs` after the first failure, doubled with each further one, up to
+ * `podMaxBackoffUs`.
+ */
 export function backoffUs({ config }: SchedulerState, failures: number): Micros {
   return failures === 0 ? 0 : Math.min(config.podMaxBackoffUs, config.podInitialBackoffUs * 2 ** (failures - 1));
 }

@@ -5,8 +5,9 @@ import { type AppliedCommand, storeLedgerOf } from "./ledger.ts";
 import { isClient, type StoreProperty } from "./store-property.ts";
 
 /**
- * Both accounts change at one revision and by the same amount, and only if neither has changed since it was read. Any
- * other put into an account is a deposit, and may change the sum.
+ * Checks that transfers never change the sum of all accounts. Both accounts must change at one revision and by the same
+ * amount, and only if neither has changed since it was read. Any other put into an account counts as a deposit, and may
+ * change the sum.
  */
 export const accountsBalance: StoreProperty = {
   id: "store/accounts-balance",

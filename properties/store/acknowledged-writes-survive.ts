@@ -15,7 +15,10 @@ interface Acknowledged {
   readonly call: RecordedCall<StoreOp>;
 }
 
-/** A member has applied the write before a client is told so, and every later leader has it in its log. */
+/**
+ * Checks that acknowledged writes are durable: a member has applied the write before the client is told so, and every
+ * later leader has it in its log.
+ */
 export const acknowledgedWritesSurvive: StoreProperty = {
   id: "store/acknowledged-writes-survive",
   kind: "always",

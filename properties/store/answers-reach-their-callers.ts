@@ -5,14 +5,17 @@ import { isClient, type StoreProperty } from "./store-property.ts";
 /** How many calls are remembered. Later ones replace the earliest. */
 const REMEMBERED_MAX = 4_096;
 
-/** The answer must belong to one of the calls that the client has made for this piece of work. */
+/**
+ * Checks that an application receives the answer to its own request: the answer must belong to one of the calls that
+ * the client has made for that request.
+ */
 export const answersReachTheirCallers: StoreProperty = {
   id: "store/answers-reach-their-callers",
   kind: "always",
   summary: "An application receives the answer to its own call, and not to an earlier one.",
   source: "gRPC: the response to a call comes on the stream of that call; yhirose/cpp-httplib#591",
   monitor(context) {
-    /** By call: the work for which the client makes it. */
+    /** For each call, the application's request for which the client makes it. */
     const works = new Map<RequestId, RequestId>();
     /** By client: the latest answer. */
     const taken = new Map<ProcessId, { readonly id: RequestId; readonly response: StoreResponse }>();

@@ -3,8 +3,9 @@ import { storeLedgerOf } from "./ledger.ts";
 import { isMember, type MemberState, type StoreProcess, type StoreProperty } from "./store-property.ts";
 
 /**
- * The revision shows it: at each consistent index it must be the one that a sequential store has after the commands up
- * to there. Also, each command is in the log once, however often members have passed it on.
+ * Checks that every member applies every command exactly once. At each consistent index, the member's revision must
+ * equal that of a sequential store after the commands up to that index. Each command must also be in the log only once,
+ * however often members have forwarded it.
  */
 export const appliedOnce: StoreProperty = {
   id: "store/applied-once",

@@ -6,8 +6,8 @@ import { answerTo, auditMembers, callOf, type MemberStep } from "./steps.ts";
 import type { MemberState, StoreProperty } from "./store-property.ts";
 
 /**
- * A linearizable read that waits for the next batch is not judged. `store/requests-are-validated` judges invalid
- * requests.
+ * Checks which calls a member serves, forwards or refuses. A linearizable read that waits for the next batch is not
+ * checked. `store/requests-are-validated` checks invalid requests.
  */
 export const callsAreRouted: StoreProperty = {
   id: "store/calls-are-routed",
@@ -42,7 +42,10 @@ function check(step: MemberStep): string | null {
     : `refuses ${id} without naming ${leaderId} as leader`;
 }
 
-/** The refusal that is due, or `taken`; null: either may be right. */
+/**
+ * Returns the error with which a member must refuse a request, `taken` if it must accept the request, or null if either
+ * is acceptable.
+ */
 function routeOf({ config, raft, server }: MemberState, request: StoreRequest): ErrorCode | "taken" | null {
   if (request.kind === "defragment" || request.kind === "moveLeader") return null;
   const isAboutLease = request.kind === "leaseKeepAlive" || request.kind === "leaseTimeToLive";

@@ -3,22 +3,23 @@ import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import { takesPart } from "../raft/quorum.ts";
 import { type Client, isClient, type StoreContext, type StoreProperty } from "./store-property.ts";
 
-/** Work that is under way, or waits for its session. */
+/** A client request that is in progress, or is waiting for its session to become free. */
 interface Open {
   readonly client: Client;
   readonly session: number;
   readonly askedAt: Micros;
   readonly kind: ClientRequest["kind"];
-  /** The maximum time for which it holds a lock or a lease. */
+  /** The maximum time for which the request holds a lock or a lease. */
   readonly holdsUs: Micros;
 }
 
 /**
- * This holds after the faults, whatever the outcomes are. Watches have properties of their own. A session is exempt while
- * it repeats a call that must go to a member that is permanently lost or cut off.
+ * Checks that, after the faults have ended, every request to a client completes, whatever its outcome. Watches have
+ * separate properties. A session is exempt while it retries a call that must go to a member that is permanently lost or
+ * partitioned away.
  *
- * New work arrives all the time, and waits for its turn. So the property looks at the work that was requested up to
- * some moment. When all of that has ended, the moment moves on.
+ * New requests arrive all the time and wait for their turn, so the property looks at the requests made up to a cutoff
+ * time. When all of those have completed, the cutoff moves forward.
  */
 export const callsEnd: StoreProperty = {
   id: "store/calls-end",
@@ -30,7 +31,7 @@ export const callsEnd: StoreProperty = {
     const open = new Map<RequestId, Open>();
     /** When the harness first asked what is pending. The faults are over by then. */
     let healedAt: Micros = -1;
-    /** Work requested up to this moment must have ended. */
+    /** The cutoff time: all requests made up to this time must complete. */
     let until: Micros = -1;
     const news = new Map<RequestId, Pick<Open, "client" | "session">>();
     let succeeded = false;
@@ -95,7 +96,10 @@ function holdsUs(body: ClientRequest): Micros {
   return body.kind === "leaseHold" ? body.keepUs + 2 * body.ttlUs : 0;
 }
 
-/** The call may run into its deadline, and so may the one before it in the session. */
+/**
+ * Returns how long a call may take to complete. The call may run into its deadline, and so may the one before it in the
+ * same session.
+ */
 function graceUs({ config }: Client): Micros {
   return 2 * (config.requestTimeoutUs + config.backoffMaxUs);
 }

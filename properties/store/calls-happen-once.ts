@@ -10,7 +10,7 @@ interface Asked {
   readonly request: StoreRequest;
   /** The first attempt that was carried out, or null. */
   applied: AppliedCommand | null;
-  /** That attempt has changed something. */
+  /** Whether the attempt in `applied` changed anything in the store. */
   changed: boolean;
   /** The application was told that the write failed. */
   failed: boolean;
@@ -19,7 +19,10 @@ interface Asked {
 /** How many writes are remembered. Later ones replace the earliest. */
 const REMEMBERED_MAX = 4_096;
 
-/** A history of calls does not show this, because each attempt is a call of its own there. */
+/**
+ * Checks that a write that an application requests once is applied at most once, and never after it was reported as
+ * failed. The history of calls cannot show this, because each of the client's attempts is a separate call there.
+ */
 export const callsHappenOnce: StoreProperty = {
   id: "store/calls-happen-once",
   kind: "always",
@@ -92,7 +95,10 @@ export const callsHappenOnce: StoreProperty = {
   },
 };
 
-/** Writes that must not happen twice. The client's library decides whether to repeat a grant or a revoke. */
+/**
+ * Whether a request is a write that must not be applied twice. Lease grants and revocations are excluded, because the
+ * client library decides whether to repeat them.
+ */
 function isWrite({ kind }: StoreRequest): boolean {
   return kind === "put" || kind === "deleteRange" || kind === "txn" || kind === "compact";
 }

@@ -3,7 +3,10 @@ import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { auditMembers, callOf, isTimer, type MemberStep } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** A renewal may wait several times, each time for up to the timeout. A follower passes its leader's timeout on. */
+/**
+ * Checks that a member answers each call once, and times it out neither too early nor too late. A lease renewal may
+ * wait several times, each time for up to the timeout. A follower passes its leader's timeout on to the client.
+ */
 export const callsTimeOut: StoreProperty = {
   id: "store/calls-time-out",
   kind: "always",
@@ -24,7 +27,7 @@ export const callsTimeOut: StoreProperty = {
 };
 
 interface OpenCall {
-  /** Local time. */
+  /** When the member received the call, by its own clock. */
   readonly takenAt: Micros;
   readonly isRenewal: boolean;
 }

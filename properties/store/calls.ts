@@ -8,7 +8,9 @@ import {
   type StoreOp,
 } from "../../src/engine/checkers/models/store.ts";
 
-/** How clients' messages show their calls about the content of a store. */
+/**
+ * Tells the history recorder how to recognize calls that read or write the store's content in the messages of clients.
+ */
 export const STORE_CALLS: CallFormat<StoreWorldTypes, StoreOp> = {
   messages: ["call"],
   invocation(message) {

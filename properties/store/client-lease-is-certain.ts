@@ -3,7 +3,8 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { StoreProperty } from "./store-property.ts";
 
 /**
- * The leader counts from when it takes the request, which may be long before the answer arrives, and its clock may run
+ * Checks that a client counts a lease's TTL from when it sent the grant or renewal, and allows for clock drift. The
+ * leader counts from when it receives the request, which may be long before the response arrives, and its clock may run
  * faster.
  */
 export const clientLeaseIsCertain: StoreProperty = {

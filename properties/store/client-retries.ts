@@ -3,7 +3,10 @@ import type { Micros } from "../../models/kernel/index.ts";
 import { firesEarly } from "../../src/engine/checkers/step-audit.ts";
 import type { ClientState, StoreInput, StoreProperty } from "./store-property.ts";
 
-/** This judges plain calls, whose outcome no recipe interprets. A call with an `endpoint` goes to no other member. */
+/**
+ * Checks a client's timeouts, backoff and retries. The property covers only plain calls, whose outcome no recipe (such
+ * as a lock or a queue) interprets. A call with an `endpoint` must go to no other member.
+ */
 export const clientRetries: StoreProperty = {
   id: "store/client-retries",
   kind: "always",
@@ -11,7 +14,7 @@ export const clientRetries: StoreProperty = {
     "A client waits `requestTimeout` for an answer, backs off when there is no leader, and repeats reads and refused calls until `attemptsMax`.",
   source: "etcd, clientv3, retry.go: isSafeRetryImmutableRPC; retry_interceptor.go: withMax and waitRetryBackoff",
   monitor(context) {
-    /** By client and session: when it was last told that there is no leader, by its own clock. */
+    /** For each client and session, when it was last told that there is no leader, by the client's own clock. */
     const refusedAt = context.processes.map((): (Micros | undefined)[] => []);
     let clocksAreSteady = true;
     return {

@@ -2,10 +2,16 @@ import { JSON_COMMANDS } from "../../models/store/index.ts";
 import type { Command, CommandText } from "../../models/store/types.ts";
 import { LruCache } from "../../src/engine/simulator/lru-cache.ts";
 
-/** Enough for all commands that members of one cluster have not applied yet. */
+/**
+ * The cache of parsed commands. It is large enough for all commands that the members of one cluster have not applied
+ * yet.
+ */
 const commands = new LruCache<Command>(1024);
 
-/** Parses each command of the log only once for all members and properties, or not at all if it was written here. */
+/**
+ * A caching codec for the commands in the log. Each command is parsed only once for all members and properties, or not
+ * at all if it was encoded here.
+ */
 export const COMMANDS: CommandText = {
   read(text) {
     let command = commands.get(text);

@@ -9,7 +9,10 @@ export class CommittedHistory {
   /** The highest revision up to which some member has compacted. */
   compactRevision: Revision = 0;
 
-  /** Takes what is new in a member's content. A snapshot brings its own history. */
+  /**
+   * Adds the revisions that are new in a member's content to the history. An installed snapshot includes its own
+   * events.
+   */
   take(content: StoreState): void {
     const { events } = this;
     if (content.compactRevision > this.compactRevision) this.compactRevision = content.compactRevision;
@@ -20,5 +23,8 @@ export class CommittedHistory {
   }
 }
 
-/** The committed history of the run that a monitor watches. Whoever reads it has to feed it, too. */
+/**
+ * Returns the committed history that all monitors of a run share. A monitor that reads it must also pass members'
+ * contents to its `take`.
+ */
 export const committedHistoryOf = sharedByRun(() => new CommittedHistory());

@@ -12,7 +12,7 @@ export function liveVersion(versions: readonly KeyValue[] | undefined): KeyValue
   return last === undefined || last.version === 0 ? null : last;
 }
 
-/** A change of a key between two contents. */
+/** Callbacks for the keys and leases that differ between two contents of a store. */
 export interface ContentDifference {
   key(key: Key, left: KeyValue | null, right: KeyValue | null): void;
   lease(id: string, left: Lease | undefined, right: Lease | undefined): void;

@@ -9,11 +9,14 @@ interface Counter {
   acknowledged: number;
   /** Increments that may have happened, including the acknowledged ones. */
   possible: number;
-  /** By result: the increment that returned it. */
+  /** The increment that returned each number. */
   readonly numbers: Map<number, RequestId>;
 }
 
-/** No two increments may return the same number, and the final number must fit their count. */
+/**
+ * Checks that no increment is lost or counted twice: no two increments may return the same number, and the final value
+ * must be consistent with the number of increments.
+ */
 export const counterExact: StoreProperty = {
   id: "store/counter-exact",
   kind: "always",

@@ -3,7 +3,10 @@ import type { StoreState } from "../../models/store/types.ts";
 import { takesPart } from "../raft/quorum.ts";
 import { membersOf, type StoreProperty } from "./store-property.ts";
 
-/** Each key keeps the version that was current at the compaction, and deletions at that very revision stay. */
+/**
+ * Checks that every member eventually removes the history that a compaction has made unreachable. Each key keeps the
+ * version that was current at the compaction, and deletions at exactly that revision stay.
+ */
 export const historyIsRemoved: StoreProperty = {
   id: "store/history-is-removed",
   kind: "eventually",

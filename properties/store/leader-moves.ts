@@ -8,7 +8,10 @@ export const leaderMoves: StoreProperty = {
   source:
     'etcd, EtcdServer.MoveLeader: "transfers the leader to the given transferee", and waits until that member leads',
   monitor(context) {
-    /** `hasLed`: the member has known the target as leader since the call came. */
+    /**
+     * The pending `moveLeader` requests. `hasLed` says whether the member has seen the target as leader since the
+     * request arrived.
+     */
     const open = new Map<RequestId, { readonly member: string; readonly to: string; hasLed: boolean }>();
     return {
       concerns: { changes: ["role", "currentTerm"], received: ["appendEntries", "installSnapshot"] },

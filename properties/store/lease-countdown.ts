@@ -5,7 +5,10 @@ import { commandOf } from "./ledger.ts";
 import { auditMembers, type MemberStep, ownAnswers } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** `store/lease-time-carried-over` judges the step in which a leader takes over the leases. */
+/**
+ * Checks that the leader counts down every lease, and that only a grant or a renewal resets its time.
+ * `store/lease-time-carried-over` checks the step in which a new leader takes over the leases.
+ */
 export const leaseCountdown: StoreProperty = {
   id: "store/lease-countdown",
   kind: "always",

@@ -7,10 +7,11 @@ import type { StoreContext, StoreProperty } from "./store-property.ts";
 const ROUNDING_US: Micros = 10;
 
 /**
- * Also, a lease that no client has revoked ends no earlier than its TTL after a renewal.
+ * Checks that the end of a lease deletes exactly its own keys, and that a lease that no client has revoked lasts at
+ * least for its TTL after a renewal.
  *
- * An acknowledged renewal counts from when the client sent it, because the client may rely on that, whichever leader
- * counts. Clocks are assumed to keep within the bound in the members' configuration.
+ * An acknowledged renewal counts from when the client sent it, because the client may rely on that under any leader.
+ * Clocks are assumed to stay within the drift bound in the members' configuration.
  */
 export const leaseKeysStay: StoreProperty = {
   id: "store/lease-keys-stay",

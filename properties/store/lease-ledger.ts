@@ -27,14 +27,14 @@ export interface LeaseRecord {
   renewedAt: Micros;
   /** When the client sent the last renewal, whatever its outcome, or else when the lease was granted. */
   askedAt: Micros;
-  /** The terms of the first and the last acknowledged renewal; 0: none. */
+  /** The terms of the first and the last acknowledged renewal, or 0 if there was none. */
   firstTerm: Term;
   lastTerm: Term;
-  /** A client has asked to revoke it. */
+  /** Whether a client has asked to revoke the lease. */
   revokeAsked: boolean;
-  /** A key was deleted, or moved to another lease, while this lease existed. */
+  /** Whether one of the lease's keys was deleted, or moved to another lease, while the lease existed. */
   keyTaken: boolean;
-  /** When the lease ended, as the first member to apply that has it; null: it exists. */
+  /** When the first member applied the end of the lease, or null while the lease exists. */
   goneAt: Micros | null;
 }
 
@@ -50,7 +50,10 @@ export interface LeaseCall {
 export interface LeaseListener {
   /** A lease has ended in a member's step. */
   gone?(lease: LeaseRecord, member: Member): void;
-  /** The end of a lease was the only change of a step. It deleted these keys; each has the lease that it was on. */
+  /**
+   * Called when the end of a lease was the only change in a step. `deleted` lists the keys that it deleted, each with
+   * the lease to which it was attached.
+   */
   revoked?(lease: Lease, deleted: readonly { readonly key: Key; readonly lease: LeaseId }[], member: Member): void;
   /** A client gets its answer, or a follower gets the leader's answer to a call that it has passed on. */
   answered?(call: LeaseCall, lease: LeaseRecord | undefined, response: StoreResponse, member: Member): void;
@@ -60,7 +63,7 @@ export interface LeaseListener {
 export class LeaseLedger {
   readonly history: CommittedHistory;
   readonly feed: FedOnce;
-  /** By id: the lease that exists, or the last one that had the id. */
+  /** The leases that currently exist, by ID. */
   readonly alive = new Map<LeaseId, LeaseRecord>();
   readonly #gone = new Map<LeaseId, LeaseRecord>();
   /** When a member last took over the leases. */
@@ -142,7 +145,11 @@ export class LeaseLedger {
     this.#gone.delete(id);
   }
 
-  /** @param alone the revision of the lease's end, if that deleted keys and was the only change of the step; else 0 */
+  /**
+   * Records the end of a lease, and notifies the listeners.
+   *
+   * @param alone the revision of the lease's end, if that deleted keys and was the only change in the step; otherwise 0
+   */
   #ended(was: Lease, alone: Revision, member: Member): void {
     const lease = this.alive.get(was.id);
     if (lease === undefined) return;
@@ -215,7 +222,7 @@ export class LeaseLedger {
   }
 }
 
-/** A lease that a call names before it is granted. */
+/** Returns a placeholder record for a lease that a call names before it is granted. */
 function unseen(id: LeaseId): LeaseRecord {
   return {
     id,
@@ -245,5 +252,5 @@ export function driftBoundOf({ processes }: StoreContext): number {
   return bound;
 }
 
-/** The leases of the run that a monitor watches. */
+/** Returns the lease ledger that all monitors of a run share. */
 export const leaseLedgerOf = sharedByRun((context) => new LeaseLedger(context));

@@ -2,8 +2,8 @@ import { leaseLedgerOf } from "./lease-ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
 
 /**
- * If a renewal is acknowledged, no member had applied the end of the lease when the client asked for it. The answer
- * promises no more time than the lease has.
+ * Checks that a renewal is acknowledged only if no member had applied the end of the lease when the client asked for
+ * it. The response must not promise more time than the lease has.
  */
 export const leaseRenewalHonest: StoreProperty = {
   id: "store/lease-renewal-honest",

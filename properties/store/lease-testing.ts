@@ -1,14 +1,14 @@
-/** Hand-driven leases, to show a property what it should see and what it should not. */
+/** Scripted leases for tests, which show a property both correct and violating behaviour. */
 import type { HeldLease } from "../../models/client/types.ts";
 import type { Micros } from "../../models/kernel/index.ts";
 import type { LeaseClock, StoreResponse } from "../../models/store/types.ts";
 import type { StoreProperty } from "./store-property.ts";
 import { putOf, StoreDrill } from "./testing.ts";
 
-/** Clocks may run 10 % faster than true time: a lease of 1.1 s must live for 1 s. */
+/** The TTL of the test leases. Clocks may run 10 % faster than true time, so a lease of 1.1 s must last for 1 s. */
 export const TTL_US: Micros = 1_100_000;
 
-/** Leases of 1.1 s, with a member m1 that leads. */
+/** A test helper that scripts the life of leases with a TTL of 1.1 s, in a store whose leader is m1. */
 export class LeaseStory {
   readonly drill: StoreDrill;
   #calls = 0;
@@ -24,13 +24,13 @@ export class LeaseStory {
     return this;
   }
 
-  /** All members apply the end of a lease, by whatever. */
+  /** Lets all members apply the end of a lease, without a client's request to revoke it. */
   end(id: number): this {
     this.drill.run({ kind: "leaseRevoke", id });
     return this;
   }
 
-  /** A client has it revoked. */
+  /** Lets a client revoke a lease. */
   revoke(id: number, client = "c1"): this {
     this.drill.write(client, "m1", `r${++this.#calls}`, { kind: "leaseRevoke", id });
     return this;
@@ -42,20 +42,20 @@ export class LeaseStory {
     return this;
   }
 
-  /** A member answers that it is renewed. */
+  /** Lets a member answer that the lease is renewed. */
   renewed(id: number, call: string, { ttlUs = TTL_US, member = "m1", client = "c1" } = {}): this {
     const response: StoreResponse = { kind: "leaseKeepAlive", revision: 1, id, ttlUs };
     this.drill.answer(member, client, call, response);
     return this;
   }
 
-  /** It is so late now. */
+  /** Sets the current time. */
   at(now: Micros): this {
     this.drill.now = now;
     return this;
   }
 
-  /** A member takes over the leases, and gives them so long by its clock. */
+  /** Lets a member take over the leases, with the given expiry times by its own clock. */
   takeOver(member: string, term: number, now: Micros, ...expiries: readonly (readonly [id: number, Micros])[]): this {
     const clocks = expiries.map(
       ([id, expiresAt]): LeaseClock => ({ id, expiresAt, revokingUntil: 0, checkpointAt: 0 }),
@@ -65,7 +65,10 @@ export class LeaseStory {
     return this;
   }
 
-  /** A session of a client learns, when its clock shows `now`, until when it has a lease, and what it holds by it. */
+  /**
+   * Lets a client's session learn, when its clock shows `now`, until when its lease is valid and which lock it holds
+   * with it.
+   */
   session(
     client: string,
     now: Micros,

@@ -3,9 +3,9 @@ import type { Lease, LeaseClock, LeaseId, MemberConfig, ReadBatches, WaitingRead
 import type { StoreContext, StoreProperty } from "./store-property.ts";
 
 /**
- * Without a checkpoint, the lease gets its full TTL. The leader may add one election timeout, but changes of leader
- * must not keep a lease alive without end. A renewal that arrives at the same moment may be handled in the same step;
- * then the lease has its full TTL.
+ * Checks that a new leader gives a lease only the time that its last checkpoint left. Without a checkpoint, the lease
+ * gets its full TTL. The leader may add one election timeout, but changes of leader must not keep a lease alive
+ * forever. A renewal that arrives at the same moment may be handled in the same step; then the lease has its full TTL.
  */
 export const leaseTimeCarriedOver: StoreProperty = {
   id: "store/lease-time-carried-over",
@@ -28,7 +28,10 @@ export const leaseTimeCarriedOver: StoreProperty = {
   }),
 };
 
-/** A renewal that waits for the same confirmation as the take-over is handled just after it. */
+/**
+ * Whether a renewal of the lease waits for a quorum's confirmation. If it waits for the same confirmation as the new
+ * leader's take-over of the leases, it is handled just after that.
+ */
 function isAskedFor({ asked, waiting }: ReadBatches, lease: LeaseId): boolean {
   const renews = ({ request }: WaitingRead) => request.kind === "leaseKeepAlive" && request.id === lease;
   return waiting.some(renews) || asked?.reads.some(renews) === true;

@@ -6,7 +6,8 @@ import { auditMembers, isTimer, type MemberStep } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 
 /**
- * A leader that has not ticked for three heartbeats asks a quorum first, and one that is busy cannot propose. It
+ * Checks that, at each lease check, the leader revokes exactly the expired leases and checkpoints the others. A leader
+ * that has not ticked for three heartbeats asks a quorum first, and a busy leader cannot propose anything. The leader
  * repeats a revocation after four checks.
  */
 export const leasesAreChecked: StoreProperty = {

@@ -3,8 +3,9 @@ import { driftBoundOf, leaseLedgerOf } from "./lease-ledger.ts";
 import { isMember, type StoreContext, type StoreProperty } from "./store-property.ts";
 
 /**
- * A lease is overdue when its TTL, and some time for the leader to act, have passed since the last request for a
- * renewal and since the last change of leader. A new leader may begin to count again.
+ * Checks that a lease that is not renewed eventually ends, together with its keys. A lease is overdue when its TTL, and
+ * some time for the leader to act, have passed since both the last renewal request and the last change of leader,
+ * because a new leader may restart the countdown.
  */
 export const leasesExpire: StoreProperty = {
   id: "store/leases-expire",
@@ -31,7 +32,10 @@ export const leasesExpire: StoreProperty = {
   },
 };
 
-/** A new leader adds an election timeout. Then it notices the expiry and proposes the revocation, twice if need be. */
+/**
+ * Returns how long after its TTL a lease may still exist. A new leader adds an election timeout, then notices the
+ * expiry and proposes the revocation, twice if necessary.
+ */
 function graceUs({ processes }: StoreContext): Micros {
   let grace = 0;
   for (const process of processes)

@@ -20,7 +20,7 @@ export interface AppliedCommand {
   /** The first member that applied it, and that member's term at the time. */
   readonly member: string;
   readonly memberTerm: Term;
-  /** The revision after it, by the sequential model. */
+  /** The store's revision after the command, according to the sequential model. */
   readonly revision: Revision;
 }
 
@@ -39,11 +39,13 @@ export class StoreLedger {
   readonly witness = new Witness<StoreModelState, StoreOp>(storeModel);
   /** The highest index that any member has applied. */
   upTo: Index = 0;
-  /** Whether members have applied commands that the ledger has not seen, so that it cannot judge. */
+  /**
+   * Whether members have applied commands that the ledger has not seen, so that its record cannot be used for checks.
+   */
   incomplete = false;
   /** By index: the command that was applied there, if any. */
   readonly #commands: (AppliedCommand | undefined)[] = [];
-  /** By index: the revision after it. */
+  /** The store's revision after the command at each index. */
   readonly #revisions: Revision[] = [1];
   readonly #places = new Map<RequestId, AppliedCommand>();
   readonly #listeners = {
@@ -130,7 +132,7 @@ export class StoreLedger {
   }
 }
 
-/** The functions that listen to one kind of news. */
+/** The listeners for one kind of event. */
 class Listeners<News> {
   readonly #all: ((news: News) => void)[] = [];
 
@@ -143,7 +145,7 @@ class Listeners<News> {
   }
 }
 
-/** The ledger of the run that a monitor watches. */
+/** Returns the store ledger that all monitors of a run share. */
 export const storeLedgerOf: (context: StoreContext) => StoreLedger = sharedByRun(() => new StoreLedger());
 
 /** The command of an entry, or null if it has none. */

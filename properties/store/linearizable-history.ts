@@ -8,17 +8,18 @@ import { describeRequest, isSerializable } from "./calls.ts";
 import { type StoreLedger, storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** The time limit of a search, in seconds. */
+/** The limits on the steps and the memory of a search for a linearization. */
 const BOUNDS: SearchBounds = { stepsMax: 400_000, memoryBytesMax: 128 * 2 ** 20 };
-/** How much is shown of the longest order that a search has found. */
+/** The maximum number of calls that a report shows from the longest order that a search has found. */
 const SHOWN_MAX = 6;
 
 /**
- * Each call takes effect at one moment between its invocation and its answer.
+ * Checks that the history of calls is linearizable: each call takes effect at one moment between its invocation and its
+ * response.
  *
- * The order in which members apply the commands serves as witness. Each answer is compared with it at once; if the
- * witness explains the answer, nothing has to be searched. Else the property searches the history so far for another
- * order. A revision below one that a client already knew needs no search.
+ * The order in which members apply the commands serves as a witness. Each response is compared with it at once; if the
+ * witness explains the response, no search is needed. Otherwise the property searches the history so far for another
+ * order. A response with a revision below one that a client already knew is a violation without any search.
  */
 export const linearizableHistory: StoreProperty = {
   id: "store/linearizable-history",
@@ -32,7 +33,7 @@ export const linearizableHistory: StoreProperty = {
     /** The highest revision that any client knows. */
     let told: Revision = 1;
     let toldTo: RecordedCall<StoreOp> | null = null;
-    /** By call under way: the highest revision known when it began. */
+    /** For each pending call, the highest revision that any client knew when the call began. */
     const floors = new Map<RequestId, { readonly told: Revision; readonly by: RecordedCall<StoreOp> | null }>();
     /** Why the witness does not explain the history. The whole history is then searched again at the end. */
     let unexplained: string | null = null;
@@ -111,7 +112,8 @@ function historyOf(ledger: StoreLedger): readonly Call<StoreOp>[] {
   for (const { command, member, index } of ledger.commands()) {
     const { op: request } = command;
     if (known.has(command.id) || request.kind === "leaseCheckpoint" || isReadRequest(request)) continue;
-    // It is not known when the command was proposed, so it may come at any time from the beginning on.
+    // The time at which the command was proposed is unknown, so let it be ordered anywhere from the start of the
+    // history on.
     const invokedAt = index - ledger.upTo - 1;
     const process = `${member}/${command.id}`;
     own.push({ process, op: { request, response: null }, invokedAt, returnedAt: Number.POSITIVE_INFINITY });

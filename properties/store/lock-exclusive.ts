@@ -8,21 +8,22 @@ import type { StoreProperty } from "./store-property.ts";
 interface Claim {
   readonly client: ProcessId;
   readonly lease: LeaseId;
-  /** By the client's own clock. */
+  /** Until when the session's lease is valid, by the client's own clock. */
   readonly validUntil: Micros;
-  /** When the session learned that: by the client's clock, and in virtual time. */
+  /** When the session learned `validUntil`: by the client's clock, and in virtual time. */
   readonly localAt: Micros;
   readonly trueAt: Micros;
-  /** The client held on after `validUntil`, so it counts as a holder until it lets go. */
+  /** Whether the client kept the lock after `validUntil`, so that it counts as a holder until it releases the lock. */
   readonly overstays: boolean;
 }
 
 /**
- * A session holds a lock until it lets go. If its client is paused, the session cannot let go in time; then its claim
- * ends when its lease is not certain any more by its own clock.
+ * Checks that no two sessions hold the same lock at the same time. A session holds a lock until it releases it. If its
+ * client is paused, the session cannot release the lock in time; its claim then ends when, by its own clock, its lease
+ * may have expired.
  *
  * The exact reading of the other client's clock is unknown, so the property assumes the fastest allowed clock. A
- * session has no claim after someone else has deleted its key or revoked its lease.
+ * session has no claim after another client has deleted its key or revoked its lease.
  */
 export const lockExclusive: StoreProperty = {
   id: "store/lock-exclusive",

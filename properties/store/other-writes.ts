@@ -1,7 +1,7 @@
 import type { ClientRequest } from "../../models/client/types.ts";
 import type { Key, KeyRange, StoreRequest, TxnOp } from "../../models/store/types.ts";
 
-/** The keys that a kind of work may write. */
+/** Returns the key ranges that a client request may write. */
 function writesOf(body: ClientRequest): readonly KeyRange[] {
   switch (body.kind) {
     case "call":
@@ -43,7 +43,9 @@ function one(key: Key): KeyRange {
   return { key, rangeEnd: "" };
 }
 
-/** All keys `name/…`: "0" is the character after "/". */
+/**
+ * Returns the range of all keys that begin with `name/`. It ends at `name0`, because "0" is the character after "/".
+ */
 export function under(name: Key): KeyRange {
   return { key: `${name}/`, rangeEnd: `${name}0` };
 }
@@ -59,19 +61,19 @@ function endOf({ key, rangeEnd }: KeyRange): Key {
 }
 
 /**
- * The writes of clients outside the kinds of work that a property is about. If they touch its keys, the property cannot
- * judge.
+ * Records the keys that clients write in requests of other kinds than those that a property checks. If such a write
+ * touches the property's keys, the property cannot decide.
  */
 export class OtherWrites {
   readonly #kinds: readonly ClientRequest["kind"][];
   readonly #ranges: KeyRange[] = [];
 
-  /** @param kinds the kinds of work that the property is about */
+  /** @param kinds the kinds of client request that the property checks */
   constructor(...kinds: ClientRequest["kind"][]) {
     this.#kinds = kinds;
   }
 
-  /** A client is asked for a piece of work. */
+  /** Records the keys that a client request may write, unless it is of a kind that the property checks. */
   take(body: ClientRequest): void {
     if (this.#kinds.includes(body.kind)) return;
     for (const range of writesOf(body))
@@ -79,7 +81,7 @@ export class OtherWrites {
         this.#ranges.push(range);
   }
 
-  /** Whether such a write may touch these keys. */
+  /** Whether one of the recorded writes may touch these keys. */
   touch(range: KeyRange): boolean {
     return this.#ranges.some((other) => overlap(other, range));
   }

@@ -19,7 +19,7 @@ export const queueComplete: StoreProperty = {
   monitor(context) {
     const ledger = storeLedgerOf(context);
     const queues = new Map<Key, QueueChecker>();
-    /** By client: its work under way. */
+    /** The queue operations in progress, each with its client. */
     const open = new Map<RequestId, { readonly client: string; readonly work: QueueWork }>();
     const others = new OtherWrites("enqueue", "dequeue");
 

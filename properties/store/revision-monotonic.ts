@@ -4,8 +4,9 @@ import { storeLedgerOf } from "./ledger.ts";
 import { isMember, type Member, type MemberState, type StoreProperty } from "./store-property.ts";
 
 /**
- * This includes restarts: the revision may not fall behind the one on the member's disk. A revision that was only in
- * memory may be lost, because only reads that may be old have told it to clients.
+ * Checks that a member's revision never decreases, nor the revision in its responses. After a restart, the revision
+ * must not be below the one on the member's disk. A revision that was only in memory may be lost, because clients can
+ * only have seen it in reads that are allowed to be stale.
  */
 export const revisionMonotonic: StoreProperty = {
   id: "store/revision-monotonic",
@@ -15,7 +16,7 @@ export const revisionMonotonic: StoreProperty = {
     'etcd, data model: "the revision is a cluster-wide counter that is monotonically increasing"; etcd#17780: the revision decreases after a crash during compaction',
   monitor(context) {
     const ledger = storeLedgerOf(context);
-    /** By process index: the highest revision in an answer that may not be old. */
+    /** For each member, by process index, the highest revision in a response that is not allowed to be stale. */
     const told: (Revision | undefined)[] = [];
 
     function tell({ id, index }: Member, call: string, response: StoreResponse): void {

@@ -11,7 +11,7 @@ interface Summed {
   readonly sum: number;
 }
 
-/** The sum after the command at an index, from the first member that applied it. */
+/** The hash sum of the store's content after the command at an index, from the first member that applied it. */
 interface Held {
   readonly sum: number;
   readonly compactRevision: number;
@@ -23,8 +23,9 @@ interface Held {
 const INDEXES_MAX = 65_536;
 
 /**
- * This covers the keys with all their numbers, the leases, and the revision of the last compaction. Each member decides
- * for itself how much history to remove. At the end the contents themselves are compared, and not their sums.
+ * Checks that members that have applied the same commands have the same content: the keys with their revisions and
+ * versions, the leases, and the revision of the last compaction. Each member decides for itself how much history to
+ * remove. At the end of the run the contents themselves are compared, and not their hash sums.
  */
 export const sameContent: StoreProperty = {
   id: "store/same-content",
@@ -32,7 +33,7 @@ export const sameContent: StoreProperty = {
   summary: "Members that have applied the same commands have the same keys, leases and compaction.",
   source: 'Raft fig. 3, State Machine Safety; etcd, corruption check: "all members have the same hash at a revision"',
   monitor(context) {
-    /** By process index. */
+    /** The hash sum of each member's content, by process index. */
     const summed: (Summed | undefined)[] = [];
     const heldAt = new Map<Index, Held>();
 
@@ -87,7 +88,10 @@ export const sameContent: StoreProperty = {
   },
 };
 
-/** The difference of the numbers that are remembered, in words, or null. `names` tells whose or when each is. */
+/**
+ * Describes how the revision or the compaction revision of a content differs from the recorded one, or returns null.
+ * The last parameter labels the two sides.
+ */
 function numbersApart(
   held: Pick<Held, "revision" | "compactRevision">,
   { revision, compactRevision }: StoreState,
@@ -99,7 +103,10 @@ function numbersApart(
   return null;
 }
 
-/** The difference. That of their contents is only known if the other member still has the same index. */
+/**
+ * Describes how a member's content differs from that recorded for the same index. Differences in keys and leases can
+ * only be named if the other member is still at that index.
+ */
 function firstDifferenceWith(context: StoreContext, member: Member, held: Held): string {
   const content = member.state.raft.application;
   const names = [held.member, member.id] as const;

@@ -1,4 +1,4 @@
-/** What the properties that judge whole steps of a member share. */
+/** Helpers for the properties that check a whole step of a member: its input, its state change and its outputs. */
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { RequestId } from "../../models/kernel/index.ts";
 import type {
@@ -12,12 +12,15 @@ import type {
 import { type AuditedStep, type StepCheck, stepAuditor } from "../../src/engine/checkers/step-audit.ts";
 import type { MemberState, StoreContext } from "./store-property.ts";
 
-/** A step of a member, with its messages to clients and about leases. Only these never wait behind a later step. */
+/**
+ * A step of a member, with the answers, lease answers and watch responses that it sends. Only these messages are never
+ * held back until after a later step.
+ */
 export type MemberStep = AuditedStep<MemberTypes>;
 
 const audit = stepAuditor<StoreWorldTypes>(["answer", "leaseAnswer", "watchResponse"]);
 
-/** A monitor that judges the steps of members with these inputs. */
+/** Creates a monitor that checks each step of a member whose input is of one of the given kinds. */
 export function auditMembers(context: StoreContext, inputs: readonly string[] | "all", check: StepCheck<MemberTypes>) {
   return audit(context, inputs, (step) => (step.after.kind === "member" ? check(step as MemberStep) : null));
 }
@@ -51,7 +54,7 @@ export function watcherOf({ server }: MemberState, id: WatchId): Watcher | undef
   return server.watchers.find(({ watchId }) => watchId === id);
 }
 
-/** How many responses of a stream the client has not taken in yet. */
+/** Returns the number of responses on a watch stream that the client has not acknowledged yet. */
 export function unacknowledged({ sequence, acked }: Watcher): number {
   return sequence - 1 - acked;
 }

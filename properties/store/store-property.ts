@@ -103,9 +103,9 @@ export function raftViewOf(member: Member): RaftMember {
 }
 
 /**
- * Turns a property of Raft into one of a store. Its monitor sees only the members, and of each only Raft. It hears of
- * no requests and replies, because those of a store's member are not Raft's. The property must not look at the
- * application: after a restart, that is ahead of Raft.
+ * Turns a Raft property into a store property. Its monitor sees only the members, and only the Raft state of each. It
+ * receives no requests and replies, because those of a store's member are not Raft's. The property must not read the
+ * application's state, which is ahead of Raft after a restart.
  */
 export function onMembers(property: RaftProperty): StoreProperty {
   return {
@@ -122,7 +122,11 @@ export function onMembers(property: RaftProperty): StoreProperty {
   };
 }
 
-/** @param views by process index */
+/**
+ * Adapts the monitor of a Raft property to the events of a store.
+ *
+ * @param views the Raft view of each member, by process index
+ */
 function lifted(views: readonly (RaftView | undefined)[], monitor: Monitor<RaftTypes<unknown>>) {
   const result: { -readonly [K in keyof Monitor<StoreWorldTypes>]: Monitor<StoreWorldTypes>[K] } = {};
   if (monitor.concerns !== undefined) result.concerns = monitor.concerns;

@@ -1,4 +1,4 @@
-/** A hand-driven store, to show a property what it should see and what it should not. */
+/** A scripted store for tests, which shows a property both correct and violating behaviour. */
 import type {
   Attempt,
   ClientRequest,
@@ -57,23 +57,23 @@ export function rangeOf(key: string, more: Partial<RangeRequest> = {}): RangeReq
   };
 }
 
-/** A piece of work that its session has just begun. */
+/** Returns the state of a client request that its session has just begun to work on. */
 export function newWork(id: string, request: Work["request"]): Work {
   const none = { attempts: 0, failures: 0, code: null, memo: {}, doubtful: false };
   return { id, request, step: "", call: null, ...none };
 }
 
-/** A message arrives at a local time. */
+/** Returns the input with which a message arrives at a local time. */
 export function received(from: string, message: StoreMessage, now = 0): StoreInput {
   return { kind: "receive", now, wall: 0, from, message };
 }
 
-/** The call `r` of `c1` arrives. */
+/** Returns the input with which the call `r` from the client `c1` arrives. */
 export function called(request: StoreRequest, now = 0): StoreInput {
   return received("c1", { kind: "call", id: "r", request }, now);
 }
 
-/** A timer fires at a local time. */
+/** Returns the input with which a timer fires at a local time. */
 export function fired(name: string, now = 0): StoreInput {
   return { kind: "timer", now, wall: 0, name };
 }
@@ -112,7 +112,7 @@ export function watchResponseOf(sequence: number, changes: Partial<WatchResponse
 
 const TICK: StoreInput = { kind: "timer", now: 0, wall: 0, name: "tick" };
 
-/** A store of members and clients whose steps are dictated, and the monitor of one property that watches it. */
+/** A test harness that feeds scripted steps of a store's members and clients to the monitor of one property. */
 export class StoreDrill {
   /** Explanations of all violations, in their order. */
   readonly violations: string[] = [];
@@ -151,7 +151,7 @@ export class StoreDrill {
 
   // ---- Members
 
-  /** The members agree on one more command. Nobody has applied it yet. */
+  /** Commits one more command to the log. No member has applied it yet. */
   commit(op: Command["op"], id = `x${this.lastIndex + 1}`, term = 1): this {
     const command: Command = { id, op };
     const index = this.lastIndex + 1;
@@ -163,7 +163,7 @@ export class StoreDrill {
     return this;
   }
 
-  /** A member applies what was agreed on, up to an index, in one step. */
+  /** Lets a member apply the committed commands up to an index, in one step. */
   apply(id: string, upTo = this.lastIndex, changes: MemberChanges["raft"] = {}): this {
     const raft = {
       log: this.#log,
@@ -175,7 +175,7 @@ export class StoreDrill {
     return this.step(id, { raft });
   }
 
-  /** One more command is agreed on, and all members that are up apply it. */
+  /** Commits one more command, and lets all running members apply it. */
   run(op: Command["op"], id?: string): this {
     this.commit(op, id);
     for (const process of this.#processes)
@@ -268,14 +268,14 @@ export class StoreDrill {
     return this.take(client, member, message);
   }
 
-  /** A client takes a message. An answer to the call of its first session ends that. */
+  /** Lets a client receive a message. An answer to the pending call of its first session ends that call. */
   take(client: string, from: string, message: StoreMessage): this {
     const { attempt } = this.client(client).state.sessions[0]!;
     const answered = message.kind === "answer" && attempt?.id === message.id;
     return this.#attempt(client, answered ? null : attempt, { kind: "receive", now: 0, wall: 0, from, message });
   }
 
-  /** A member refuses a call, or does not know what came of it. */
+  /** Lets a member answer a call with an error: a refusal, or an unknown outcome. */
   refuse(
     member: string,
     client: string,
@@ -310,7 +310,7 @@ export class StoreDrill {
     return this;
   }
 
-  /** An operator asks a member, which then takes these steps and answers. */
+  /** Simulates an operator's request to a member, which then takes the given steps and responds. */
   operate(member: string, request: StoreRequest, steps: () => void, response: StoreResponse): this {
     this.#monitor.onRequest?.(this.process(member), "r", request);
     steps();
@@ -348,7 +348,7 @@ export class StoreDrill {
     return this;
   }
 
-  /** A process crashes; its disk holds what it holds. A client that crashes starts again at once, with nothing. */
+  /** Crashes a process. Its disk keeps its current contents. A client restarts at once, with an empty state. */
   crash(id: string): this {
     const process = this.process(id);
     process.status = "down";
@@ -377,7 +377,10 @@ export class StoreDrill {
     return this.#monitor.pending?.() ?? null;
   }
 
-  /** The first violation once a member's last step is judged: that happens when it takes the next. */
+  /**
+   * Lets a member take another step, and returns the first violation, or null. The extra step is needed because a step
+   * is checked only when the member takes its next one.
+   */
   judged(id: string): string | null {
     return this.step(id, {}).violated;
   }

@@ -1,6 +1,9 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
-/** A revision may be split into fragments only if the watch has asked for that. */
+/**
+ * Checks that a watch delivers all events of a revision together. A revision may be split into fragments only if the
+ * watch has asked for that.
+ */
 export const watchAtomic = watchGuarantee(
   "store/watch-atomic",
   "atomic",

@@ -1,8 +1,9 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
 /**
- * A response without events says that all events up to its revision were sent, and none of them may come later. No
- * response has a revision that its member has not reached, or one older than its own events.
+ * Checks progress notifications: a response without events says that all events up to its revision were sent, so none
+ * of them may come later. No response may have a revision that its member has not reached, or one older than its own
+ * events.
  */
 export const watchBookmarks = watchGuarantee(
   "store/watch-bookmarks",

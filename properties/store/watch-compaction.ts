@@ -1,8 +1,8 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
 /**
- * The response that cancels such a watch names the oldest revision that is left. A watch that starts there, or later,
- * gets all events, including those at that revision.
+ * Checks that a watch from a compacted revision is cancelled, with a response that names the oldest remaining revision.
+ * A watch that starts at that revision or later must get all events, including those at that revision.
  */
 export const watchCompaction = watchGuarantee(
   "store/watch-compaction",

@@ -1,6 +1,9 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
-/** The start of the watch may be in the future. */
+/**
+ * Checks that a watch delivers only events that match its key range, its filters and its start revision, which may be
+ * in the future.
+ */
 export const watchFilter = watchGuarantee(
   "store/watch-filter",
   "filter",

@@ -2,7 +2,10 @@ import type { Watcher, WatchResponse } from "../../models/store/types.ts";
 import { auditMembers, type MemberStep, unacknowledged, watcherOf, watchResponses } from "./steps.ts";
 import type { MemberState, StoreProperty } from "./store-property.ts";
 
-/** The fragments of one response count as one, and the first and last response of a stream never wait. */
+/**
+ * Checks that a watch stream respects its window, its batch size and its fragment size. The fragments of one response
+ * count as one response, and the first and last response of a stream never wait for the window.
+ */
 export const watchFlowControl: StoreProperty = {
   id: "store/watch-flow-control",
   kind: "always",

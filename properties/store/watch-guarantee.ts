@@ -3,8 +3,8 @@ import type { StoreProperty } from "./store-property.ts";
 import { watchLedgerOf } from "./watch-ledger.ts";
 
 /**
- * A property of all watches of a run. It checks each stream as its member sends it, and the events that a client hands
- * on over all streams of a watch.
+ * Creates the property that checks one guarantee for all watches of a run. It checks each stream as its member sends
+ * it, and the events that a client delivers to its application across all streams of a watch.
  */
 export function watchGuarantee(id: string, guarantee: WatchGuarantee, summary: string, source: string): StoreProperty {
   return {

@@ -17,13 +17,16 @@ import {
 /** How many streams are remembered. Later ones replace the earliest. */
 const STREAMS_MAX = 4_096;
 
-/** A watch that a client was asked for. It has one stream after the other. */
+/**
+ * A watch that an application has requested from a client. The client serves it with one stream at a time, and opens a
+ * new stream when the previous one ends.
+ */
 export interface WatchWork {
   readonly id: RequestId;
   readonly client: ProcessId;
-  /** The events that the client has handed on, over all streams. */
+  /** The checker for the events that the client has delivered to its application, across all streams. */
   readonly audit: WatchChecker;
-  /** The streams that were opened for it. */
+  /** The number of streams that were opened for this watch. */
   streams: number;
   /** The member of the last stream. */
   member: ProcessId;
@@ -36,30 +39,36 @@ export interface WatchStream {
   readonly id: WatchId;
   readonly work: WatchWork;
   readonly member: ProcessId;
-  /** The events that the member has sent. */
+  /** The checker for the events that the member has sent on this stream. */
   readonly audit: WatchChecker;
   readonly create: WatchCreate;
-  /** It continues an earlier stream of the same watch that was not canceled by a compaction. */
+  /** Whether this stream continues an earlier stream of the same watch that was not canceled by a compaction. */
   readonly resumed: boolean;
-  /** The member of the stream before it, or its own. */
+  /** The member of the previous stream, or this stream's own member if it is the first. */
   readonly memberBefore: ProcessId;
   /** The number of the next response. */
   sequence: number;
-  /** The revision of the member's store when it opened the stream; 0 before. */
+  /** The revision of the member's store when it opened the stream, or 0 until then. */
   openedAt: Revision;
-  /** The last compaction before the stream was opened, if the stream asked for a revision below it; else 0. */
+  /**
+   * The revision of the last compaction before the stream was opened, if the stream asked for an earlier revision.
+   * Otherwise 0.
+   */
   refusedBelow: Revision;
 }
 
-/** Listens to responses: when members send them, and when clients take them in and hand events on. */
+/**
+ * Listens to watch responses: when members send them, and when clients receive them and deliver their events to the
+ * application.
+ */
 export interface WatchListener {
   sent?(stream: WatchStream, response: WatchResponse, member: Member): void;
   taken?(stream: WatchStream, response: WatchResponse): void;
 }
 
 /**
- * All watches of a run, at both ends: the events that members send on each stream, and those that clients hand on over
- * all streams of a watch. Both are compared with the committed history.
+ * Tracks all watches of a run at both ends: the events that members send on each stream, and those that clients deliver
+ * to the application across all streams of a watch. Both are compared with the committed history.
  */
 export class WatchLedger {
   readonly history: CommittedHistory;
@@ -183,8 +192,8 @@ export class WatchLedger {
   }
 
   /**
-   * Compares the events that a client hands on. If it hands on none, it may still learn something from the next
-   * response of the stream that it has open.
+   * Checks the events that a client delivers to its application when it receives a response. A response without events
+   * may still tell the client something about its open stream, such as its progress.
    */
   #received(client: Client, before: ClientState, after: ClientState, from: ProcessId, response: WatchResponse): void {
     const open = before.watches.find(({ watchId }) => watchId === response.watchId);
@@ -219,5 +228,5 @@ function openedBy(stream: WatchStream, revision: Revision, compactRevision: Revi
   if (startRevision > 0 && startRevision < compactRevision) stream.refusedBelow = compactRevision;
 }
 
-/** The watches of the run that a monitor watches. */
+/** Returns the watch ledger that all monitors of a run share. */
 export const watchLedgerOf = sharedByRun((context) => new WatchLedger(context));

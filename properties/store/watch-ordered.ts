@@ -1,6 +1,9 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
-/** The numbers of a stream's responses increase, too. */
+/**
+ * Checks that a watch delivers events in the order of their revisions. The sequence numbers of a stream's responses
+ * must increase too.
+ */
 export const watchOrdered = watchGuarantee(
   "store/watch-ordered",
   "ordered",

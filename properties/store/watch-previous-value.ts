@@ -1,6 +1,9 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
-/** A watch gets it only if it has asked for it. */
+/**
+ * Checks that the previous value in a watch event is the one before the event's revision. A watch gets previous values
+ * only if it has asked for them.
+ */
 export const watchPreviousValue = watchGuarantee(
   "store/watch-previous-value",
   "previousValue",

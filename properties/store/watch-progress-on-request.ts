@@ -1,7 +1,10 @@
 import { auditMembers, isTimer, type MemberStep, unacknowledged, watcherOf, watchResponses } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** A request waits while the watcher is behind or its stream is full. */
+/**
+ * Checks that a watcher gets progress notifications when it asks for them, and periodically with `progressNotify`. A
+ * progress request waits while the watcher is behind or its stream is full.
+ */
 export const watchProgressOnRequest: StoreProperty = {
   id: "store/watch-progress-on-request",
   kind: "always",

@@ -1,8 +1,9 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
 /**
- * Between two revisions that a watch has seen, it gets all committed events of its range, and no others. A new stream
- * continues the old one without a gap. A client may miss events only if it was told that they are compacted.
+ * Checks that, between two revisions that a watch has seen, it gets all committed events in its range and no others. A
+ * new stream must continue the old one without a gap. A client may miss events only if it was told that they are
+ * compacted.
  */
 export const watchReliable = watchGuarantee(
   "store/watch-reliable",

@@ -3,7 +3,10 @@ import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { auditMembers, isTimer, type MemberStep, unacknowledged, watcherOf, watchResponses } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** A message on a stream that the member does not know is answered with a cancellation, too. */
+/**
+ * Checks that a member confirms the start and the cancellation of a watch stream, and drops the streams of silent
+ * clients. A message on a stream that the member does not know must also be answered with a cancellation.
+ */
 export const watchStreamsEnd: StoreProperty = {
   id: "store/watch-streams-end",
   kind: "always",
@@ -34,7 +37,11 @@ function checkRequest(step: MemberStep): string | null {
   return `${ends ? "does not cancel" : "cancels"} stream ${watchId} after ${kind}`;
 }
 
-/** @param silences by stream: the local time since which its client owes a sign of life */
+/**
+ * Checks that a member drops a watch stream exactly when its client has been silent for `watchStreamTimeout`.
+ *
+ * @param silences for each stream, the local time since which the member has waited for an acknowledgement
+ */
 function checkSilence(step: MemberStep, silences: Map<string, Micros>): string | null {
   const { before, after, input } = step;
   for (const was of before.server.watchers) {

@@ -1,4 +1,4 @@
-/** A hand-driven watch, to show a property what it should see and what it should not. */
+/** A scripted watch for tests, which shows a property both correct and violating behaviour. */
 import type { OpenWatch } from "../../models/client/types.ts";
 import { slice } from "../../models/kernel/index.ts";
 import type {
@@ -27,7 +27,10 @@ export function createOf(more: Partial<WatchCreate> = {}): WatchCreate {
   };
 }
 
-/** One watch of client c1, on streams w1, w2, …, of which the last is open. */
+/**
+ * A test helper that scripts one watch of the client c1. The watch uses the streams w1, w2, …, of which the last is
+ * open.
+ */
 export class WatchStory {
   readonly drill: StoreDrill;
   #streams = 0;
@@ -66,7 +69,7 @@ export class WatchStory {
     return this.drill.contentAt().revision;
   }
 
-  /** The client opens the next stream of its watch; the member says that it is there. */
+  /** Lets the client open the next stream of its watch, and the member confirm its creation. */
   open(create: Partial<WatchCreate> = {}, member = "m1"): this {
     this.#member = member;
     this.#sequence = 0;

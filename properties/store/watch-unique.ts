@@ -1,6 +1,9 @@
 import { watchGuarantee } from "./watch-guarantee.ts";
 
-/** This holds over all streams of a watch: a new stream begins after the last event of the old one. */
+/**
+ * Checks that a watch delivers each change of a key only once, across all of its streams: a new stream must begin after
+ * the last event of the old one.
+ */
 export const watchUnique = watchGuarantee(
   "store/watch-unique",
   "unique",

@@ -4,9 +4,10 @@ import { type Client, isClient, isMember, type StoreContext, type StoreProperty 
 import { type WatchLedger, watchLedgerOf } from "./watch-ledger.ts";
 
 /**
- * New events may always be on their way, so the property has a target: the latest revision at some moment. When all
- * watches have reached it, the target moves on. The property is pending until the first target is met, and whenever a
- * later one is not met within the grace time.
+ * Checks that every open watch eventually receives all committed events in its range. New events may always be in
+ * flight, so the property has a target: the latest revision at some moment. When all watches have reached it, the
+ * target moves on. The property is pending until the first target is met, and whenever a later one is not met within
+ * the grace time.
  */
 export const watchesCatchUp: StoreProperty = {
   id: "store/watches-catch-up",
@@ -58,8 +59,8 @@ function firstBehindOf({ id, state }: Client, ledger: WatchLedger, target: Revis
 }
 
 /**
- * A client may first have to notice that its stream is dead, and then another at the next member. A member that closed
- * the stream may first have to learn of a new leader.
+ * Returns how long a watch may take to catch up. A client may first have to notice that its stream is dead, and then
+ * the same for a stream at the next member. A member that closed the stream may first have to learn of a new leader.
  */
 function graceUs({ processes }: StoreContext): Micros {
   let client = 0;

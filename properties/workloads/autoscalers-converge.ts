@@ -8,12 +8,15 @@ import type { Reason } from "../exemptions/reasons.ts";
 import { isAmbiguous } from "./apps/autoscaler-status.ts";
 import { requested } from "./apps/recommendation.ts";
 
-/** How much an autoscaler may be wrong because it rounds what each pod uses. */
+/** The relative error that is allowed in an autoscaler's view of the load, because it rounds the usage of each pod. */
 const ROUNDED = 0.03;
-/** Unless its behavior says otherwise, an autoscaler tolerates a tenth. */
+/** The default tolerance of an autoscaler (10 %), which its `behavior` may override. */
 const TOLERANCE = 0.1;
 
-/** An annotation in the scenario sets the load. Checks only autoscalers whose one metric is CPU utilization. */
+/**
+ * Checks that an autoscaled workload eventually has as many replicas as its load calls for. An annotation in the
+ * scenario sets the load. Only autoscalers whose single metric is CPU utilization are checked.
+ */
 export const autoscalersConverge: ClusterProperty = {
   id: "workloads/autoscalers-converge",
   kind: "eventually",
@@ -78,8 +81,9 @@ export const autoscalersConverge: ClusterProperty = {
 };
 
 /**
- * A pod that has succeeded counts as one without metrics, which dampens each change. One without a request makes the
- * metric invalid, even if it has failed (replica_calculator.go, groupPods and calculateRequests).
+ * Whether a pod distorts an autoscaler's metrics. A pod that has succeeded counts as one without metrics, which dampens
+ * each change. A pod without a CPU request makes the metric invalid, even if it has failed (replica_calculator.go,
+ * groupPods and calculateRequests).
  */
 function distortsMetrics(pod: Pod): boolean {
   return phaseOf(pod) === "Succeeded" || Number.isNaN(requested(pod, "cpu"));

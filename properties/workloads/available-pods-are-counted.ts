@@ -9,12 +9,16 @@ import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 import { podsOf } from "./converging.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
-/** A controller that did not see a pod become ready may wait for `minReadySeconds` twice, and this much longer. */
+/**
+ * The extra time that a controller gets to count a pod as available, on top of twice its `minReadySeconds`. A
+ * controller that did not see the pod become ready may wait for `minReadySeconds` twice.
+ */
 const MORE_SECONDS = 60;
 
 /**
- * It does not matter who leads then, or whether the other pods of the set are ready. The check at the end also covers
- * runs with a liveness exemption.
+ * Checks that a pod that stays ready is counted as available after `minReadySeconds`, regardless of which manager leads
+ * and of whether the set's other pods are ready. An additional check at the end also covers runs with a liveness
+ * exemption.
  */
 export const availablePodsAreCounted: ClusterProperty = {
   id: "workloads/available-pods-are-counted",
@@ -42,7 +46,7 @@ export const availablePodsAreCounted: ClusterProperty = {
 
 type IsDue = (pod: Pod, minReadySeconds: number) => boolean;
 
-/** Names a set whose status counts too few available pods; null: there is none. */
+/** Describes a workload whose status counts too few available pods, or returns null if there is none. */
 function firstMiscounted(exemptions: Exemptions, isDue: IsDue): string | null {
   const { ledger } = exemptions;
   const counts = (set: Stored<ReplicaSet | StatefulSet | DaemonSet>, pod: Pod | null) =>
@@ -80,8 +84,9 @@ function firstMiscounted(exemptions: Exemptions, isDue: IsDue): string | null {
 }
 
 /**
- * A sync that fails plans no check for the end of `minReadySeconds`, so the count waits for the retry (replica_set.go,
- * syncReplicaSet; stateful_set.go, syncStatefulSet).
+ * Whether a set's count of available pods may be late because its syncs fail. A failed sync schedules no check for the
+ * end of `minReadySeconds`, so the count waits for the retry (replica_set.go, syncReplicaSet; stateful_set.go,
+ * syncStatefulSet).
  */
 function isCountedLate(exemptions: Exemptions, set: Stored<ReplicaSet | StatefulSet>): boolean {
   const isAwaited = (set.object.spec.minReadySeconds ?? 0) > 0;

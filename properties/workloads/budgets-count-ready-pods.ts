@@ -6,7 +6,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf } from "../cluster/informers.ts";
 import { isDeleting, isReady, isTerminal } from "../cluster/objects.ts";
 
-/** How many pods may be evicted follows from this number. */
+/**
+ * Checks that a PodDisruptionBudget counts no more healthy pods than its controller sees ready. That count determines
+ * how many pods may be evicted.
+ */
 export const budgetsCountReadyPods: ClusterProperty = {
   id: "workloads/budgets-count-ready-pods",
   kind: "always",

@@ -3,7 +3,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, clusterLedgerOf } from "../cluster/ledger.ts";
 import { joinKey } from "../cluster/objects.ts";
 
-/** A released volume may be deleted, with all its data. */
+/**
+ * Checks that a volume is released only when its claim is gone or has another volume. A released volume may be deleted,
+ * with all its data.
+ */
 export const claimedVolumesStay: ClusterProperty = {
   id: "workloads/claimed-volumes-stay",
   kind: "always",

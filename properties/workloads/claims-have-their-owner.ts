@@ -5,7 +5,10 @@ import { isDeleting, isReady, isTerminal, joinKey, phaseOf } from "../cluster/ob
 import { exemptionsOf } from "../exemptions/index.ts";
 import { podsOf } from "./converging.ts";
 
-/** The set must own the claims even while its pods are not ready. Otherwise they stay when the set is deleted. */
+/**
+ * Checks that a StatefulSet owns the claims that are to be deleted with it, even while its pods are not ready.
+ * Otherwise the claims would stay when the set is deleted.
+ */
 export const claimsHaveTheirOwner: ClusterProperty = {
   id: "workloads/claims-have-their-owner",
   kind: "eventually",
@@ -33,7 +36,10 @@ export const claimsHaveTheirOwner: ClusterProperty = {
   },
 };
 
-/** An ordered set looks at its pods one after the other, up to the first that is not ready. */
+/**
+ * Describes a claim that the StatefulSet should own and does not, or returns null. An ordered set processes its pods
+ * one after another, and stops at the first that is not ready.
+ */
 function claimWithoutOwner(ledger: ClusterLedger, set: StatefulSet): string | null {
   const pods = new Map(podsOf(ledger, set.metadata.uid ?? "").map((pod) => [pod.object.metadata.name, pod]));
   const start = set.spec.ordinals?.start ?? 0;

@@ -3,7 +3,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
 
-/** Pods that come to a node after the deletion of the claim do not count: a scheduler may not know of it yet. */
+/**
+ * Checks that a deleted claim stays until all pods that use it are gone. Pods that are bound to a node after the
+ * deletion of the claim do not count, because a scheduler may not know of the deletion yet.
+ */
 export const claimsInUseStay: ClusterProperty = {
   id: "workloads/claims-in-use-stay",
   kind: "always",

@@ -1,4 +1,4 @@
-/** How properties say what a workload still lacks. */
+/** Helpers with which liveness properties describe why a workload has not converged. */
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type {
@@ -19,10 +19,11 @@ import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
 
 /**
- * The monitor of a property that demands convergence of each workload of a resource.
+ * Returns the monitor of a property that requires each workload of a resource to converge.
  *
- * A pending workload whose next pod would be exempt is named as exempt even if it has no such pod yet. It stays
- * pending. But the fix of a known finding lets it create that pod, and the exemption must not look new then.
+ * A pending workload whose next pod would be exempt is reported as exempt even if it has no such pod yet, although it
+ * stays pending. The reason is that the fix for a known finding lets it create that pod, and the exemption must not
+ * look new in the run with the fix.
  */
 export function watchConvergence<O extends Workload>(
   context: ClusterContext,
@@ -43,8 +44,9 @@ export function watchConvergence<O extends Workload>(
 }
 
 /**
- * The workloads with a pod that ought to be ready and is not. Any other one waits at most for its controller. A fix may
- * let that create pods which then fit on no node, or which take the room of another workload.
+ * Returns the workloads with a pod that should be ready and is not. A run with the fix for a known finding must not
+ * make these exempt. Any other pending workload only waits for its controller, and a fix may let that controller create
+ * pods which then fit on no node, or which take the room of another workload.
  */
 export function withStuckPods(exemptions: Exemptions): readonly string[] {
   const { ledger } = exemptions;
@@ -53,7 +55,7 @@ export function withStuckPods(exemptions: Exemptions): readonly string[] {
   return [...new Set([...ledger.all<Pod>("pods").values()].filter(isStuck).map((pod) => rootOf(ledger, pod)))];
 }
 
-/** Why a pod is not what it should be: `pod default/web-x is Pending: 0/3 nodes are available`. */
+/** Describes why a pod is not ready, as in `pod default/web-x is Pending: 0/3 nodes are available`. */
 export function whyNotReady({ key, object: pod }: Stored<Pod>): string {
   const of = `pod ${key} is`;
   if (isDeleting(pod)) return `${of} being deleted${pod.spec.nodeName === undefined ? "" : ` on ${pod.spec.nodeName}`}`;
@@ -71,7 +73,7 @@ export function podsOf(ledger: ClusterLedger, uid: string): readonly Stored<Pod>
   return ledger.podsOf(uid);
 }
 
-/** Why these pods are not exactly the wanted number, all ready; null: they are. */
+/** Describes how these pods differ from exactly `wanted` ready pods, or returns null if they do not. */
 export function whyNotAllReady(what: string, pods: readonly Stored<Pod>[], wanted: number): string | null {
   const live = pods.filter(({ object }) => !isTerminal(object) && !isDeleting(object));
   const ready = live.filter(({ object }) => isReady(object));
@@ -89,7 +91,7 @@ export function isObserved(object: {
   return (object.status?.observedGeneration ?? 0) >= (object.metadata.generation ?? 0);
 }
 
-/** Why the first object that is not being deleted has not converged; null: all have. */
+/** Returns why the first pending object that is not being deleted has not converged, or null if all have. */
 function firstPending<O extends KubeObject>(
   objects: ReadonlyMap<string, Stored<O>>,
   whyPending: (stored: Stored<O>) => string | null,
@@ -101,7 +103,7 @@ function firstPending<O extends KubeObject>(
   return null;
 }
 
-/** Why the status of a workload is not about its latest generation; null: it is. */
+/** Describes a workload whose status has not observed its latest generation, or returns null. */
 export function whyNotObserved({ key, object }: Stored<Workload>): string | null {
   if (isObserved(object)) return null;
   return `the status of ${object.kind} ${key} is about generation ${object.status?.observedGeneration ?? 0}, but ${object.metadata.generation} is the latest`;

@@ -10,14 +10,17 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, isActive, joinKey, keyOf } from "../cluster/objects.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
 
-/** Controllers drop their expectations after 5 min (controller_utils.go, ExpectationsTimeout). Clocks may run fast. */
+/**
+ * The time for which a controller certainly keeps its expectations. It drops them after 5 min (controller_utils.go,
+ * ExpectationsTimeout), but its clock may run fast.
+ */
 export const EXPECTATIONS_US: Micros = 4 * 60_000_000;
 
 /** A pod that a controller requests. */
 export interface Creation {
   readonly process: ClusterProcess;
   readonly owner: OwnerReference;
-  /** The owner as the controller's informer has it; null: it has none. */
+  /** The owner as the controller's informer has it, or null if the informer does not have it. */
   readonly ownerSeen: KubeObject | null;
   readonly pod: Pod;
   /**
@@ -25,7 +28,7 @@ export interface Creation {
    * it was told it has created, and those that it has requested and still waits for.
    */
   readonly known: readonly Pod[];
-  /** How many of these its informer shows. They come first. */
+  /** The number of pods in `known` that the controller's informer shows. They come first in that list. */
   readonly seen: number;
 }
 
@@ -42,8 +45,9 @@ interface Made {
 }
 
 /**
- * The pods that controllers create, with what each controller could know at that time. It learns of another leader's
- * pods, and of those whose answer was lost, only from its informer. So a lagging cache is never held against it.
+ * Records the pods that controllers create, with the pods that each controller could know of at that time. A controller
+ * learns of another leader's pods, and of those whose response was lost, only from its informer, so a lagging cache
+ * never causes a violation.
  */
 export class Creations {
   readonly #byOwner = new Map<Uid, Made[]>();
@@ -77,7 +81,7 @@ export class Creations {
     this.#listeners.push(listener);
   }
 
-  /** A manager receives a message. */
+  /** Called when a controller manager receives a message, to record that it got the response to a pod's creation. */
   took(before: ClusterProcess["state"], message: { readonly kind: string; readonly id?: string }): void {
     const id = message.id;
     if (message.kind !== "apiAnswer" || id === undefined) return;
@@ -157,7 +161,10 @@ export function cachedPods({ objects, indexes }: Informer, uid: Uid): Pod[] {
   return pods;
 }
 
-/** The objects that controllers create in a run. The monitor must come from {@link watchingCreations}. */
+/**
+ * Returns the record of pod creations that all monitors of a run share. A monitor that uses it must be created by
+ * {@link watchingCreations}.
+ */
 export const creationsOf: (context: ClusterContext) => Creations = sharedByRun((context) => new Creations(context));
 
 const fedOf = sharedByRun((context) => {

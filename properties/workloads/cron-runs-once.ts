@@ -10,8 +10,9 @@ import { syncsOf } from "./batch/syncs.ts";
 const FIRST_UNIX_MINUTE = 29_453_760;
 
 /**
- * It does not matter who leads, or which answer was lost. A Job that is gone may be created again, because nothing is
- * left from which a new leader could know of it.
+ * Checks that a CronJob creates only one Job for each scheduled time, regardless of which manager leads and which
+ * responses were lost. A Job that is gone may be created again, because nothing is left from which a new leader could
+ * know of it.
  */
 export const cronRunsOnce: ClusterProperty = {
   id: "workloads/cron-runs-once",

@@ -7,8 +7,9 @@ import { EXPECTATIONS_US } from "./creations.ts";
 import { controllerCalling } from "./leaders.ts";
 
 /**
- * A controller that deletes a pod again waits for a deletion that it has already seen, and neglects all other nodes
- * until then. If the pod's node is lost, that takes as long as the node stays lost.
+ * Checks that a DaemonSet's controller deletes each pod only once. A controller that deletes a pod again waits for a
+ * deletion that it has already seen, and neglects all other nodes until then. If the pod's node is lost, that takes as
+ * long as the node stays lost.
  */
 export const daemonPodsDeletedOnce: ClusterProperty = {
   id: "workloads/daemon-pods-deleted-once",
@@ -18,7 +19,10 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
     "kubernetes#78974: deleting terminating pods again; pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode, and controller_utils.go, UIDTrackingControllerExpectations",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** Deletions without an answer, and when others were confirmed. Both name the leader and the pod. */
+    /**
+     * The unanswered delete requests, and the times at which earlier deletions were confirmed. Both identify a deletion
+     * by the leader and the pod's UID.
+     */
     const asked = new Map<RequestId, string>();
     const toldAt = new Map<string, Micros>();
     calls.listen({

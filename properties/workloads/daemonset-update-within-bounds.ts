@@ -9,7 +9,10 @@ import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/r
 import { createdBy, deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
-/** Checked against the controller's view when it decides. Pods that are not available may be replaced at any time. */
+/**
+ * Checks that a DaemonSet's rolling update respects `maxUnavailable` and `maxSurge`, according to the controller's view
+ * when it decides. Pods that are not available may be replaced at any time.
+ */
 export const daemonSetUpdateWithinBounds: ClusterProperty = {
   id: "workloads/daemonset-update-within-bounds",
   kind: "always",

@@ -5,7 +5,10 @@ import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
 import { hasInvalidOwner } from "./lifecycle/owners.ts";
 
-/** Where Jobs come and go, some owner has always just gone. */
+/**
+ * How long a dependent may exist without its owner before it counts as pending. In a cluster where Jobs come and go,
+ * some owner has always just been deleted.
+ */
 const GRACE_US: Micros = 10_000_000;
 
 export const danglingDependentsGo: ClusterProperty = {
@@ -38,8 +41,9 @@ export const danglingDependentsGo: ClusterProperty = {
 };
 
 /**
- * An owner counts even if its name differs from the reference. The collector goes by UIDs, and does not look again at a
- * reference in which only the name has changed (graph_builder.go, referencesDiffs).
+ * Whether an object has an owner that exists, even if the owner's name differs from that in the reference. The garbage
+ * collector identifies owners by UID, and does not re-examine a reference in which only the name has changed
+ * (graph_builder.go, referencesDiffs).
  */
 function hasOwner(ledger: ClusterLedger, { metadata }: KubeObject): boolean {
   return (metadata.ownerReferences ?? []).some(({ uid }) => ledger.byUid(uid) !== undefined);

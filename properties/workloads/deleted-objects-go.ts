@@ -11,7 +11,10 @@ import { protectors } from "./lifecycle/storage.ts";
 /** Finalizers that the cluster's own controllers remove. */
 const OWN: readonly string[] = ["orphan", "foregroundDeletion", JOB_TRACKING_FINALIZER];
 
-/** Where Jobs come and go, some object is always just being deleted. */
+/**
+ * How long an object may be terminating before it counts as pending. In a cluster where Jobs come and go, some object
+ * is always being deleted.
+ */
 const GRACE_US: Micros = 10_000_000;
 
 export const deletedObjectsGo: ClusterProperty = {
@@ -68,8 +71,9 @@ function isKept(ledger: ClusterLedger, pod: Pod): boolean {
 }
 
 /**
- * The last failed pod of an index keeps its finalizer until the index has a new pod, which a suspension may delay. A
- * namespace that is being deleted admits no such pod, even if the Job is resumed.
+ * Whether a failed pod of an indexed Job may keep its finalizer. The last failed pod of an index keeps it until the
+ * index has a new pod, which a suspension may delay. That does not apply in a namespace that is being deleted, which
+ * admits no new pod even if the Job is resumed.
  */
 function awaitsSuccessor(ledger: ClusterLedger, pod: Pod): boolean {
   const namespace = ledger.get("namespaces", pod.metadata.namespace ?? "")?.object;

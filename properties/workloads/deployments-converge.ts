@@ -6,7 +6,10 @@ import { isDeleting, same } from "../cluster/objects.ts";
 import type { Exemptions } from "../exemptions/index.ts";
 import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
 
-/** Paused Deployments are exempt. A rollout whose new pods are blocked must still go as far as it can. */
+/**
+ * Checks that each Deployment eventually has all of its replicas in the ReplicaSet of its template. Paused Deployments
+ * are exempt. A rollout whose new pods are blocked must still go as far as it can.
+ */
 export const deploymentsConverge: ClusterProperty = {
   id: "workloads/deployments-converge",
   kind: "eventually",

@@ -9,8 +9,9 @@ import { isKeptDespiteTaint } from "./daemonsets-converge.ts";
 const WORKLOADS = ["deployments", "replicasets", "statefulsets", "daemonsets"];
 
 /**
- * The desired state is computed only from the objects that people wrote: for each workload, how many pods, and with
- * which images. Names, addresses, nodes, UIDs and times may differ. Of a blocked workload, the ready pods must run.
+ * Checks that the containers on the nodes eventually match the desired state. That state is computed only from the
+ * objects that people wrote: for each workload, how many pods, and with which images. Names, addresses, nodes, UIDs and
+ * times may differ. For a blocked workload, only the ready pods must run.
  */
 export const endStateIsDesired: ClusterProperty = {
   id: "workloads/end-state-is-desired",
@@ -56,7 +57,10 @@ function firstDifference(exemptions: Exemptions, running: RunningLedger): string
   return null;
 }
 
-/** The mismatch on the node of a pod that is reported as ready; null if there is none. */
+/**
+ * Describes a container of a ready pod that does not run on its node, or runs another image. Returns null if there is
+ * none.
+ */
 function whatRunsInstead(running: RunningLedger, key: string, pod: Pod): string | null {
   const now = new Map(
     running.of(pod.metadata.uid ?? "").map(({ container }) => [container.container, container.image]),

@@ -12,7 +12,11 @@ import { runsController } from "./leaders.ts";
 
 const MANAGER = "endpointslicemirroring-controller.k8s.io";
 
-/** Slices that others manage do not count. Endpoints that opt out, or that serve as a lock, have no slices. */
+/**
+ * Checks that the EndpointSlices of a service without a selector eventually mirror its Endpoints. Slices that other
+ * controllers manage do not count. Endpoints that opt out of mirroring, or that serve as a leader election lock, have
+ * no slices.
+ */
 export const endpointsAreMirrored: ClusterProperty = {
   id: "workloads/endpoints-are-mirrored",
   kind: "eventually",

@@ -5,8 +5,8 @@ import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, namespaceOf, selects } from "../cluster/objects.ts";
 
 /**
- * The pods of a service are those in its namespace that it selects, that have an address, and that have not ended. A
- * pod that is being deleted is not ready.
+ * Checks that a service's EndpointSlices eventually list exactly its pods: those in its namespace that it selects, that
+ * have an address, and that have not terminated. A pod that is being deleted is not ready.
  */
 export const endpointsFollowPods: ClusterProperty = {
   id: "workloads/endpoints-follow-pods",
@@ -33,7 +33,10 @@ export const endpointsFollowPods: ClusterProperty = {
   },
 };
 
-/** By address and pod, because pods on the host's network share an address. `twice`: the slices list it more than once. */
+/**
+ * The endpoints of a service, keyed by address and pod, because pods on the host's network share an address. The value
+ * `twice` means that the slices list the endpoint more than once.
+ */
 export type Endpoints = Map<string, Endpoint>;
 
 interface Endpoint {

@@ -7,7 +7,10 @@ import { isDeleting } from "../cluster/objects.ts";
 import { type Endpoints as Addresses, add, wantedIn, whyDifferent } from "./endpoints-follow-pods.ts";
 import { runsController } from "./leaders.ts";
 
-/** Unlike a slice, Endpoints have no pod that is being deleted, and none without any port of the service. */
+/**
+ * Checks that a service's Endpoints object eventually lists exactly its pods. Unlike an EndpointSlice, it omits pods
+ * that are being deleted, and pods that have none of the service's ports.
+ */
 export const endpointsObjectsFollowPods: ClusterProperty = {
   id: "workloads/endpoints-objects-follow-pods",
   kind: "eventually",
@@ -45,7 +48,10 @@ function isListed({ spec: { publishNotReadyAddresses, ports = [] } }: Service, p
   );
 }
 
-/** An address may be in several subsets, with different ports. */
+/**
+ * Returns the addresses in an Endpoints object, each once. An address may appear in several subsets, with different
+ * ports.
+ */
 function addressesOf({ subsets = [] }: Endpoints): Addresses {
   const found: Addresses = new Map();
   for (const { addresses = [], notReadyAddresses = [] } of subsets)

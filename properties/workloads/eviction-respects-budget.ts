@@ -17,9 +17,10 @@ import {
 import { syncsOf } from "./batch/syncs.ts";
 
 /**
- * So evictions never leave fewer healthy pods than the budget wants, as far as the API knows. A budget may let pods go
- * only by a status of its latest generation, and may allow only as many evictions as there are healthy pods beyond the
- * wanted ones. It cannot know of a node that has just been lost.
+ * Checks that each eviction uses up one disruption that a budget allows, so that evictions never leave fewer healthy
+ * pods than the budget requires, as far as the API knows. A budget may allow evictions only by a status of its latest
+ * generation, and only as many as there are healthy pods beyond the required ones. It cannot know of a node that has
+ * just been lost.
  */
 export const evictionRespectsBudget: ClusterProperty = {
   id: "workloads/eviction-respects-budget",
@@ -59,8 +60,9 @@ export const evictionRespectsBudget: ClusterProperty = {
 };
 
 /**
- * Returns whether a controller had a reason to drop an eviction from the budget of this revision: its cache lacked the
- * pod, which it then does not count as healthy either, or the time was over by its clock (buildDisruptedPodMap).
+ * Returns a function that says whether the disruption controller had a reason to drop a pod from the `disruptedPods` of
+ * the budget at a revision: its cache lacked the pod, which it then does not count as healthy either, or the timeout
+ * was over by its clock (buildDisruptedPodMap).
  */
 function followForgettable(context: ClusterContext): (revision: Revision, name: string) => boolean {
   const forgettable = new Set<string>();

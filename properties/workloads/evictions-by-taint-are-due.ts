@@ -7,8 +7,9 @@ import { FOR_EVER, toleratedUs } from "../cluster/tolerations.ts";
 const REASON = "DeletionByTaintManager";
 
 /**
- * Checked against the evicting controller's view. An eviction that waits for its time is cancelled when its taint is
- * removed, whatever other taints stay.
+ * Checks that a pod is evicted only while its node has a taint that the pod does not tolerate indefinitely, according
+ * to the evicting controller's view. A scheduled eviction is cancelled when its taint is removed, even if other taints
+ * stay.
  */
 export const evictionsByTaintAreDue: ClusterProperty = {
   id: "workloads/evictions-by-taint-are-due",

@@ -6,11 +6,15 @@ import { controllerOf, isDeleting } from "../cluster/objects.ts";
 import { cachedPods } from "./creations.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
-/** An old pod and a new one may fail together. The sync that replaces them also deletes them. */
+/**
+ * The maximum number of failed pods that may remain on a node when a DaemonSet creates another. An old pod and a new
+ * one may fail together, and the sync that replaces them also deletes them.
+ */
 const FAILED_MAX = 2;
 
 /**
- * If pods fail on a node again and again, the controller waits longer each time before it deletes and replaces them.
+ * Checks that a DaemonSet does not pile up failed pods on a node. If pods fail there again and again, the controller
+ * waits longer each time before it deletes and replaces them.
  */
 export const failedDaemonsWait: ClusterProperty = {
   id: "workloads/failed-daemons-wait",

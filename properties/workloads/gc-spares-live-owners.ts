@@ -11,8 +11,9 @@ import { isDeleting, joinKey } from "../cluster/objects.ts";
 const READ_US: Micros = 30_000_000;
 
 /**
- * An owner is live if it exists under its UID, where the reference says, and does not itself wait for its dependents to
- * go. Jobs of a CronJob are exempt: its controller deletes them in the same way when there are too many.
+ * Checks that the garbage collector deletes no object that has a live owner. An owner is live if it exists under its
+ * UID where the reference says, and is not itself waiting for its dependents to be deleted. Jobs of a CronJob are
+ * exempt, because its controller deletes them in the same way when there are too many.
  */
 export const gcSparesLiveOwners: ClusterProperty = {
   id: "workloads/gc-spares-live-owners",
@@ -23,8 +24,8 @@ export const gcSparesLiveOwners: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     /**
-     * By UID: when owners last waited for their dependents to go. A collector that read them then cannot know of a
-     * change.
+     * For each owner UID, when it was last waiting for its dependents to be deleted. A collector that read the owner at
+     * that time cannot know of a later change.
      */
     const waited = new Map<Uid, Micros>();
     calls.ledger.on("*", ({ before, atUs }) => {
@@ -86,7 +87,7 @@ export const gcSparesLiveOwners: ClusterProperty = {
   },
 };
 
-/** The owner is there, and is not being deleted in the foreground. */
+/** Whether the referenced owner exists, and is not being deleted in the foreground. */
 export function isSolid(ledger: ClusterLedger, { metadata }: KubeObject, owner: OwnerReference): boolean {
   const { name: resource, namespaced } = resourceOfKind(owner.apiVersion, owner.kind);
   const found = ledger.get(resource, joinKey(namespaced ? metadata.namespace : "", owner.name))?.object;
@@ -94,7 +95,7 @@ export function isSolid(ledger: ClusterLedger, { metadata }: KubeObject, owner: 
   return !waits(found);
 }
 
-/** It is being deleted in the foreground. */
+/** Whether an object is being deleted in the foreground, and so waits for its dependents. */
 function waits(object: KubeObject): boolean {
   return isDeleting(object) && (object.metadata.finalizers ?? []).includes("foregroundDeletion");
 }

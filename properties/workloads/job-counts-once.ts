@@ -24,20 +24,24 @@ import { answerOf, type Exchange, type Leader, syncsOf } from "./batch/syncs.ts"
 import { creationsOf, watchingCreations } from "./creations.ts";
 import { LateCreations } from "./late-creations.ts";
 
-/** How long a sync may take that began with another parallelism, or other completions. */
+/** How long a sync may continue to use an earlier `parallelism` or `completions` of its Job. */
 const SYNC_US: Micros = 30_000_000;
 
-/** The leader may not have heard of younger pods yet, or a former leader has created them. */
+/**
+ * The age from which a leader must have heard of a pod. A younger pod may not have reached its cache yet, or may come
+ * from a former leader.
+ */
 const SETTLED_US: Micros = 4_000_000;
 
 /**
- * A Job never counts more successes than pods that succeeded, nor more failures than pods that failed or were deleted.
- * It may have more successes than completions (`recordJobFinished` then sends the event TooManySucceededPods) only by
- * pods that its controller could not count on: adopted ones, those of a former leader or of a request without a clear
- * answer, and deleted or failed ones that it may have replaced before they succeeded. An ended Job stays ended.
+ * Checks that a Job never counts more successes than pods that succeeded, nor more failures than pods that failed or
+ * were deleted. It may have more successes than completions (`recordJobFinished` then sends the event
+ * TooManySucceededPods) only through pods that its controller could not plan for: adopted ones, those of a former
+ * leader or of a request without a clear response, and deleted or failed ones that it may have replaced before they
+ * succeeded. A finished Job must stay finished.
  *
- * A controller must not create too many pods right after it has begun to lead, either, and none after it has seen or
- * written the end.
+ * The controller also must not create too many pods right after it has become the leader, and none after it has seen or
+ * written the end of the Job.
  */
 export const jobCountsOnce: ClusterProperty = {
   id: "workloads/job-counts-once",
@@ -58,7 +62,10 @@ export const jobCountsOnce: ClusterProperty = {
     const addUnplanned = (uid: Uid) => unplanned.set(uid, (unplanned.get(uid) ?? 0) + 1);
     /** By pod: when it got its controller. */
     const ownedAt = new Map<Uid, Revision>();
-    /** By key of the Job: when each leader began to work on it. Only its informer tells it of later pods of others. */
+    /**
+     * For each leader and Job key, the revision at which the leader began to work on the Job. It learns of pods that
+     * others create after that only from its informer.
+     */
     const begunAt = new Map<Leader, Map<string, Revision>>();
     const jobSyncs = jobSyncsOf(context);
     syncsOf(context).listen("job", {
@@ -155,7 +162,10 @@ function isInDoubt({ response }: Exchange): boolean {
   return response === null || (response.kind === "status" && response.status.code >= 500);
 }
 
-/** A sync counts the pods that it sees when it begins, and its own. It cannot count those that appear later. */
+/**
+ * Whether a sync must have counted a pod. A sync counts the pods that it sees when it begins, and those that it has
+ * written itself. It cannot count pods that appear later.
+ */
 function isCounted(jobSync: JobSync | undefined, pod: Pod): boolean {
   if (jobSync === undefined) return true;
   const answers = jobSync.sync.exchanges.flatMap((exchange) => answerOf(exchange) ?? []);
@@ -175,7 +185,7 @@ function settledPods(ledger: ClusterLedger, job: Job, now: Micros): readonly Pod
   );
 }
 
-/** A Job releases the pods that it no longer selects. */
+/** Whether a Job selects a pod with these labels. A Job releases the pods that it no longer selects. */
 function isOwn({ spec }: Job, labels: StringMap | undefined): boolean {
   return selects(spec.selector ?? {}, labels);
 }
@@ -184,7 +194,10 @@ function hasEnded({ status }: Job): boolean {
   return isTrue(status?.conditions, "Complete") || isTrue(status?.conditions, "Failed");
 }
 
-/** A deleted pod counts as failed at once. It may still succeed, and is both then. */
+/**
+ * Whether a Job's pod may be counted as succeeded, and as failed. A deleted pod counts as failed at once; it may still
+ * succeed, and then both are true.
+ */
 interface Outcome {
   succeeded: boolean;
   failed: boolean;

@@ -12,19 +12,23 @@ import { finishTimeOf } from "./batch/job-backoff.ts";
 import { hasSucceeded, isManagedElsewhere, isTracked } from "./batch/job-facts.ts";
 import { podsOf, whyNotReady, withStuckPods } from "./converging.ts";
 
-/** A CronJob starts new Jobs all the time. Each has more time than six failures take. */
+/**
+ * The age up to which a Job of an active CronJob counts as new, and need not have finished. A CronJob starts new Jobs
+ * all the time. This is longer than six failures take.
+ */
 const NEW_US: Micros = 20 * 60_000_000;
 
-/** A run waits for a deadline that is this near, whatever blocks the pods of the Job. */
+/** A Job whose deadline is at most this far away must end, whatever blocks its pods. */
 const NEAR_US: Micros = 30_000_000;
 
 /** How long the controller may take to remove the finalizer. */
 const KEPT_US: Micros = 10_000_000;
 
 /**
- * Jobs that are suspended, have no parallelism or another controller need not end. A Job is exempt while it waits
- * for a time that another clock has put far into its manager's future: the end of its last failed pod, from which the
- * backoff counts (backoff_utils.go), or its start, from which the deadline counts.
+ * Checks that a Job whose programs exit eventually completes or fails. Jobs that are suspended, have a parallelism of 0
+ * or are managed by another controller need not end. A Job is exempt while it waits for a time that another clock has
+ * put far into its manager's future: the end of its last failed pod, from which the backoff counts (backoff_utils.go),
+ * or its start, from which the deadline counts.
  */
 export const jobsEnd: ClusterProperty = {
   id: "workloads/jobs-end",
@@ -49,7 +53,7 @@ export const jobsEnd: ClusterProperty = {
       const uid = controllerOf(pod)?.uid ?? "";
       failedAt.set(uid, Math.max(failedAt.get(uid) ?? Number.NEGATIVE_INFINITY, finishTimeOf(pod)));
     });
-    /** How far the calendar clocks of managers are ahead of true time. */
+    /** How far the wall clock of each controller manager is ahead of true time. */
     const managers = new Map<string, Micros>();
     const managersWall = () => context.now() + Math.min(...managers.values());
     const isAhead = (at: Micros | undefined) => at !== undefined && at > managersWall() + BEHIND_US;
@@ -120,7 +124,10 @@ function hasEnded({ status }: Job): boolean {
   return isTrue(status?.conditions, "Complete") || isTrue(status?.conditions, "Failed");
 }
 
-/** Names a pod that keeps the tracking finalizer although its Job has ended or is gone; null: there is none. */
+/**
+ * Describes a pod that keeps the tracking finalizer although its Job has finished or is gone, or returns null if there
+ * is none.
+ */
 function keptFinalizer(ledger: ClusterLedger, now: Micros): string | null {
   for (const { key, object: pod, atUs } of ledger.all<Pod>("pods").values()) {
     const owner = controllerOf(pod);

@@ -7,8 +7,8 @@ import { controllerOf } from "../cluster/objects.ts";
 import { leadOf } from "./leaders.ts";
 
 /**
- * Pods that an owner got from requests of former leaders: another process leads by now, or the sender has restarted or
- * no longer waits for the answer. Nothing fences such a request, so the pod is created twice.
+ * Counts the pods that an owner got from requests of former leaders: another process leads by now, or the sender has
+ * restarted or no longer waits for the response. Nothing fences such a request, so the pod is created twice.
  */
 export class LateCreations {
   readonly #calls: CallLedger;
@@ -42,7 +42,7 @@ export class LateCreations {
     }
   }
 
-  /** At most this many pods of the owner came from such requests. */
+  /** Returns the maximum number of an owner's pods that may have come from requests of former leaders. */
   of(owner: Uid): number {
     return this.#late.get(owner)?.size ?? 0;
   }

@@ -6,14 +6,17 @@ import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { joinKey } from "../cluster/objects.ts";
 
-/** The lease that a process competes for, and its holder; empty: nobody holds it. */
+/**
+ * The lease that a process competes for, the process's own identity, and the lease's holder, which is empty if nobody
+ * holds it.
+ */
 export interface Lead {
   readonly key: string;
   readonly identity: string;
   readonly holder: string;
 }
 
-/** Null: the process takes part in no election. */
+/** Returns the leader election lease of a process and its holder, or null if the process takes part in no election. */
 export function leadOf(ledger: ClusterLedger, { config, state }: ClusterProcess): Lead | null {
   if (config.kind !== "controllerManager" && config.kind !== "scheduler") return null;
   const { election } = config as { readonly election?: { readonly namespace: string; readonly name: string } };
@@ -27,7 +30,10 @@ export function leadOf(ledger: ClusterLedger, { config, state }: ClusterProcess)
   };
 }
 
-/** The name of the controller that has made a call; null: the process is no controller manager. */
+/**
+ * Returns the name of the controller that has made a call, or null if the process is not a controller manager or no
+ * controller made the call.
+ */
 export function controllerCalling({ state }: ClusterProcess, id: RequestId): string | null {
   if (state?.kind !== "controllerManager") return null;
   const call: PendingCall | undefined = mapGet(state.api.calls, id);

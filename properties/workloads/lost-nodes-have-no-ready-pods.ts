@@ -6,13 +6,19 @@ import { apiOf, startOf } from "../cluster/informers.ts";
 import { conditionOf, isTrue, joinKey } from "../cluster/objects.ts";
 import { isCounted } from "./lifecycle/node-health.ts";
 
-/** After so many looks at all nodes, the controller must have tried to mark the pods of a lost one. */
+/**
+ * The number of periodic node checks after which the controller must have tried to mark the pods of a lost node as not
+ * ready.
+ */
 const LOOKS = 8;
 
 /** A node that a leader has found unknown. */
 interface Lost {
   readonly sinceUs: Micros;
-  /** Pods that have been ready there since, as far as the leader saw. A kubelet may make a marked pod ready again. */
+  /**
+   * The pods on the node that have been ready ever since, as far as the leader saw. A kubelet may make a marked pod
+   * ready again.
+   */
   readonly pods: Set<Uid>;
 }
 
@@ -21,15 +27,17 @@ interface Acting {
   readonly start: string;
   readonly lost: Map<string, Lost>;
   /**
-   * By node: the pods that it saw ready when it made the node Unknown; none after it has tried to mark one. Its cache
-   * may show others as ready only later, and may not show for long that it has marked them.
+   * For each node, the pods that the leader saw ready when it set the node to Unknown; emptied once it has tried to
+   * mark one of them. Its cache may show other pods as ready only later, and may take long to show that it has marked
+   * them.
    */
   readonly unmarked: Map<string, ReadonlySet<Uid>>;
 }
 
 /**
- * Otherwise the pods would stay endpoints. The controller has to try, even if another leader has found the node
- * unknown. Other nodes must be ready at that time. A leader's renewals of the lease show that it is alive.
+ * Checks that the leading controller marks the pods of a node as not ready once the node has been Unknown for long
+ * enough, because otherwise the pods would stay endpoints. The controller has to try even if another leader set the
+ * node to Unknown. Other nodes must be ready at that time. A leader's renewals of its lease show that it is alive.
  */
 export const lostNodesHaveNoReadyPods: ClusterProperty = {
   id: "workloads/lost-nodes-have-no-ready-pods",

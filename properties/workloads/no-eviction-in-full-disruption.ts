@@ -7,12 +7,13 @@ import { evicts, taintChangeOf, taintsOf } from "./lifecycle/taint-changes.ts";
 import { eachTerm, type Term } from "./lifecycle/terms.ts";
 
 /**
- * Applies once the node lifecycle controller has seen no ready node for two of its periods, or has itself made the last
- * ones Unknown.
+ * Checks that no node is tainted for eviction while no node is ready, and otherwise at most one per zone and interval.
+ * The first rule applies once the node lifecycle controller has seen no ready node for two of its periods, or has
+ * itself set the last ones to Unknown.
  *
- * If the last nodes become unknown together, their pods must not be marked as not ready, or no service would have an
- * endpoint left. But the controller decides when it looks at all nodes, and a stale cache may show another one as ready
- * then. A zone whose nodes are all excluded from the checks of disruption is never disrupted.
+ * If the last nodes become Unknown together, their pods must not be marked as not ready, or no service would have an
+ * endpoint left. But the controller decides during its periodic check of all nodes, and a stale cache may show another
+ * node as ready at that time. A zone whose nodes are all excluded from the disruption checks is never disrupted.
  */
 export const noEvictionInFullDisruption: ClusterProperty = {
   id: "workloads/no-eviction-in-full-disruption",
@@ -26,7 +27,10 @@ export const noEvictionInFullDisruption: ClusterProperty = {
   }),
 };
 
-/** Judges the first attempt to taint a node that has no such taint. Replacing one by the other has no limit. */
+/**
+ * Checks the controller's first attempt to add a NoExecute taint to a node that has none. Replacing one such taint by
+ * the other is not rate-limited.
+ */
 function watchTaints(term: Term): void {
   const health = nodeHealthOf(term);
   const intervalUs = term.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
@@ -48,7 +52,10 @@ function watchTaints(term: Term): void {
   });
 }
 
-/** The controller decides before the first pod of a node, and does not stop after that. */
+/**
+ * Checks that the controller does not begin to mark a node's pods as not ready while no node is ready. It decides
+ * before the first pod of a node, and does not stop after that.
+ */
 function watchPods(term: Term): void {
   const health = nodeHealthOf(term);
   term.judge(NODE_LIFECYCLE, (request, sync) => {

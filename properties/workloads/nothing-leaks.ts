@@ -3,7 +3,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { conditionOf, isTerminal, joinKey, namespaceOf } from "../cluster/objects.ts";
 
-/** Containers and sandboxes count on nodes whose kubelet is up. */
+/**
+ * Checks that eventually no container, address, volume or eviction is left of an object that is gone. Containers and
+ * sandboxes are checked only on nodes whose kubelet is up.
+ */
 export const nothingLeaks: ClusterProperty = {
   id: "workloads/nothing-leaks",
   kind: "eventually",
@@ -52,7 +55,10 @@ export const nothingLeaks: ClusterProperty = {
   },
 };
 
-/** A controller that cannot count the pods of a budget leaves its evictions as they are (disruption.go, failSafe). */
+/**
+ * Returns the names of the evicted pods that a budget's controller is still tracking. There are none if it cannot count
+ * the budget's pods, because it then leaves `disruptedPods` unchanged (disruption.go, failSafe).
+ */
 function evictionsFollowed({ status }: PodDisruptionBudget): readonly string[] {
   const hasFailed = conditionOf(status?.conditions, "DisruptionAllowed")?.reason === "SyncFailed";
   return hasFailed ? [] : Object.keys(status?.disruptedPods ?? {});

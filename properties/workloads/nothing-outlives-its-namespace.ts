@@ -5,13 +5,19 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, microsOf, namespaceOf } from "../cluster/objects.ts";
 
-/** An object that is created just as its namespace goes is collected as garbage if it has an owner. */
+/**
+ * How long an object may exist without its namespace. An object that is created just as its namespace is removed is
+ * garbage-collected if it has an owner.
+ */
 const GRACE_US: Micros = 10_000_000;
 
 /** The controller that deletes a namespace must have seen objects that are older than this. */
 const KNOWN_US: Micros = 2_000_000;
 
-/** Nobody could delete an object whose namespace is gone. */
+/**
+ * Checks that a deleted namespace is eventually removed, and that none of its objects is left. Nobody could delete an
+ * object whose namespace is gone.
+ */
 export const nothingOutlivesItsNamespace: ClusterProperty = {
   id: "workloads/nothing-outlives-its-namespace",
   kind: "eventually",

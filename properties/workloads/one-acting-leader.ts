@@ -3,14 +3,15 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { leadOf } from "./leaders.ts";
 
 /**
- * After these faults, a process may act on outdated beliefs, or clocks run at rates that elections do not allow for.
+ * The faults after which the property is no longer checked: a process may then act on outdated beliefs, or clocks run
+ * at rates that leader election does not allow for.
  */
 const EXEMPTING_FAULTS: readonly string[] = ["pause", "slow", "clockRate"];
 
 /**
- * Nothing fences a former leader: what it has sent may still arrive after another took over, and after a pause it
- * writes before it notices. So nothing is checked after a process was paused or slowed down, or a clock ran at another
- * rate.
+ * Checks that only the holder of the leader election's lease writes. Nothing fences a former leader: its requests may
+ * still arrive after another has taken over, and after a pause it writes before it notices. So nothing is checked after
+ * a process was paused or slowed down, or a clock ran at another rate.
  */
 export const oneActingLeader: ClusterProperty = {
   id: "workloads/one-acting-leader",

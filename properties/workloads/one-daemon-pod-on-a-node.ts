@@ -2,7 +2,10 @@ import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { watchCountedCreations } from "./apps/counted-creations.ts";
 
-/** Checked against the controller's view. With maxSurge there may be two pods while one replaces the other. */
+/**
+ * Checks that a DaemonSet's controller requests no second pod on a node, according to the controller's view. With
+ * maxSurge there may be two pods while one replaces the other.
+ */
 export const oneDaemonPodOnANode: ClusterProperty = {
   id: "workloads/one-daemon-pod-on-a-node",
   kind: "always",

@@ -12,7 +12,11 @@ const LABEL = "example.com/database";
 const STORAGE = "example.com/storage";
 const STORAGE_CLASS = "disk";
 
-/** Each instance was started with the present size of its claim. A database that is gone leaves no claim. */
+/**
+ * Checks that each Database of the operator eventually has exactly its instances, each with a claim of the wanted size.
+ * Each instance must have been started with the current size of its claim. A deleted Database must leave no claim
+ * behind.
+ */
 export const operatorDatabasesConverge: ClusterProperty = {
   id: "workloads/operator-databases-converge",
   kind: "eventually",
@@ -49,7 +53,7 @@ function hasOperator({ processes }: ClusterContext): boolean {
   );
 }
 
-/** Why a database need not be complete. One that is being deleted must go all the same. */
+/** Returns why a Database need not converge, or null. A Database that is being deleted is never exempt. */
 function obstacleOf(exemptions: Exemptions, programs: Programs, database: Stored<Database>): Reason | null {
   if (isDeleting(database.object)) return null;
   if (programs.neverReady({ containers: [{ name: "database", image: database.object.spec.image }] })) return "program";
@@ -95,7 +99,7 @@ function whyNotRight(ledger: ClusterLedger, { spec }: Database, name: string, po
   return image === spec.image ? null : `of ${image}, where ${spec.image} is wanted`;
 }
 
-/** The ordinal of a pod or claim of this database; -1: it belongs to another one. */
+/** Returns the ordinal of a pod or claim of this Database, or -1 if it belongs to another one. */
 function ordinalIn({ metadata }: Database, { object }: Stored): number {
   if (object.metadata.labels?.[LABEL] !== metadata.name) return -1;
   return Number(object.metadata.name.slice(object.metadata.name.lastIndexOf("-") + 1));

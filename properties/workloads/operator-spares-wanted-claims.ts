@@ -6,7 +6,10 @@ import { isDeleting, joinKey } from "../cluster/objects.ts";
 
 const LABEL = "example.com/database";
 
-/** An operator cannot know of an instance that is wanted only since it last read the database. */
+/**
+ * Checks that the operator deletes no claim that its Database still wants. The operator cannot know of an instance that
+ * became wanted only after it last read the Database.
+ */
 export const operatorSparesWantedClaims: ClusterProperty = {
   id: "workloads/operator-spares-wanted-claims",
   kind: "always",
@@ -14,7 +17,7 @@ export const operatorSparesWantedClaims: ClusterProperty = {
   source: "cassandra-operator#402: a claim that is in use is deleted for a deletionTimestamp of long ago; Sieve",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** By database, and then by ordinal: since when it is wanted. */
+    /** Since when each instance has been wanted, by Database and then by ordinal. */
     const wanted = new Map<string, readonly Micros[]>();
     /** By process and database: when the process last read it. */
     const asked = new Map<string, Micros>();

@@ -9,8 +9,9 @@ import { controllerCalling } from "./leaders.ts";
 import { awaits, GARBAGE_COLLECTOR, ORPHAN } from "./lifecycle/owners.ts";
 
 /**
- * Only objects that were dependents before the deletion count, however short a time. The real collector may not have
- * heard of one that came just before; the model's collector asks the API.
+ * Checks that the garbage collector keeps the dependents of an owner that was deleted with the policy Orphan. Only
+ * objects that were dependents before the deletion count, however briefly. The real collector may not have heard of a
+ * dependent that appeared just before; the model's collector asks the API.
  */
 export const orphansAreKept: ClusterProperty = {
   id: "workloads/orphans-are-kept",

@@ -7,7 +7,11 @@ import { isTrue } from "../cluster/objects.ts";
 /** The taints of nodes that are not ready, or are unknown. */
 export const LIFECYCLE_TAINTS: readonly string[] = [NOT_READY_TAINT, UNREACHABLE_TAINT];
 
-/** Pending evictions are cancelled together with the taints. If a late one takes a pod, its owner replaces it. */
+/**
+ * Checks that a node whose kubelet is up eventually becomes ready and loses its not-ready and unreachable taints.
+ * Pending evictions are cancelled together with the taints. If a late eviction still deletes a pod, the pod's owner
+ * replaces it.
+ */
 export const recoveredNodesAreUntainted: ClusterProperty = {
   id: "workloads/recovered-nodes-are-untainted",
   kind: "eventually",

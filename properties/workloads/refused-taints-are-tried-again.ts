@@ -4,10 +4,12 @@ import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf, startOf } from "../cluster/informers.ts";
 
-/** The longest wait of UpdateTaintBackoff is 0.2 s. */
+/**
+ * The time within which the controller must retry after a conflict. The longest wait of UpdateTaintBackoff is 0.2 s.
+ */
 const AT_ONCE_US: Micros = 1_000_000;
 
-/** After so many conflicts in a row, the controller may give up until its next look at the node. */
+/** The number of consecutive conflicts after which the controller may give up until its next check of the node. */
 const TRIES_MAX = 5;
 
 /** A conflict that a controller manager was told of. */
@@ -19,8 +21,8 @@ interface Refusal {
 }
 
 /**
- * If the controller waited until the rate of evictions allows the next node, the pods of a lost node would be replaced
- * that much later.
+ * Checks that a controller retries at once when its change of a node's taints meets a conflict. If it waited until the
+ * eviction rate allows the next node, the pods of a lost node would be replaced that much later.
  */
 export const refusedTaintsAreTriedAgain: ClusterProperty = {
   id: "workloads/refused-taints-are-tried-again",

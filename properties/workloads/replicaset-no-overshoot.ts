@@ -4,8 +4,9 @@ import { watchCountedCreations } from "./apps/counted-creations.ts";
 import { sizeOf } from "./apps/replicasets.ts";
 
 /**
- * Checked against the controller's view: the set with which its sync began, its cache of pods, while that is less than
- * 5 min behind, and the pods that it has requested itself.
+ * Checks that a ReplicaSet's controller requests no pod beyond the replicas, according to its own view: the set with
+ * which its sync began, its cache of pods (while that is less than 5 min behind), and the pods that it has requested
+ * itself.
  */
 export const replicaSetNoOvershoot: ClusterProperty = {
   id: "workloads/replicaset-no-overshoot",

@@ -14,7 +14,10 @@ export const replicaSetsConverge: ClusterProperty = {
   monitor: (context) => watchConvergence(context, "replicasets", whyPending),
 };
 
-/** It reads no selector, so it also holds for a ReplicationController. */
+/**
+ * Returns why a ReplicaSet has not converged, or null. The function reads no selector, so it also works for a
+ * ReplicationController.
+ */
 export function whyPending(exemptions: Exemptions, stored: Stored<ReplicaSet>): string | null {
   const { key, object: set } = stored;
   if (exemptions.ofPreemption(set) !== null) return null;

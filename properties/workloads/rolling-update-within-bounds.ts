@@ -7,8 +7,9 @@ import { sizeOf } from "./apps/replicasets.ts";
 import { judgeRequests, membersIn, type Sync } from "./apps/syncs.ts";
 
 /**
- * Checked against the view with which a sync began. Pods that crash or are lost with their node do not count against
- * it. Sets that were made for another size are scaled in proportion, whether their pods are available or not.
+ * Checks that a rollout respects `maxSurge` and `maxUnavailable`, according to the view with which a sync began. Pods
+ * that crash or are lost with their node do not count against the controller. ReplicaSets that were scaled for another
+ * size of the Deployment are scaled in proportion, whether their pods are available or not.
  */
 export const rollingUpdateWithinBounds: ClusterProperty = {
   id: "workloads/rolling-update-within-bounds",

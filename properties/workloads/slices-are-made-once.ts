@@ -7,7 +7,7 @@ import { isDeleting, same } from "../cluster/objects.ts";
 
 /** The latest write of a slice by a manager. */
 interface Made {
-  /** The process, and its start. */
+  /** The manager that made the write: its process ID, and an identifier of its current start. */
   readonly by: string;
   readonly id: RequestId;
   readonly generation: number | undefined;
@@ -16,8 +16,9 @@ interface Made {
 }
 
 /**
- * This is about slices of the same service with the same ports. The controller must remember the first one even before
- * its informer shows it. It cannot know of a later write whose answer it has missed, or that somebody else has made.
+ * Checks that a controller that knows it has created an EndpointSlice creates no second one with the same endpoint, for
+ * the same service and ports. The controller must remember the first slice even before its informer shows it. It cannot
+ * know of a later write whose response it has missed, or that another client has made.
  */
 export const slicesAreMadeOnce: ClusterProperty = {
   id: "workloads/slices-are-made-once",
@@ -70,7 +71,10 @@ export const slicesAreMadeOnce: ClusterProperty = {
   },
 };
 
-/** A new pod may have the address of one whose sandbox has stopped, so the pods must be the same too. */
+/**
+ * Returns an address that two slices of the same service and ports both list for the same pod, or null. The pods must
+ * match, because a new pod may have the address of one whose sandbox has stopped.
+ */
 function addressInBoth(one: EndpointSlice, two: EndpointSlice): string | null {
   const [owner] = one.metadata.ownerReferences ?? [];
   if (isDeleting(two) || two.metadata.ownerReferences?.[0]?.uid !== owner?.uid) return null;

@@ -7,8 +7,9 @@ import { controllerOf } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
- * An identity is a pod's name, such as web-0. The invariant also holds during partitions and crashes. But a person who
- * force-deletes a pod, or its Node, must know that the pod has stopped.
+ * Checks that at most one pod of a StatefulSet's identity runs at a time. An identity is a pod's name, such as web-0.
+ * The invariant also holds during partitions and crashes. But a person who force-deletes a pod, or its Node, must make
+ * sure that the pod has stopped.
  */
 export const statefulSetIdentityRunsOnce: ClusterProperty = {
   id: "workloads/statefulset-identity-runs-once",

@@ -6,7 +6,10 @@ import { unlessClaimingRevisions } from "./apps/revisions.ts";
 import { firstUnavailable, isOrdered, ordinalOf, ordinalsOf, podsIn } from "./apps/statefulsets.ts";
 import { createdBy, deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
 
-/** Checked against the view with which a sync began. Sets with the policy Parallel are exempt. */
+/**
+ * Checks that a StatefulSet creates its pods in ascending order and removes them in descending order, according to the
+ * view with which a sync began. Sets with the policy Parallel are exempt.
+ */
 export const statefulSetOrdered: ClusterProperty = {
   id: "workloads/statefulset-ordered",
   kind: "always",

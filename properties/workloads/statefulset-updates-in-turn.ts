@@ -16,7 +16,10 @@ import {
 } from "./apps/statefulsets.ts";
 import { deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
 
-/** Checked against the view with which a sync began. A pod that has ended is deleted for another reason. */
+/**
+ * Checks that a StatefulSet's update replaces a pod only when those above it are updated and available, according to
+ * the view with which a sync began. The deletion of a terminated pod is not part of an update.
+ */
 export const statefulSetUpdatesInTurn: ClusterProperty = {
   id: "workloads/statefulset-updates-in-turn",
   kind: "always",

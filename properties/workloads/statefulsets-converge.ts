@@ -7,7 +7,10 @@ import type { Exemptions } from "../exemptions/index.ts";
 import { isRolledOut } from "./apps/statefulsets.ts";
 import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
 
-/** Pods below the partition of a rolling update may have an older revision. */
+/**
+ * Checks that each StatefulSet eventually has exactly its ordinals, all ready and with their claims and the right
+ * revision. Pods below the partition of a rolling update may have an older revision.
+ */
 export const statefulSetsConverge: ClusterProperty = {
   id: "workloads/statefulsets-converge",
   kind: "eventually",
@@ -43,8 +46,9 @@ function whyPending(exemptions: Exemptions, stored: Stored<StatefulSet>): string
 }
 
 /**
- * A blocked pod stops an update. An ordered set also stops at that pod, and a parallel one must have all its other
- * pods. A refusal ends each sync, so that only the pods that have a node must be ready.
+ * Returns why a StatefulSet with an exempt (blocked) pod has not got as far as it can, or null. A blocked pod stops an
+ * update. An ordered set also stops at that pod, whereas a parallel set must have all its other pods. If admission
+ * refuses a creation, that ends each sync, so only the pods that have a node must be ready.
  */
 function whyPendingWhileBlocked(exemptions: Exemptions, stored: Stored<StatefulSet>): string | null {
   const { metadata, spec } = stored.object;

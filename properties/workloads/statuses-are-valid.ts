@@ -2,8 +2,8 @@ import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
 /**
- * The controller would try the same write again and again. Whatever waits for it, such as the finalizers of a Job's
- * pods, would wait as long.
+ * Checks that no controller writes a status that the API refuses as invalid. The controller would retry the same write
+ * forever, and anything that waits for it, such as the finalizers of a Job's pods, would wait just as long.
  */
 export const statusesAreValid: ClusterProperty = {
   id: "workloads/statuses-are-valid",

@@ -4,7 +4,10 @@ import type { ClusterDrill, Loose } from "../cluster/testing.ts";
 
 const MANAGER = "controller-manager-1";
 
-/** A controller manager in a drill: what it sees, requests, and is told. */
+/**
+ * A test helper that scripts a controller manager in a test harness: what its informers show, what it requests, and
+ * which responses it gets.
+ */
 export class ManagerStory {
   readonly drill: ClusterDrill;
   #api: Loose;
@@ -17,7 +20,7 @@ export class ManagerStory {
     this.#step({});
   }
 
-  /** Its informer of a resource shows this. */
+  /** Lets the manager's informer of a resource show this object. */
   sees(resource: string, object: Loose): this {
     const informer = this.#api.informers.find((one: Loose) => one.spec.resource === resource);
     const key = joinKey(object.metadata.namespace, object.metadata.name);
@@ -36,7 +39,7 @@ export class ManagerStory {
     return this.#step({ informers: [...others, changed] });
   }
 
-  /** It sends this request, for the controller in a slot. */
+  /** Lets the manager send this request, on behalf of the controller in the given slot. */
   sends(request: Loose, slot = 0): this {
     const id = `${MANAGER}-${++this.#ids}`;
     this.#step({ calls: mapSet(this.#api.calls, id, { id, request, tag: { slot, key: "" } }) });
@@ -45,12 +48,12 @@ export class ManagerStory {
     return this;
   }
 
-  /** It requests a new object. */
+  /** Lets the manager request the creation of an object. */
   asks(object: Loose, resource = "pods"): this {
     return this.sends({ verb: "create", resource, namespace: "default", name: "", subresource: "", object });
   }
 
-  /** It receives this object as the answer to its last request. */
+  /** Lets the manager receive this object as the response to its last request. */
   told(object: Loose = this.#asked![1]): this {
     const [id] = this.#asked!;
     this.drill.done(id, object);
@@ -59,25 +62,25 @@ export class ManagerStory {
     return this;
   }
 
-  /** It creates an object, and receives the answer. Its informer does not show the object yet. */
+  /** Lets the manager create an object and receive the response. Its informer does not show the object yet. */
   makes(object: Loose): this {
     this.asks(object).drill.put(object);
     return this.told(object);
   }
 
-  /** It stops waiting for answers. */
+  /** Lets the manager stop waiting for the responses to its pending requests. */
   givesUp(): this {
     return this.#step({ calls: emptyOrderedMap() });
   }
 
-  /** It restarts with an empty state. */
+  /** Restarts the manager with an empty state. */
   restarts(): this {
     this.#api = { bootedAt: ++this.drill.now, calls: emptyOrderedMap(), informers: [] };
     this.drill.restart(MANAGER, { api: this.#api });
     return this;
   }
 
-  /** It loses its lease and exits, and the same incarnation leads again under another identity. */
+  /** Lets the manager lose its lease and exit, and then lead again in the same incarnation under another identity. */
   leadsAgain(): this {
     this.drill.step(MANAGER, { election: { identity: `${MANAGER}_${++this.#ids}` } });
     return this.#step({ calls: emptyOrderedMap(), informers: [] });

@@ -5,7 +5,10 @@ import { isDeleting } from "../cluster/objects.ts";
 import { revisionsIn } from "./apps/revisions.ts";
 import { judgeRequests, type Sync, updatedBy } from "./apps/syncs.ts";
 
-/** A status reports the end of an update by making the new revision the current one. Ready pods are not enough. */
+/**
+ * Checks that a StatefulSet reports an update as done only when all of its pods are available; ready pods are not
+ * enough. A status reports the end of an update by making the new revision the current one.
+ */
 export const updatesEndAvailable: ClusterProperty = {
   id: "workloads/updates-end-available",
   kind: "always",

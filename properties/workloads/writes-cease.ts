@@ -12,10 +12,13 @@ import type { Reason } from "../exemptions/reasons.ts";
 const QUIET_US: Micros = 10_000_000;
 const HEARTBEATS: readonly string[] = ["leases", "events"];
 
-/** Beside a workload that never comes to rest, another one is pending once it has been written for this long. */
+/**
+ * How long a workload must be written without a pause before it counts as not converged, in a run where another
+ * workload is exempt because it never converges.
+ */
 const OSCILLATION_US: Micros = 25_000_000;
 
-/** These objects follow the pods of any workload. */
+/** The resources whose objects change whenever the pods of any workload do. */
 const DERIVED: readonly string[] = [
   "endpoints",
   "endpointslices",
@@ -25,9 +28,10 @@ const DERIVED: readonly string[] = [
 ];
 
 /**
- * Signs of life are leases, events and statuses of nodes. A workload whose programs end again and again is exempt, and
- * so are one that an autoscaler, a taint or a preemptor keeps disturbing and a CronJob that is not suspended, with the
- * objects that follow their pods.
+ * Checks that writes eventually stop when no user changes anything, except for heartbeats: leases, events and node
+ * statuses. A workload is exempt if its programs exit again and again, or if an autoscaler, a taint or a preemptor
+ * keeps disturbing it, and so is a CronJob that is not suspended. The objects that are derived from their pods are
+ * exempt too.
  */
 export const writesCease: ClusterProperty = {
   id: "workloads/writes-cease",
@@ -39,7 +43,10 @@ export const writesCease: ClusterProperty = {
     const { ledger } = exemptions;
     const programs = programsOf(context);
     let last: Change | null = null;
-    /** By topmost owner, from the first poll on: its last write, and since when it is written without a pause. */
+    /**
+     * For each topmost owner, from the first poll on: its last write, and since when it has been written without a
+     * pause.
+     */
     let streaks: Map<string, { readonly last: Change; readonly sinceUs: Micros }> | null = null;
     ledger.on("*", (change) => {
       if (isHeartbeat(change)) return;

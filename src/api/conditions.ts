@@ -1,4 +1,4 @@
-/** Calls the conditions of users, and tells their answers, their failed assertions and their mistakes apart. */
+/** Calls users' conditions, and distinguishes between a result, a failed assertion, and a bug in the condition. */
 import { ConditionError } from "../engine/harness/condition-error.ts";
 import { truncate, withoutColors } from "../engine/narration/text.ts";
 
@@ -27,9 +27,9 @@ export function checkCondition(name: string, condition: unknown): void {
 }
 
 /**
- * The answer of a condition.
+ * Calls a condition and returns its result, or a `FailedAssertion` if an assertion in it fails.
  *
- * @throws ConditionError if it returns a promise, or throws anything but a failed assertion
+ * @throws ConditionError if the condition returns a promise, or throws anything but a failed assertion
  */
 export function evaluateCondition<Seen extends readonly unknown[]>(
   name: string,
@@ -45,12 +45,15 @@ export function evaluateCondition<Seen extends readonly unknown[]>(
     throw conditionError(`the condition ${JSON.stringify(name)} throws ${String(error)}`, error);
   }
   if (!isPromise(answer)) return answer;
-  // An unhandled rejection would end the process before it can name the mistake.
+  // An unhandled rejection would end the process before the error below is reported.
   answer.then(undefined, () => {});
   throw new ConditionError(`the condition ${JSON.stringify(name)} returns a promise: ${SYNCHRONOUS}`);
 }
 
-/** Node, Chai and Vitest name their errors so; Jest's `expect` attaches the result of its matcher. */
+/**
+ * Whether an error comes from a failed assertion. Node, Chai and Vitest have "Assertion" in the error's name; Jest's
+ * `expect` attaches the result of its matcher.
+ */
 export function isAssertionError(error: unknown): error is Error {
   if (typeof error !== "object" || error === null) return false;
   return /Assertion/.test(String((error as Error).name)) || "matcherResult" in error;
@@ -60,12 +63,12 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof value === "object" && typeof (value as PromiseLike<unknown> | null)?.then === "function";
 }
 
-/** A mistake whose stack would only show seatrial's own code. */
+/** Creates a `ConditionError` without stack frames, for cases where they would only show seatrial's own code. */
 export function mistake(message: string): ConditionError {
   return Object.assign(new ConditionError(message), { stack: `ConditionError: ${message}` });
 }
 
-/** Keeps the stack of the original error, which leads to the line in the condition. */
+/** Wraps an error in a `ConditionError`. Keeps the original stack, which points to the line in the user's condition. */
 export function conditionError(message: string, cause: unknown): ConditionError {
   const error = new ConditionError(message, { cause });
   if (cause instanceof Error && cause.stack !== undefined) error.stack = cause.stack;

@@ -1,17 +1,20 @@
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 
-/** The kinds of fault after which the others must replace a process. */
+/** The kinds of fault that force a failover from the affected process to another one. */
 const KINDS = ["partition", "pause", "kill", "crash"] as const;
 const FAILOVERS_MAX = 4;
-/** Other faults beside them. More would seldom leave a majority that can elect anybody. */
+/**
+ * The maximum number of other faults in a run with failovers. More would seldom leave a majority that can elect a
+ * leader.
+ */
 const OTHERS_MAX = 2;
 
 /**
- * In half of the runs, the holders of a role such as `leader` fail one after the other, each for long enough to be
- * replaced. Faults at random times are mostly too short for that, or come before anybody has the role.
+ * Adds failovers to half of the runs: the holders of a role such as `leader` fail one after the other, each for long
+ * enough to be replaced. Faults at random times are mostly too short for that, or come before any process has the role.
  *
- * @param others the faults of any run
+ * @param others generates the faults of an ordinary run
  */
 export function withFailovers(
   others: Arbitrary<readonly Fault[]>,
@@ -23,7 +26,8 @@ export function withFailovers(
   const percent = (min: number, max: number) =>
     fc.integer({ min, max }).map((part) => Math.ceil((chaosMs * part) / 100));
   const failover = fc.record({
-    // Only a leader that is cut off goes on taking requests, and so gets a log that differs from its successor's.
+    // Partitions are twice as likely, because only a partitioned leader keeps accepting requests, so that its log
+    // diverges from its successor's.
     kind: fc.constantFrom(...allowed, ...allowed.filter((kind) => kind === "partition")),
     target: fc.constantFrom(...roles),
     afterMs: percent(10, 35),

@@ -7,19 +7,19 @@ import type { TraceEntry, TraceSink } from "../engine/simulator/trace.ts";
 
 /** Observations from a run without faults. */
 export interface FaultFreeRun {
-  /** Everything that its processes send and write: a fault finds something in flight there. */
+  /** The kinds of send and write that the processes performed. A fault at such a point finds an operation in flight. */
   readonly points: readonly EffectPoint[];
   /** Timer durations in milliseconds, one per order of magnitude. Faults last a fraction or a multiple of one. */
   readonly timersMs: readonly number[];
 }
 
-/** For systems without timers. */
+/** The default timer durations for systems without timers. */
 const TIMERS_MS = [20, 200];
 
 /**
- * Runs a scenario that has no faults, and watches.
+ * Runs a fault-free scenario and records its sends, writes and timer durations.
  *
- * @param other gets the trace, too
+ * @param other a second sink that also gets the trace
  */
 export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario, other?: TraceSink): FaultFreeRun {
   const points = new Map<string, EffectPoint>();
@@ -39,12 +39,15 @@ export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario, other?:
   return { points: [...points.values()], timersMs: timersMs.length > 0 ? timersMs : TIMERS_MS };
 }
 
-/** The same observations with more timers. */
+/** Returns the observations with further timer durations added. */
 export function withTimers(run: FaultFreeRun, timersMs: readonly number[]): FaultFreeRun {
   return { ...run, timersMs: scalesOf([...run.timersMs, ...timersMs], Number.POSITIVE_INFINITY) };
 }
 
-/** Of durations, the shortest of each that is at least twice as long as the one before. */
+/**
+ * Thins out durations to one per scale: in ascending order, keeps each one that is at least twice the last one kept.
+ * Ignores very short durations and those above `maxMs`.
+ */
 function scalesOf(durationsMs: readonly number[], maxMs: number): readonly number[] {
   const scales: number[] = [];
   for (const duration of [...durationsMs].sort((a, b) => a - b)) {
@@ -54,10 +57,10 @@ function scalesOf(durationsMs: readonly number[], maxMs: number): readonly numbe
   return scales;
 }
 
-/** A shorter timer is no decision of the system, but the duration of some input or output. */
+/** Timers shorter than this are ignored. They model the duration of I/O, not a timeout that the system has chosen. */
 const SHORTEST_MS = 10;
 
-/** The same points, but only in the work of some processes. */
+/** Restricts fault points to the given processes, with one copy of each point per process. */
 export function faultPointsIn(points: readonly EffectPoint[], processes: readonly ProcessId[]): readonly EffectPoint[] {
   return points.flatMap((point) => processes.map((process) => ({ ...point, process })));
 }

@@ -12,34 +12,34 @@ import { type FaultFreeRun, faultPointsIn } from "./fault-points.ts";
 /** The processes and the kinds of fault that a generated run may use. */
 export interface FaultScope {
   readonly ids: readonly ProcessId[];
-  /** The processes that clients ask; none, if nobody asks anything. */
+  /** The processes that clients send requests to; empty if there are no clients. */
   readonly asked: readonly ProcessId[];
   /** Roles such as `leader`. Half of the faults that have one target are aimed at them. */
   readonly roles?: readonly string[];
   readonly kinds: readonly Fault["kind"][];
   readonly habits: FaultFreeRun;
-  /** The processes that get SIGTERM. Left out: all. */
+  /** The processes that may get SIGTERM. Defaults to all processes. */
   readonly deployed?: readonly ProcessId[];
-  /** Their time from SIGTERM to SIGKILL. */
+  /** The grace period from SIGTERM to SIGKILL. */
   readonly graceMs?: number;
 }
 
 /** Generates the runs of a suite, in place of {@link requestsAndFaults}. */
 export interface RunGenerator<T extends MachineTypes> {
-  /** Gets the trace of the run without faults, before any run is generated. */
+  /** Receives each trace entry of the fault-free run, before any run is generated. */
   tell(entry: TraceEntry<T>): void;
   arbitrary(
     profile: Profile,
     scope: FaultScope,
     workload: (profile: Profile) => Arbitrary<readonly ClientOperation[]>,
   ): Arbitrary<object>;
-  /** What the generated runs cannot cover. */
+  /** Returns remarks about cases that the generated runs cannot cover. */
   remarks(): readonly string[];
 }
 
 /**
- * Requests and faults. Each run has some of the kinds of fault, and faults often come together: a system that
- * survives each of them alone may not survive two at once.
+ * Generates the requests and faults of a run. Each run uses a subset of the fault kinds, and faults often overlap,
+ * because a system that survives each of them alone may not survive two at once.
  */
 export function requestsAndFaults(
   profile: Profile,
@@ -53,7 +53,7 @@ export function requestsAndFaults(
     .record({
       workload,
       faults: kinds.length === 0 ? fc.constant([]) : withFailovers(faultsOf(scope, chaosMs, faultsMax), scope, chaosMs),
-      // Storms are what loses messages. Without them, only delays differ.
+      // Generate only the latencies of the network. Messages are lost only in `storm` faults.
       network: network.map(({ latencyMinUs, latencyJitterUs, tailDoublingsMax }) => ({
         latencyMinUs,
         latencyJitterUs,
@@ -82,7 +82,7 @@ function faultsOf(scope: FaultScope, chaosMs: number, faultsMax: number): Arbitr
   });
 }
 
-/** A fault at any time, which lasts about as long as one of the system's timers. */
+/** Generates a fault at a random time, which lasts about as long as one of the system's timers. */
 function oneOf(
   scope: FaultScope,
   kinds: readonly Fault["kind"][],
@@ -97,7 +97,7 @@ function oneOf(
   );
 }
 
-/** A fault of one process, or of its links, at time 0. */
+/** Generates a fault at time 0 that targets the given process or its links. */
 export function singleFault(kind: Fault["kind"], id: ProcessId, timerMs: number, scope: FaultScope): Arbitrary<Fault> {
   const target = fc.constant(id);
   const context = { ...contextOf(kind, scope, 0), target, diskTarget: target, electionTimeoutMs: timerMs };
@@ -117,7 +117,7 @@ function contextOf(kind: Fault["kind"], scope: FaultScope, chaosMs: number): Omi
   const ids = targetsOf(kind, scope);
   const process = fc.constantFrom(...ids);
   const target = roles.length === 0 ? process : fc.oneof(process, fc.constantFrom(...roles));
-  // If nothing is ever in flight, faults wait for any message.
+  // If the fault-free run had no sends or writes, trigger faults on any message.
   const points = habits.points.length > 0 ? habits.points : [{ effect: "send", detail: "message" } as const];
   return {
     chaosMs,
@@ -130,7 +130,7 @@ function contextOf(kind: Fault["kind"], scope: FaultScope, chaosMs: number): Omi
   };
 }
 
-/** Several faults within the time of a few timers, or the same fault in several processes. */
+/** Generates several faults within a few timer periods, or the same fault in several processes. */
 function together(
   scope: FaultScope,
   kinds: readonly Fault["kind"][],
@@ -138,7 +138,7 @@ function together(
   timerMs: number,
 ): Arbitrary<readonly Fault[]> {
   const lengthMs = Math.min(chaosMs, timerMs * 3);
-  // Much happens for the first time as a system starts.
+  // Often start at time 0, because much happens for the first time while a system starts.
   const startMs = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: chaosMs - lengthMs }));
   const fault = oneOf(scope, kinds, lengthMs, [timerMs]);
   const several = fc.array(fault, { minLength: 2, maxLength: 4 });
@@ -156,7 +156,10 @@ function together(
     .map(([start, faults]) => faults.map((fault) => ({ ...fault, atMs: fault.atMs + start })));
 }
 
-/** Some processes restart while they are cut off from the others, so nobody can restore what they have lost. */
+/**
+ * Generates faults that restart some processes while they are partitioned from the others, so that no peer can restore
+ * the state that they have lost.
+ */
 function restartApart(
   { ids }: FaultScope,
   kinds: readonly ("kill" | "crash")[],

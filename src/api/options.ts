@@ -9,7 +9,7 @@ import type { Simulation } from "./simulate.ts";
 
 export type Options = Readonly<Record<string, unknown>>;
 type Decoder = Schema.Codec<unknown, unknown>;
-/** One schema for each option, so that an option without a schema is a type error. */
+/** A record with a schema for each option, so that an option without a schema is a type error. */
 export type FieldsOf<T> = Readonly<Record<keyof T, Decoder>>;
 
 const { optional } = Schema;
@@ -23,7 +23,10 @@ export const matching = (expected: string, accepts: (value: unknown) => boolean)
     Schema.declare((value): value is unknown => accepts(value)),
   );
 export const listOf = (expected: string, item: Decoder) => expecting(expected, Schema.Array(item));
-/** A struct or record alone would accept a Map or a promise, and find it empty. */
+/**
+ * Returns a schema that accepts only plain objects. A struct or record schema alone would accept a Map or a promise,
+ * and treat it as empty.
+ */
 export const objectOf = (expected: string, content: Decoder): Decoder =>
   expecting(expected, matching(expected, isPlainObject).pipe(Schema.decodeTo(content)));
 export const recordOf = (expected: string, item: Decoder) => objectOf(expected, Schema.Record(Schema.String, item));
@@ -77,7 +80,7 @@ const MachineSchema = Schema.Struct({ boot: Callback, step: Callback, disk: matc
  */
 export function checkMachineOptions(simulation: Options): void {
   check(Schema.Struct(MACHINE_FIELDS), simulation);
-  // A machine may have more fields, and may inherit these.
+  // Pick out the three fields, because a machine may have more fields, and may inherit these.
   const { boot, step, disk } = simulation["machine"] as Options;
   check(MachineSchema, { boot, step, disk }, "machine");
   checkRequestTo(simulation, Object.keys(simulation["processes"] as Options));

@@ -4,18 +4,20 @@ import type { ProcessView } from "../engine/simulator/system.ts";
 import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 
-/** A process that is running. A crashed process has no state that anybody could see. */
+/**
+ * A running process, as conditions see it. Crashed processes are not included, because they have no observable state.
+ */
 export type RunningProcess<T extends MachineTypes> = Pick<ProcessView<T>, "id" | "host" | "state" | "config">;
 
 /** `true`, `null` or nothing if a condition holds; `false`, or a sentence that says why, if it does not. */
 export type ConditionResult = boolean | string | null | undefined;
 
-/** The services beside the tested processes, by name. One that is down is undefined. */
+/** The services that run next to the tested processes, by name. A service that is down is undefined. */
 export type Services<T extends MachineTypes> = Readonly<Record<ProcessId, RunningProcess<T> | undefined>>;
 
 /**
- * The arguments of a condition: all running processes, in the order in which they were named, the services, and the
- * history of the clients. For a cluster: its objects.
+ * The arguments of a condition: all running processes in the order of their declaration, the services, and the client
+ * history. For a cluster, the only argument is a view of its objects.
  */
 export type ConditionArguments<T extends MachineTypes> = T extends { readonly view: infer View }
   ? readonly [view: View]
@@ -102,10 +104,13 @@ export function sometimes<T extends MachineTypes>(
   };
 }
 
-/** The context of a monitor, with the further arguments of conditions. */
+/** The context of a monitor, extended with the data for the other arguments of conditions. */
 export interface ConditionContext<T extends MachineTypes> extends MonitorContext<T>, HistoryContext<T> {
   readonly neighbours?: readonly ProcessView<T>[];
-  /** The argument in place of processes, and the state fields on which it depends. */
+  /**
+   * The argument that conditions get instead of the processes (`content`), and the state fields that it depends on
+   * (`changes`).
+   */
   readonly view?: { readonly content: unknown; readonly changes: readonly string[] };
 }
 

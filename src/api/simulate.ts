@@ -24,24 +24,29 @@ const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", 
 
 /** A machine and its properties. Only `machine`, `processes` and `properties` are needed. */
 export interface Simulation<T extends MachineTypes> {
-  /** A pure machine. Each process runs it. */
+  /** The pure state machine that each process runs. */
   readonly machine: Machine<T>;
   /** The config of each process, by name. */
   readonly processes: Readonly<Record<ProcessId, T["config"]>>;
   /** Safety and liveness properties: `always`, `eventually` and `sometimes`, or ones with their own monitors. */
   readonly properties: readonly Property<T>[];
   /**
-   * For a Raft of your own: reads a process's term, role, log and commit index. Adds the properties of Raft, and aims
-   * faults at the leader.
+   * For your own Raft implementation: reads a process's term, role, log and commit index. Adds the Raft properties, and
+   * aims faults at the leader.
    */
   readonly raft?: RaftOption<T>;
-  /** The n-th request of a run, from 0; or a fast-check arbitrary of requests. Left out: no requests. */
+  /**
+   * Returns the n-th request of a run, starting at 0; or a fast-check arbitrary of requests. By default, there are no
+   * requests.
+   */
   readonly request?: Requests<T["request"]>;
-  /** The processes that clients ask. Left out: all. */
+  /** The processes that clients send requests to. Defaults to all processes. */
   readonly requestTo?: readonly ProcessId[];
   /** Kinds of fault to inject (`seatrial list` shows them). */
   readonly faults?: readonly Fault["kind"][];
-  /** Messages arrive in order and at most once, as over TCP. Left out: they may be reordered and duplicated. */
+  /**
+   * Whether messages arrive in order and at most once, as over TCP. By default, they may be reordered and duplicated.
+   */
   readonly connected?: boolean;
   /** How long faults and requests go on, in milliseconds of virtual time [5000]. */
   readonly chaosMs?: number;
@@ -51,7 +56,7 @@ export interface Simulation<T extends MachineTypes> {
 
 const SystemSchema = Schema.Struct({
   engines: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
-  /** Later times would not be exact in microseconds. */
+  /** The upper limit keeps times exactly representable in microseconds. */
   calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
 });
 
@@ -72,12 +77,12 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   return createSuite(name, { ...rest, ids: Object.keys(processes), configOf: (id) => processes[id] });
 }
 
-/** The parts of a suite, whatever runs in its processes. */
+/** The parts from which a suite is built, whether its processes run a machine or a program. */
 export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation<T>, "processes"> {
   readonly ids: readonly ProcessId[];
-  /** The processes into which faults are injected. Left out: all. */
+  /** The processes into which faults are injected. Defaults to all processes. */
   readonly struck?: readonly ProcessId[];
-  /** What clients do. Left out: single requests, as `request` and `requestTo` say. */
+  /** The workload of the clients. Defaults to single requests, as given by `request` and `requestTo`. */
   readonly workload?: Workload<T>;
   /** Roles such as `leader`, at which faults are aimed. `system.resolve` says which process has one. */
   readonly roles?: readonly string[];
@@ -85,13 +90,13 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** The calendar time at the start of a run, in milliseconds since 1970. Generated scenarios record it. */
   readonly calendarStartMs?: number;
-  /** Limits of a run whose scenario names these engines. */
+  /** Returns remarks about the limitations of a run that uses these service implementations. */
   remarks?(engines: Readonly<Record<ProcessId, string>>): readonly string[];
-  /** The seed and the engine are those of the scenario. */
+  /** Returns the config of a process, given the scenario's seed and its engine for that process. */
   configOf(id: ProcessId, seed: number, engine?: string): T["config"];
   /** Overrides the simulator's defaults. */
   readonly system?: Partial<System<T>>;
-  /** Called for each run. */
+  /** Creates the supervisor of a run, which starts and restarts its processes. Called once per run. */
   supervision?(): Supervision<T>;
   readonly generator?: RunGenerator<T>;
   readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator" | "binaries" | "sandbox">>;

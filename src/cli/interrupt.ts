@@ -8,13 +8,14 @@ import { EXIT } from "./exit.ts";
 export const INTERRUPTED = "Interrupted: finishing what has begun. Interrupt again to stop at once.";
 
 /**
- * The first interrupt aborts the signal, so that work under way can end; the second one ends the program at once.
+ * Installs handlers for interrupts such as Ctrl-C. The first interrupt aborts the returned signal, so that work in
+ * progress can finish. The second exits the program immediately.
  *
  * @param onFirst is called at the first interrupt
  */
 export function catchInterrupts(onFirst: () => void): { readonly signal: AbortSignal; release(): void } {
   const controller = new AbortController();
-  // Each file of the corpus adds a listener, and Node.js would warn from the eleventh on.
+  // Remove the listener limit: each corpus file adds a listener, and Node.js warns about more than ten.
   setMaxListeners(0, controller.signal);
   const onSignal = () => {
     if (controller.signal.aborted) process.exit(EXIT.interrupted);
@@ -30,7 +31,9 @@ export function catchInterrupts(onFirst: () => void): { readonly signal: AbortSi
   return { signal: controller.signal, release };
 }
 
-/** Runs a command that shows its progress, and finishes what has begun after an interrupt. */
+/**
+ * Runs the work of a command with a progress display. After an interrupt, work that is already in progress may finish.
+ */
 export async function withSession<T>(
   secondsMax: number | undefined,
   work: (session: Session) => Promise<T>,

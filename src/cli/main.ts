@@ -32,7 +32,10 @@ export async function main(args: readonly string[]): Promise<ExitStatus> {
   }
 }
 
-/** The reader may close the pipe early, as in `seatrial replay FILE | head`. The exit status is still the verdict. */
+/**
+ * Ignores EPIPE errors, because the reader may close the pipe early, as in `seatrial replay FILE | head`. The exit
+ * status still reflects the verdict.
+ */
 function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== "EPIPE") throw error;
 }

@@ -19,7 +19,7 @@ export function durationOption(text: string): number {
   return seconds;
 }
 
-/** As {@link durationOption}, for a limit, which may be zero. */
+/** Parses a duration like {@link durationOption}, but also accepts zero. For options that set a limit. */
 export function limitOption(text: string): number {
   return parseSeconds(text) === 0 ? 0 : durationOption(text);
 }
@@ -46,7 +46,10 @@ export interface Shard {
   readonly of: number;
 }
 
-/** Parses `2/4`, the second of four parts. On the command line, parts count from 1; inside, from 0. */
+/**
+ * Parses a shard such as `2/4`, the second of four. Shards are numbered from 1 on the command line, and from 0
+ * internally.
+ */
 export function shardOption(text: string): Shard {
   const match = /^(\d+)\/(\d+)$/.exec(text);
   const [index, of] = match === null ? [0, 0] : [Number(match[1]), Number(match[2])];
@@ -55,7 +58,10 @@ export function shardOption(text: string): Shard {
   return { index: index - 1, of };
 }
 
-/** Parses `--check`, as reports print it. */
+/**
+ * Parses the value of `--check` from a report's replay command: a hash of the scenario, optionally followed by a dot
+ * and the start of the trace hash.
+ */
 export function checkOption(text: string): ReplayCheck {
   const match = /^([0-9a-f]{12})(?:\.([0-9a-f]{8}))?$/.exec(text);
   if (match === null)

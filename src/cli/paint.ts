@@ -2,7 +2,10 @@ import process from "node:process";
 import { styleText } from "node:util";
 import { type Colors, NO_COLORS } from "../engine/reporters/text.ts";
 
-/** Colours, if the stream is a terminal and NO_COLOR is not set. */
+/**
+ * Returns the functions that colour output for a stream. They add colour only if the stream is a terminal and NO_COLOR
+ * is not set.
+ */
 export function colorsFor(stream: { readonly isTTY?: boolean }): Colors {
   const { NO_COLOR: noColor = "", TERM: term } = process.env;
   if (stream.isTTY !== true || noColor !== "" || term === "dumb") return NO_COLORS;

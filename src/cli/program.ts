@@ -16,10 +16,13 @@ import {
   speedOption,
 } from "./options.ts";
 
-/** Takes the arguments of a command, then its options. */
+/** The handler of a command. It receives the command's arguments, followed by its options. */
 type Action = (...args: never[]) => Promise<ExitStatus>;
 
-/** Each command with its action. An action is imported on demand, so that a command does not load the others. */
+/**
+ * The commands, each as a function that registers it and a function that loads its handler. Handlers are imported on
+ * demand, so that running one command does not load the others.
+ */
 const COMMANDS: readonly (readonly [add: (root: Command) => Command, load: () => Promise<Action>])[] = [
   [addInit, async () => (await import("./commands/init.ts")).initCommand],
   [addRun, async () => (await import("./commands/run.ts")).runCommand],

@@ -7,14 +7,14 @@ import process from "node:process";
 import { UsageError } from "../runner/loader/usage-error.ts";
 
 /**
- * Lets all worker threads that start from now on count which lines run.
+ * Enables line coverage for all worker threads that start after this call.
  *
- * @returns prints the report of c8. To be called when the threads have ended
- * @throws UsageError when the project has no c8
+ * @returns a function that prints the report of c8. Call it after the threads have exited
+ * @throws UsageError when c8 is not installed in the project
  */
 export function countLines(): () => void {
   const { env } = process;
-  // Whoever has asked Node for coverage also reports it.
+  // If the user has already enabled Node's coverage, leave the reporting to their tool.
   if (env["NODE_V8_COVERAGE"]) return () => {};
   const c8 = installedC8();
   const directory = mkdtempSync(join(tmpdir(), "seatrial-coverage-"));

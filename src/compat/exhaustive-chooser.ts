@@ -1,8 +1,8 @@
 import { ChoiceError, type Chooser } from "../engine/simulator/chooser.ts";
 
 /**
- * Tries every order of choices, depth first, one run after the other. Call `next` between two runs; it returns false
- * after the last one. After `depthMax` choices of a run, it takes the first lane each time.
+ * Enumerates all sequences of scheduling choices, depth first, with one run per sequence. Call `next` between two runs;
+ * it returns false after the last one. After `depthMax` choices in a run, the chooser always picks the first lane.
  */
 export class ExhaustiveChooser implements Chooser {
   readonly #depthMax: number;

@@ -27,12 +27,12 @@ export function linksOf(_processes: number): Links {
   return new Map<number, Link>();
 }
 
-/** The step after addresses and ports were allocated for a service. */
+/** The API server's next step after it has allocated IP addresses and ports for a Service. */
 export type AfterTaking =
   | { readonly kind: "create"; readonly tries: number }
   | Readonly<{ kind: "update"; key: string; existing: KubeObject; after: readonly RangeChange[] }>;
 
-/** The step after they were released. */
+/** The API server's next step after it has released the IP addresses and ports of a Service. */
 export type AfterGiving =
   | { readonly kind: "answer"; readonly response: ApiResponse }
   | { readonly kind: "again"; readonly key: string; readonly existing: KubeObject | null }

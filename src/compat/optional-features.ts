@@ -25,9 +25,9 @@ const parameters: Arbitrary<FeatureParameters> = fc.record({
   successes: fc.option(fc.constant(1)),
 });
 
-/** Each function adds one optional feature to a scenario. */
+/** The optional features, each as a function that adds the feature to a scenario. */
 const FEATURES = {
-  /** Containers sleep after their start and before their end. */
+  /** Adds postStart and preStop hooks that sleep to all containers. */
   hooks: (scenario, { seconds }) =>
     withSpecs(scenario, ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"], ({ template, ...spec }) => {
       const { spec: pod, ...rest } = template as { readonly spec: { readonly containers: readonly Fields[] } };
@@ -73,7 +73,7 @@ const FEATURES = {
     const result = withControllers(withObjects(scenario, [autoscaler]), settings);
     return { ...result, workload: [...result.workload, later].toSorted((one, two) => one.atMs - two.atMs) };
   },
-  /** Volumes are disks, which a node has to have before its pods can start. */
+  /** Turns volumes into CSI disks, which must be attached to a node before its pods can start. */
   disks: (scenario) => {
     const disks = withSpecs(scenario, ["PersistentVolume"], ({ hostPath: _, ...spec }, name) => ({
       ...spec,
@@ -125,7 +125,7 @@ function withSpecs(
   return withSystem(scenario, { objects });
 }
 
-/** Adds objects, which come before all others. */
+/** Adds objects to a scenario, in front of its existing objects. */
 function withObjects(scenario: ClusterScenario, added: readonly ManifestSpec[]): ClusterScenario {
   return withSystem(scenario, { objects: [...added, ...scenario.system.objects] });
 }

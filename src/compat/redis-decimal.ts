@@ -1,6 +1,9 @@
 import { formatDouble } from "../programs/sandbox/redis/reply.ts";
 
-/** Without an exponent, and without the digits in which binary numbers are not exact. */
+/**
+ * Formats a number in decimal notation, without an exponent, and rounded to hide the inexact digits of binary floating
+ * point.
+ */
 export function formatDecimal(value: number): string {
   const text = formatDouble(value);
   return text.includes("e") ? value.toFixed(17).replace(/\.?0+$/, "") : String(Number(value.toPrecision(17)));

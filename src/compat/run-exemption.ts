@@ -28,10 +28,11 @@ import { cachedObjects } from "../kubernetes/cluster/system/objects.ts";
 type View = ProcessView<ClusterTypes>;
 
 /**
- * The reason why a cluster need not converge, or null: processes are permanently lost, a pod fits on no node or in no
- * quota, or clocks are too far apart. Names follow the last colon, so that results can count reasons without them.
+ * Returns the reason why a cluster need not converge, or null: processes are permanently lost, a pod fits on no node or
+ * in no quota, or clocks are too far apart. Object names come after the last colon, so that results can strip them and
+ * count runs by reason.
  *
- * @deprecated It exempts a whole run. The liveness properties of clusters exempt single objects by themselves.
+ * @deprecated It exempts a whole run. The liveness properties of clusters now exempt individual objects themselves.
  */
 export function livenessExemption(processes: readonly View[]): string | null {
   return (
@@ -43,7 +44,10 @@ export function livenessExemption(processes: readonly View[]): string | null {
   );
 }
 
-/** A pending pod that every node refuses, because it is cordoned, tainted or full, or because of anti-affinity. */
+/**
+ * Returns an exemption reason if a pending pod fits on no node, because every node is cordoned, tainted, full, or
+ * excluded by anti-affinity. Otherwise returns null.
+ */
 function noRoom(processes: readonly View[]): string | null {
   const pods = cachedObjects<Pod>(processes, "pods");
   const nodes = cachedObjects<Node>(processes, "nodes");
@@ -56,7 +60,10 @@ function noRoom(processes: readonly View[]): string | null {
   return null;
 }
 
-/** A workload whose pods a ResourceQuota or a LimitRange refuses. */
+/**
+ * Returns an exemption reason if a ResourceQuota or a LimitRange rejects the pods of a workload. Otherwise returns
+ * null.
+ */
 function notAdmitted(processes: readonly View[]): string | null {
   const quotas = cachedObjects<ResourceQuota>(processes, "resourcequotas");
   if (quotas.length === 0 && cachedObjects(processes, "limitranges").length === 0) return null;
@@ -93,7 +100,10 @@ function podsWantedIn(processes: readonly View[], namespace: string | undefined)
   );
 }
 
-/** A claim whose class has no provisioner and no free volume. A volume that was claimed once is never free again. */
+/**
+ * Returns an exemption reason if a claim's storage class has no provisioner and no free volume. Otherwise returns null.
+ * A volume that was claimed once is never free again.
+ */
 function noVolume(processes: readonly View[]): string | null {
   const claims = cachedObjects<PersistentVolumeClaim>(processes, "persistentvolumeclaims");
   const classes = cachedObjects<StorageClass>(processes, "storageclasses");
@@ -109,12 +119,16 @@ function noVolume(processes: readonly View[]): string | null {
   return null;
 }
 
-/** More than the age of a lease that the leader keeps renewing. */
+/**
+ * The difference from which two clocks count as far apart. It exceeds the age of a lease that the leader keeps
+ * renewing.
+ */
 const APART_US = 60_000_000;
 
 /**
- * The leading controller manager compares `minReadySeconds` with the kubelet's time at which the pod became ready. If
- * the manager's clock is an hour behind, the pod becomes available an hour late, and a rollout waits for it.
+ * Returns an exemption reason if clock skew delays a pod's availability, and otherwise null. The leading controller
+ * manager measures `minReadySeconds` from the time at which the pod became ready by the kubelet's clock. If the
+ * manager's clock is an hour behind, the pod becomes available an hour late, and a rollout waits for it.
  */
 function clocksApart(processes: readonly View[]): string | null {
   const lease = cachedObjects<Lease>(processes, "leases").find(
@@ -147,7 +161,10 @@ function mayTake(node: Node, pod: Pod, pods: readonly Pod[]): boolean {
   return sum("cpu") <= milliValue(allocatable["cpu"] ?? 0) && sum("memory") <= value(allocatable["memory"] ?? 0);
 }
 
-/** Whether a pod near this node must not be near the new one, as either of them says. */
+/**
+ * Whether required pod anti-affinity keeps `pod` off this node. Checks the rules of both `pod` and the existing pods in
+ * the same topology domain.
+ */
 function keepsApart(node: Node, pod: Pod, pods: readonly Pod[], nodes: readonly Node[]): boolean {
   const avoids = ({ metadata, spec: { affinity } }: Pod, other: Pod, otherNode: Node) =>
     (affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(

@@ -5,7 +5,10 @@ import { isNodeReady } from "../kubernetes/cluster/driver/nodes.ts";
 import { podHealth } from "../kubernetes/cluster/driver/status.ts";
 import { cachedObjects } from "../kubernetes/cluster/system/objects.ts";
 
-/** Whether the cluster has converged, so that only clients and the calendar can change anything. */
+/**
+ * Whether the cluster has converged, so that only client requests and the passing of wall-clock time can change
+ * anything.
+ */
 export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {
   return (
     cachedObjects<Node>(processes, "nodes").every(isNodeReady) &&

@@ -17,7 +17,10 @@ import { environmentWith } from "../kubernetes/cluster/cel/library/environment.t
 
 type Variables = Readonly<Record<string, Json>>;
 
-/** @deprecated The webhooks with a URL that a change has to pass. A server now matches each one when its turn comes. */
+/**
+ * @deprecated Returns the URL-based webhooks that a change must pass. The API server now matches each webhook just
+ *   before calling it.
+ */
 export function webhooksFor(context: AdmissionContext, phase: Phase, change: Change): readonly Webhook[] {
   if (isRegistration(change.request.resource)) return [];
   return (context.list(REGISTERED[phase].webhooks, "") as readonly WebhookConfiguration[])
@@ -28,7 +31,10 @@ export function webhooksFor(context: AdmissionContext, phase: Phase, change: Cha
     );
 }
 
-/** @deprecated Whether no condition of a webhook is false. A server now refuses a request if one has no value. */
+/**
+ * @deprecated Whether none of a webhook's match conditions is false. The API server now rejects a request if a
+ *   condition cannot be evaluated.
+ */
 export function meetsConditions(
   { matchConditions = [], failurePolicy }: Webhook,
   context: AdmissionContext,
@@ -40,7 +46,7 @@ export function meetsConditions(
   return !values.includes(false) && (failurePolicy !== "Ignore" || !values.includes(undefined));
 }
 
-/** @deprecated The value of a condition in CEL; undefined: it has none. */
+/** @deprecated Evaluates a CEL condition. Returns undefined if it does not evaluate to a boolean. */
 export function holds(expression: string, variables: Variables): boolean | undefined {
   const program = compile(expression, environmentWith(Object.keys(variables).map((name) => [name, DYN])));
   const result = program.kind === "program" ? program.run((name) => fromJson(variables[name]!)) : undefined;

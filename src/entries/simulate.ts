@@ -23,7 +23,8 @@ import { loadOperators, loadPrograms } from "./products.ts";
  */
 export function simulate(name: string, simulation: ProgramSimulation): SimulationSuite<ProgramTypes>;
 /**
- * Runs a Kubernetes cluster, with people who use it, and an operator or another program that uses its API, unchanged.
+ * Simulates a Kubernetes cluster with kubectl users, and runs an unmodified operator or another program that uses its
+ * API.
  *
  *     simulate<Cluster>("every deployment has a config map", {
  *       cluster: { manifests: "k8s/" },
@@ -37,7 +38,7 @@ export function simulate(name: string, simulation: ProgramSimulation): Simulatio
  *
  * Without `properties`, it injects a fault at each write of the operator, and checks the built-in properties.
  *
- * @typeParam T always `Cluster`; with it, TypeScript knows what conditions see
+ * @typeParam T always `Cluster`; it lets TypeScript infer the argument of conditions
  */
 export function simulate<T extends OperatorTypes>(name: string, simulation: ClusterSimulation<T>): OperatorSuite;
 /**

@@ -3,7 +3,10 @@ import type { CallExpression, Class, Node } from "@babel/types";
 import { nameIn, type Source, textOf } from "./sources.ts";
 import { fieldOf, isThing, itemsOf, lookUp, type Scope, type Thing, type Value } from "./values.ts";
 
-/** By field, JavaScript that gives its value in the n-th request. */
+/**
+ * A template for a request body. Maps each field name to a JavaScript expression that gives the field's value in the
+ * n-th request.
+ */
 export type Body = ReadonlyMap<string, string>;
 
 const DEPTH_MAX = 4;
@@ -15,10 +18,14 @@ export function renderBody(body: Body): string {
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
 }
 
-/** A template literal with the number of the request between two texts. */
+/** Returns the source of a template literal that puts the request number `n` between two texts. */
 const numbered = (before: string, after = "") => `\`${before}\${n}${after}\``;
 
-/** @param hints the words of its type and its validators, such as `string email` */
+/**
+ * Returns a JavaScript expression for a plausible sample value of a request field.
+ *
+ * @param hints the words of the field's type and validators, such as `string email`
+ */
 export function sampleOf(field: string, hints = ""): string {
   const name = field.replace(/([a-z])([A-Z])/g, "$1_$2").toLowerCase();
   const isText = /string/i.test(hints);
@@ -38,7 +45,7 @@ export function sampleOf(field: string, hints = ""): string {
   return numbered(name.replace(/[^a-z]/g, "").padEnd(4, "x"));
 }
 
-/** A schema and those that it was made from: `string().min(1)`, then `string()`. */
+/** Returns each step of a schema's method chain, the last call first: `string().min(1)`, then `string()`. */
 function chainOf(schema: Value): readonly Thing[] {
   return isThing(schema, "external") ? [schema, ...chainOf(schema.receiver)] : [];
 }
@@ -55,7 +62,10 @@ function valueFor(name: string, schema: Value, depth: number): string | null {
   return nested === null ? sampleOf(name, hints) : renderBody(nested);
 }
 
-/** The columns that a row needs, if the value is a model of Sequelize, or a table of Drizzle or its schema. */
+/**
+ * Returns a request body with the required columns of a Sequelize model, a Drizzle table, or a Drizzle insert schema.
+ * Returns null for any other value.
+ */
 function bodyOfTable(value: Value): Body | null {
   const made = chainOf(value).find(({ name }) => /\.(define|\w+Table|createInsertSchema)$/.test(name));
   if (made?.name.endsWith("Schema")) return bodyOfTable(made.items[0]);
@@ -71,7 +81,10 @@ function bodyOfTable(value: Value): Body | null {
   return body;
 }
 
-/** Finds the schema of the body in a value: the schema itself, options of a route, or a middleware that got it. */
+/**
+ * Derives a request body from a schema found in `value`, which may be the schema itself, the options of a route, or a
+ * middleware that was given the schema.
+ */
 export function bodyOfSchema(value: Value, depth = 0): Body | null {
   if (!isThing(value) || depth > DEPTH_MAX * 2) return null;
   const table = bodyOfTable(value);
@@ -98,7 +111,7 @@ export function bodyOfSchema(value: Value, depth = 0): Body | null {
   return null;
 }
 
-/** The fields that the chains of express-validator require, such as `body("email").isEmail()`. */
+/** Derives a request body from the fields that express-validator chains require, such as `body("email").isEmail()`. */
 export function bodyOfChecks(middlewares: readonly Value[]): Body | null {
   const body = new Map<string, string>();
   // A wrapper such as `validate([…])` keeps the chains as its arguments.
@@ -114,7 +127,9 @@ export function bodyOfChecks(middlewares: readonly Value[]): Body | null {
 export const decoratorsOf = (source: Source, node: Node): string =>
   ("decorators" in node ? (node.decorators ?? []) : []).map((one) => textOf(source, one)).join(" ");
 
-/** The required fields of a class with the decorators of class-validator, or those of a type or a schema. */
+/**
+ * Derives a request body from the required fields of a class with class-validator decorators, or of a type or a schema.
+ */
 export function bodyOfClass(dto: Value, depth = 0): Body | null {
   if (depth > DEPTH_MAX) return null;
   if (!isThing(dto, "class")) return bodyOfSchema(dto);

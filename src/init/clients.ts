@@ -7,15 +7,22 @@ import { comment, indent, quote } from "./text.ts";
 
 const REQUESTS_MAX = 8;
 const COMMENTS_MAX = 12;
-/** Routes that need an account, a token from a mail or another service, and those of documentation. */
+/**
+ * Matches the routes that generated clients skip: those that need an account, a token from an email or another service,
+ * and documentation routes.
+ */
 const NEEDS_MORE =
   /log-?(in|out)|sign-?(in|out)|refresh|forgot|reset|password|admin|delete|remove|verif|confirm|oauth|callback|google|facebook|github|apple|upload|webhook|\/(docs?|reference|swagger\w*)$/i;
-/** A token and an id at any depth of a JSON response. */
+/** Patterns that extract a token and an ID from a JSON response, at any depth. */
 const TOKEN = /"(?:(?:access|auth|id)?_?token|jwt|access)":\s*"(?:Bearer )?([^"]+)/i;
 const ID = /"(?:id|[a-z]+Id)":\s*"?([\w-]+)/;
 const HEALTH = /\/(health\w*|ready\w*|live\w*|status|ping)$/;
 
-/** @param id JavaScript for the parameters of the path */
+/**
+ * Returns the source code of a request to a route.
+ *
+ * @param id a JavaScript expression for the value of the path parameters
+ */
 function renderRequest({ method, path, body }: Route, id = "1 + (n % 3)"): string {
   const filled = path.replace(/[`\\]|\$(?=\{)/g, "\\$&").replace(/:\w+(\([^)]*\))?\??/g, () => `\${${id}}`);
   const fields = [
@@ -28,7 +35,7 @@ function renderRequest({ method, path, body }: Route, id = "1 + (n % 3)"): strin
 
 const renderItem = (route: Route) => `${renderRequest(route)},`;
 
-/** How many other rows a request names. They have to exist first. */
+/** Returns the number of fields in a route's body that refer to other rows by ID. Those rows have to exist first. */
 export const referencesOf = ({ body }: Route) =>
   [...(body?.keys() ?? [])].filter((name) => /(Id|_id)$/.test(name)).length;
 
@@ -47,7 +54,10 @@ function chooseRoutes(routes: readonly Route[]): readonly Route[] {
   return (chosen.length > 0 ? chosen : usable).slice(0, REQUESTS_MAX);
 }
 
-/** A request, and if it creates something, those that read and change that by its id. */
+/**
+ * Returns the source lines that send a request to a route. If the request creates a resource, also adds requests that
+ * read and update that resource by its ID.
+ */
 function renderVisit(route: Route, routes: readonly Route[]): readonly string[] {
   const send = `await client.send(${renderRequest(route)})`;
   const below = routes.filter(

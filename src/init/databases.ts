@@ -4,7 +4,7 @@ import type { Project } from "./project.ts";
 import { binOf, commandsOf, launchesOf, sourceOf } from "./scripts.ts";
 import type { Sources } from "./sources.ts";
 
-/** The names of their hosts; null: the project has none. */
+/** The host names of a project's simulated databases. A field is null if the project does not use that database. */
 export interface Databases {
   readonly postgres: string | null;
   readonly redis: string | null;
@@ -26,7 +26,7 @@ const REDIS_CLIENTS =
 export const prismaSchemaOf = (project: Project): string | undefined =>
   project.find(/\.prisma$/).find((path) => /^\s*datasource\s/m.test(project.text(path)));
 
-/** The database of a Prisma schema, such as `postgresql`. */
+/** Returns the database provider that the project's Prisma schema names, such as `postgresql`. */
 export const prismaProviderOf = (project: Project): string | undefined =>
   /datasource\s[^}]*?provider\s*=\s*"(\w+)"/.exec(project.text(prismaSchemaOf(project) ?? ""))?.[1];
 
@@ -51,25 +51,31 @@ export interface SetupProgram {
   readonly args: readonly string[];
 }
 
-/** How the tables come to exist. Paths are relative to the project. */
+/** The way in which a project creates its database tables. Paths are relative to the project. */
 export type Migrations =
   | { readonly kind: "sql"; readonly paths: readonly string[] }
-  /** `needs` is the package of the program, and `config` has files of the project that it reads. */
+  /**
+   * A program runs the migrations. `needs` is the package that provides the program, and `config` lists the project
+   * files that it reads.
+   */
   | {
       readonly kind: "program";
       readonly setup: SetupProgram;
       readonly needs?: string;
-      /** The arguments with which the same program adds the project's first rows. */
+      /** The arguments with which the same program inserts the project's seed data. */
       readonly seeds?: readonly string[];
       readonly config: readonly string[];
     }
-  /** The service creates them when it starts. */
+  /** The service creates its tables itself when it starts. */
   | { readonly kind: "self" }
   | { readonly kind: "none"; readonly advice: string };
 
 const MIGRATES_ITSELF =
   /drizzle-orm\/[\w-]+\/migrator|\.migrate\.latest\(|\b(migrationsRun|synchronize):\s*true|\.runMigrations\(|\bautoLoadModels:\s*true|\.sync\(\s*\{\s*(force|alter):\s*true|\.(update|create|refresh)Schema\(\)|\.schema\.(update|create)\(\)|migrator(\(\))?\.up\(|\.migrateToLatest\(|\bumzug\.up\(|\bCREATE TABLE IF NOT EXISTS\b/i;
-/** These create tables only under some condition, or only those that are missing: migrations take precedence. */
+/**
+ * Matches code by which a service may create its own tables. Such code may be conditional, or create only missing
+ * tables, so migrations take precedence over it.
+ */
 const MAY_SYNCHRONIZE =
   /\b(sequelize|db|connection|database)\w*\s*\.sync\(|\bsynchronize:(?!\s*false)|\.schema\s*\.createTable\(/i;
 const SEED_COMMANDS: Readonly<Record<string, string>> = { knex: "seed:run", "sequelize-cli": "db:seed:all" };

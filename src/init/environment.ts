@@ -5,17 +5,20 @@ import type { Databases } from "./databases.ts";
 import type { Project } from "./project.ts";
 import type { Variable } from "./variables.ts";
 
-/** Only files whose name says that they are templates. */
+/** Matches the names of example env files. Only files whose name marks them as templates are read. */
 const EXAMPLE =
   /^(\.?env[\w.-]*[._-](example|sample|template|dist|defaults?)([._-][\w.-]+)?|\.?(example|sample|template)[._-]env)$/i;
 const SECRET = /SECRET|PASS(WORD|PHRASE)?(_|$)|PWD|PRIVATE|CREDENTIAL|(TOKEN|KEYS?|SALT|DSN|PEPPER|WEBHOOK(_URL)?)$/;
 const DURATION = /EXPIR|_TTL|LIFETIME|MAX_AGE|TIMEOUT/;
-/** 32 characters, which is what most checks of a key ask for. */
+/** The placeholder value for secrets. It has 32 characters, which is what most checks of a key's length require. */
 const MADE_UP = "made-up-secret-for-simulation-00";
-/** Every host has these. */
+/** Matches the environment variables that every simulated host already provides. */
 const PROVIDED = /^(HOSTNAME|PEERS|HOME|PATH|PWD)$/;
 
-/** The variables of the project's example file. Of several, the one for Postgres is taken. */
+/**
+ * Returns the variables of the project's example env file. If there are several such files, the one that configures
+ * Postgres is preferred.
+ */
 function readExample(project: Project): ReadonlyMap<string, string> {
   const files = project.files.filter(
     (path) => EXAMPLE.test(basename(path)) && !/(^|\/)(client|frontend|web)\//.test(path),
@@ -30,14 +33,23 @@ const ADDRESS = /(URL|URI|DSN|CONNECTION(_?STRING)?)(_[A-Z]+)?$/;
 
 const DRIVER = /^(pg|postgres(ql)?|mysql2?|mariadb|(better-)?sqlite3?|mssql)$/i;
 const REDIS_SWITCH = /^((USE|ENABLE)_REDIS(_CACHE)?|REDIS_(CACHE_)?ENABLED?)$/;
-/** Switches that keep new clients out. */
+/**
+ * Matches the environment variables that turn registration or anonymous access on or off, and so could keep new clients
+ * out.
+ */
 const ACCESS_SWITCH = /^(DISALLOW|DISABLE|ALLOW|ENABLE)_(USER_)?(REGISTRATIONS?|SIGN_?UPS?|ANONYMOUS\w*)$/;
-/** Keys that the service makes itself. Another secret, such as that of an OAuth client, may turn a feature on. */
+/**
+ * Matches the names of secrets that the service uses only for itself, so that any value works. Setting another secret,
+ * such as that of an OAuth client, may turn on a feature.
+ */
 const OWN_SECRET = /^(SECRET(_KEY)?|\w*(JWT|TOKEN|SESSION|COOKIE|ENCRYPTION|APP|AUTH)_(\w+_)?SECRET(_KEY)?)$/;
 /** Variables that let an ORM create the tables. */
 export const SYNCHRONIZE = /^(DB|DATABASE|POSTGRES|TYPEORM|ORM)_SYNC(HRONIZE)?$/;
 
-/** The value that leads a variable to a simulated database; null: it is not about one; "": it must not be set. */
+/**
+ * Returns the value that points an environment variable at a simulated database. Returns null if the variable is not
+ * about a database, and "" if it must stay unset.
+ */
 function databaseValue(name: string, given: string, { postgres, redis }: Databases): string | null {
   const part = (values: Readonly<Record<string, string>>) =>
     Object.entries(values).find(([pattern]) =>
@@ -66,7 +78,7 @@ function databaseValue(name: string, given: string, { postgres, redis }: Databas
   });
 }
 
-/** A value for a variable that has none; null: the program is better off without one. */
+/** Invents a value for an environment variable that has none. Returns null if the variable is better left unset. */
 function inventValue(name: string, { need, schema }: Variable): string | null {
   if (OWN_SECRET.test(name) && !/OAUTH|CLIENT|GOOGLE|FACEBOOK|GITHUB/.test(name)) return MADE_UP;
   if (need === "optional") return null;
@@ -86,7 +98,10 @@ function inventValue(name: string, { need, schema }: Variable): string | null {
   return name === "LOG_LEVEL" ? "info" : SECRET.test(name) ? MADE_UP : "example";
 }
 
-/** A given value without secrets: a secret itself is replaced, and a URL loses its user, password and query. */
+/**
+ * Removes secrets from the value of an environment variable. A secret is replaced by a placeholder, and a URL loses its
+ * user, password and query.
+ */
 function withoutSecrets(name: string, value: string): string {
   const isSetting = /^(true|false|\d{1,5})$/.test(value) && !/PASS|PWD|SECRET$/.test(name);
   if (SECRET.test(name) && !DURATION.test(name) && !isSetting)
@@ -94,7 +109,10 @@ function withoutSecrets(name: string, value: string): string {
   return value.includes("://") ? value.replace(/(?<=:\/\/)[^/\s]*@|\?.*/g, "") : value;
 }
 
-/** A pattern such as `dist/*.entity.js`, for the sources, which run in place of the built files. */
+/**
+ * Rewrites a pattern for built files, such as `dist/*.entity.js`, to match the TypeScript sources, because the
+ * simulation runs the sources instead.
+ */
 function forSources(project: Project, value: string): string {
   if (!/^(\.\/)?(dist|build)\/.*js\}?$/.test(value) || project.find(/^src\/.*\.ts$/).length === 0) return value;
   return value.replace(/(?<=^|,|\.\/)(dist|build)\/(src\/)?/g, "src/").replace(/\.js(?=$|,(?![^{]*\}))/g, ".ts");
@@ -106,7 +124,11 @@ export interface Environment {
   readonly unset: readonly string[];
 }
 
-/** @param fixed what the start script sets, and what else takes precedence over the example file */
+/**
+ * Chooses the environment variables with which the program runs in the simulation.
+ *
+ * @param fixed the variables that take precedence over the example file, such as those that the start script sets
+ */
 export function chooseEnvironment(
   project: Project,
   read: ReadonlyMap<string, Variable>,

@@ -1,4 +1,4 @@
-// What the code of a handler shows of the body that it expects.
+// Infers the request body that a route handler expects from the handler's code.
 import type { Function as FunctionNode, Node } from "@babel/types";
 import { type Body, bodyOfClass, bodyOfSchema, sampleOf } from "./bodies.ts";
 import { nameIn, textOf, walk } from "./sources.ts";
@@ -11,14 +11,17 @@ const DEPTH_MAX = 3;
 const IS_BODY =
   /^\(?(await )?((\w+\.)*body|(req|request)\.payload|(\w+\.)?req\.(json(<.*>)?\(\)|valid\(.json.\)))( as [^)]*)?\)?$/s;
 
-/** What is known of a body: a schema or a type for it, and the fields that are read. */
+/** The clues found so far about a request body: its schemas, its types, and the fields that the handler reads. */
 interface Findings {
   readonly schemas: (Body | null)[];
   readonly types: (Body | null)[];
   readonly fields: Set<string>;
 }
 
-/** Follows the body through a function and those that it is passed to. `position` is that of a parameter with it. */
+/**
+ * Traces the request body through a function and the functions that it is passed to, and adds the clues to `found`.
+ * `position` is the index of the parameter that holds the body, if one does.
+ */
 function follow(handler: Value, position: number | null, found: Findings, evaluate: Evaluate, depth: number): void {
   if (!isThing(handler) || depth > DEPTH_MAX) return;
   // A wrapper such as `catchAsync(handler)`.
@@ -58,7 +61,10 @@ function follow(handler: Value, position: number | null, found: Findings, evalua
   });
 }
 
-/** The schema, model or type that a handler has for the body, or else the fields that it reads. */
+/**
+ * Infers a handler's request body from the schema, model or type that it uses for the body, or else from the fields
+ * that it reads.
+ */
 export function bodyOfHandler(handler: Value, evaluate: Evaluate): Body | null {
   const found: Findings = { schemas: [], types: [], fields: new Set() };
   follow(handler, null, found, evaluate, 0);

@@ -5,7 +5,7 @@ import { childNodes, nameIn, type Source, type Sources, textOf } from "./sources
 import { schemaOfType } from "./types.ts";
 import { isThing, itemsOf, listOf, lookUp, type Scope, Thing, type Value } from "./values.ts";
 
-/** A call of a method of an external. */
+/** A method call on a value that comes from a package, rather than from the project's own code. */
 export interface ExternalCall {
   readonly receiver: Thing;
   readonly method: string;
@@ -15,21 +15,24 @@ export interface ExternalCall {
 }
 
 export interface Observer {
-  /** Returns the call's result; null: nothing is known of the call, and its callbacks are followed. */
+  /**
+   * Called for each method call on a value from a package. Returns the call's result, or null if the call is not
+   * recognized, in which case the interpreter follows its callbacks.
+   */
   onCall(call: ExternalCall): Thing | null;
   onClass(node: Class, scope: Scope): void;
 }
 
 const STEPS_MAX = 500_000;
 const NESTING_MAX = 4;
-/** Calls that return their first argument. */
+/** Matches the functions that return their first argument. */
 const WRAPPERS = /^(fastify-plugin(\.\w+)?|Object\.(freeze|assign)|Promise\.resolve)$/;
 
 export class Interpreter {
   readonly #sources: Sources;
   readonly #env: ReadonlyMap<string, string>;
   readonly #observer: Observer;
-  /** `module` of each file, by its path. */
+  /** The `module` object of each file, by the file's path. */
   readonly #modules = new Map<string, Thing>();
   readonly #globals = new Map<string, Thing>();
   /** The functions and classes that are being followed, each with its `this`. */
@@ -42,7 +45,7 @@ export class Interpreter {
     this.#observer = observer;
   }
 
-  /** The exports of a file. */
+  /** Interprets a file, unless that has been done already, and returns its exports. */
   load(path: string): Value {
     let module = this.#modules.get(path);
     if (module === undefined) {
@@ -55,7 +58,7 @@ export class Interpreter {
     return module.fields.get("exports");
   }
 
-  /** The default export, if a module has one. */
+  /** Returns a module's default export if it has one, and otherwise its exports. */
   defaultOf(exports: Value): Value {
     return (isThing(exports, "object") && exports.fields.get("default")) || exports;
   }
@@ -65,7 +68,10 @@ export class Interpreter {
     return path === undefined ? new Thing("external", specifier) : this.load(path);
   }
 
-  /** A value as a string. For a setting, such as `config.get("app.apiPrefix")`, that is its variable or its default. */
+  /**
+   * Converts a value to a string. For a setting such as `config.get("app.apiPrefix")`, returns the matching environment
+   * variable, or else the default that the call gives.
+   */
   stringOf(value: Value): string | undefined {
     if (!isThing(value)) return value === undefined ? undefined : String(value);
     const [key = value.name, fallback] = value.items;
@@ -85,7 +91,10 @@ export class Interpreter {
     return object.fields.get(key);
   }
 
-  /** A recursion ends at once, unless it is for another object: routers with one base class mount each other. */
+  /**
+   * Returns whether a call is recursive and should not be followed. Recursion with a different `this` is allowed up to
+   * a limit, because routers with the same base class mount each other.
+   */
   #isRecursion(node: Node, self: Value): boolean {
     const calls = this.#active.filter(([active]) => active === node);
     return calls.length >= NESTING_MAX || calls.some(([, other]) => other === self);

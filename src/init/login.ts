@@ -4,14 +4,20 @@ import type { Route } from "./route.ts";
 
 export interface Login {
   readonly register: Route;
-  /** With the credentials of `register`. Null: the response to `register` has the token. */
+  /**
+   * The login route, whose body has the credentials from `register`. Null if the response to `register` already
+   * contains the token.
+   */
   readonly logIn: Route | null;
-  /** The header for the token, and the word before the token in it, if any. */
+  /**
+   * The header that carries the token, and the authentication scheme that precedes the token in it (such as `Bearer`),
+   * if any.
+   */
   readonly header: string;
   readonly scheme: string;
 }
 
-/** The paths of each kind, the surest first. */
+/** Patterns for the paths of registration routes and of login routes, the most reliable first. */
 const REGISTER = [/\/(register|sign-?up|registration)(\/(local|email))?$/i, /\/(users?|accounts?)(\/create)?$/i];
 const LOG_IN = [
   /\/(log-?in|sign-?in)(\/(local|email))?$/i,
@@ -22,7 +28,7 @@ const IDENTITY = /^(e-?mail|user_?name|login|identifier|user_?name_?or_?email|em
 const hasPassword = (body: Body | null | undefined) => [...(body ?? [])].some((field) => /password/i.test(`${field}`));
 const samplesOf = (...names: readonly string[]): Body => new Map(names.map((name) => [name, sampleOf(name)]));
 
-/** The body of a login, with the values that the account was registered with. */
+/** Returns the body of a login request, filled with the values that the account was registered with. */
 function credentialsOf(account: Body, asked: Body | null | undefined): Body {
   const known = [...account].filter(([name]) => IDENTITY.test(name));
   // Passport reads the fields itself. A nested body, such as `{ user: { … } }`, has the same samples in both routes.
@@ -36,7 +42,11 @@ function credentialsOf(account: Body, asked: Body | null | undefined): Body {
   );
 }
 
-/** @param code the text of the program's files */
+/**
+ * Finds the routes with which a client registers and logs in. Returns null if there are none.
+ *
+ * @param code the text of the program's files
+ */
 export function findLogin(routes: readonly Route[], code: string): Login | null {
   const posts = routes.filter(({ method, path }) => method === "POST" && !/:|admin/.test(path));
   const matching = (pattern: RegExp) => posts.filter(({ path }) => pattern.test(path));

@@ -16,7 +16,7 @@ export class NestRoutes {
   readonly #routes: (Route & { readonly version: string | undefined })[] = [];
   #prefix = "";
   #excluded: readonly string[] = [];
-  /** Null: versions are not part of the path. */
+  /** The version prefix and default version of Nest's URI versioning. Null if versions are not part of the path. */
   #versioning: { readonly prefix: string; readonly usual: string | undefined } | null = null;
 
   constructor(interpreter: Interpreter, { files }: Sources) {

@@ -1,4 +1,4 @@
-// What a project has that cannot be simulated, and what it lacks to start.
+// Finds the parts of a project that cannot be simulated, and the steps that are missing before it can start.
 import { readdirSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { type Migrations, prismaProviderOf, prismaSchemaOf } from "./databases.t
 import type { Project } from "./project.ts";
 import type { Sources } from "./sources.ts";
 
-/** Servers that have no simulation, by the packages that talk to them. */
+/** The servers that seatrial cannot simulate, each with a pattern for the packages that connect to it. */
 const SERVERS: Readonly<Record<string, RegExp>> = {
   MongoDB: /^(mongodb|mongoose|@nestjs\/mongoose|@fastify\/mongodb)$/,
   MySQL: /^(mysql2?|mariadb|@fastify\/mysql)$/,

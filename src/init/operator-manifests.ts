@@ -3,11 +3,14 @@ import { basename, dirname, join, relative } from "node:path";
 import { KUSTOMIZATION_FILES } from "../kubernetes/cluster/manifests/rendering/kustomize.ts";
 import { Project } from "./project.ts";
 
-/** Paths relative to the project. */
+/** The manifests of an operator project. Paths are relative to the project. */
 export interface OperatorManifests {
-  /** Files, or the folder of a kustomization or chart. Empty: none was found. */
+  /**
+   * The manifests that install the operator: files, or the folder of a kustomization or chart. Empty if none were
+   * found.
+   */
   readonly installation: readonly string[];
-  /** The shortest file with each custom kind. */
+  /** Sample manifests of the operator's custom resources: the shortest file for each kind. */
   readonly samples: readonly string[];
 }
 
@@ -19,7 +22,7 @@ interface Manifest {
 
 const DEFINITION = "CustomResourceDefinition";
 const OF_TESTS = /(^|[/_-])(e2e|tests?)\//;
-/** As kubebuilder has written it. */
+/** Matches a sample whose `spec` is still empty, as kubebuilder generated it. */
 const EMPTY_SPEC = /\nspec:(\s*#.*(\n|$))*\s*$/;
 
 export function findOperatorManifests(project: Project): OperatorManifests {
@@ -52,7 +55,10 @@ export function findOperatorManifests(project: Project): OperatorManifests {
   return { installation: [place], samples: samplesAmong(forUsers.length > 0 ? forUsers : candidates) };
 }
 
-/** Samples refer to each other by name, so all come from one folder: that with the most kinds. */
+/**
+ * Picks one sample file for each kind. Samples refer to each other by name, so all are taken from the one folder that
+ * has the most kinds.
+ */
 function samplesAmong(candidates: readonly Manifest[]): readonly string[] {
   const choices = [...new Set(candidates.map(({ path }) => dirname(path)))].map((folder) => {
     const own = candidates.filter(({ path }) => dirname(path) === folder);
@@ -61,7 +67,7 @@ function samplesAmong(candidates: readonly Manifest[]): readonly string[] {
   return choices.sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
-/** A project leaves out this folder. */
+/** Returns the files in the project's `examples` folder, which `Project.files` leaves out. */
 function examplesOf({ root }: Project): readonly string[] {
   try {
     return new Project(join(root, "examples"), {}).files.map((path) => join("examples", path));

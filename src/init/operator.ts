@@ -7,26 +7,31 @@ import { findOperatorManifests } from "./operator-manifests.ts";
 import { Project } from "./project.ts";
 import { comment, indent, quote, urlFrom } from "./text.ts";
 
-/** Agents and sidecars start managers, too. */
+/**
+ * Matches the usual folder names of an operator's main package. These are preferred, because agents and sidecars also
+ * start controller managers.
+ */
 const USUAL_MAIN = /^(\.|cmd)$|(manager|controller|operator)$/;
 
 export interface DetectedOperator {
   readonly name: string;
   /** The folder of the main package, relative to the project. */
   readonly program: string;
-  /** Other main packages that start a manager. */
+  /** The other main packages that start a controller manager. */
   readonly others: readonly string[];
-  /** Relative to the project. Empty: none were found. */
+  /** The paths of the operator's manifests, relative to the project. Empty if none were found. */
   readonly manifests: readonly string[];
   readonly hasSamples: boolean;
-  /** Whether it runs commands in containers. */
+  /** Whether the operator runs commands in containers. */
   readonly usesExec: boolean;
 }
 
 /**
- * The operator of a project, or null if that is no Go module with a client of Kubernetes.
+ * Detects the Kubernetes operator in a project. Returns null if the project is not a Go module with a Kubernetes
+ * client.
  *
- * @param given the main package, or a file of it. Left out: the first that starts a manager
+ * @param given the main package, or one of its files. Defaults to the first main package that starts a controller
+ *   manager
  */
 export function detectOperator(root: string, given?: string): DetectedOperator | null {
   if (!existsSync(join(root, "go.mod")) || /\.[cm]?[jt]s$/.test(given ?? "")) return null;
@@ -64,7 +69,11 @@ export function detectOperator(root: string, given?: string): DetectedOperator |
   return { name, program, others, manifests: [...installation, ...samples], hasSamples, usesExec };
 }
 
-/** @param file where the simulation is written, in the project's own folder */
+/**
+ * Returns the source code of a first simulation for an operator.
+ *
+ * @param file the path to which the simulation will be written, in the project's own folder
+ */
 export function renderOperatorSimulation(
   { name, program, manifests, hasSamples, usesExec }: DetectedOperator,
   file: string,

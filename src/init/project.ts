@@ -17,19 +17,19 @@ export interface PackageJson {
 /** A service of a Compose file. */
 export interface ComposeService {
   readonly name: string;
-  /** Empty for one that is built from the project. */
+  /** The service's container image. Empty if the service is built from the project. */
   readonly image: string;
   readonly environment: ReadonlyMap<string, string>;
 }
 
-/** Folders without files of the running service. */
+/** Matches the folders to skip, because they contain no files of the running service. */
 const SKIPPED =
   /(^|\/)(\..*|node_modules|dist|tests?|__tests__|__mocks__|e2e|fixtures)$|^(build|out|lib-cov|coverage|reports|public|examples)$/;
 
 export class Project {
   readonly root: string;
   readonly manifest: PackageJson;
-  /** Relative to the root; those nearest to it come first. */
+  /** The paths of the project's files, relative to its root. Those nearest to the root come first. */
   readonly files: readonly string[];
 
   constructor(root: string, manifest?: PackageJson) {
@@ -52,18 +52,23 @@ export class Project {
     });
   }
 
-  /** Whether a path is a regular file. A link is not: it may lead to a real `.env`. */
+  /**
+   * Returns whether a path is a regular file. A symbolic link does not count, because it may point to a real `.env`.
+   */
   has(path: string): boolean {
     const file = resolve(this.root, path);
     return existsSync(file) && lstatSync(file).isFile();
   }
 
-  /** Empty if there is no such file. */
+  /** Returns the text of a project file, or an empty string if there is no such file. */
   text(path: string): string {
     return this.has(path) ? readFileSync(resolve(this.root, path), "utf8") : "";
   }
 
-  /** The object in a file of JSON or YAML. Empty if there is none: these files only give hints. */
+  /**
+   * Parses a JSON or YAML file. Returns an empty object if the file is missing or invalid, because these files only
+   * give hints.
+   */
   data<T extends object>(path: string): Partial<T> {
     try {
       const text = this.text(path);
@@ -92,7 +97,7 @@ export class Project {
     }
   }
 
-  /** The same behind links, as pnpm makes them. */
+  /** Returns the real folder of an installed package, following symbolic links such as those that pnpm creates. */
   realFolderOf(name: string): string {
     const folder = this.folderOf(name);
     return folder === null ? join("node_modules", name) : realpathSync(join(this.root, folder));

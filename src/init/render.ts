@@ -3,7 +3,10 @@ import { referencesOf, renderClients } from "./clients.ts";
 import type { DetectedService } from "./service.ts";
 import { comment, indent, quote, urlFrom } from "./text.ts";
 
-/** Hosts that all create the tables at their start would collide before any fault. */
+/**
+ * Returns the number of hosts for the generated simulation: 3, or 1 if the service creates its tables at startup,
+ * because several hosts doing that would collide even without faults.
+ */
 export const hostsFor = ({ migrations }: DetectedService): number => (migrations?.kind === "self" ? 1 : 3);
 
 function renderSetup({ migrations, login }: DetectedService, urlOf: (path: string) => string): readonly string[] {
@@ -48,7 +51,11 @@ function renderEnvironment({ environment: { values, unset } }: DetectedService):
   ];
 }
 
-/** @param file where the simulation is written, relative to the project */
+/**
+ * Returns the source code of a first simulation for a service.
+ *
+ * @param file the path to which the simulation will be written, relative to the project
+ */
 export function renderSimulation(service: DetectedService, name: string, file: string, isTest: boolean): string {
   const { start, listens, routes, databases, unsupported } = service;
   const urlOf = (path: string) => urlFrom(file, path);

@@ -17,7 +17,7 @@ export interface Autoloaded {
 type Entry = { readonly path: string } & (
   | { readonly kind: "route"; readonly route: Route }
   | { readonly kind: "mount"; readonly router: Thing; readonly needsLogin: boolean }
-  /** Later routes below its path need a login. */
+  /** An authentication middleware. Routes that are added later below its path need a login. */
   | { readonly kind: "guard" }
 );
 
@@ -38,19 +38,25 @@ function isGuard(text: string): boolean {
   );
 }
 
-/** The hooks in the options of a Fastify route. */
+/** Returns the source text of the hooks in the options of a Fastify route. */
 const hooksIn = (text: string) =>
   text.match(/(?<=\b(onRequest|preHandler|preValidation|middleware)\s*:\s*)(\[[^\]]*|.*)/g) ?? [];
 
 const joinPaths = (...parts: readonly string[]): string =>
   `/${parts.join("/").split("/").filter(Boolean).join("/")}`.replace(/\{(\w+)\}/g, ":$1");
 
-/** Anything from a package may be a router: it is one once routes are added to it. */
+/**
+ * Collects a program's routers and their routes. Any value from a package counts as a router once routes are added to
+ * it.
+ */
 class Routers {
   readonly #entries = new Map<Thing, Entry[]>();
   readonly #prefixes = new Map<Thing, string>();
   readonly #injector: Injector;
-  /** Whether hapi has a default strategy, which every route has unless it says otherwise. */
+  /**
+   * Whether the program has set a default authentication strategy in hapi, which applies to every route that does not
+   * opt out.
+   */
   #hasDefaultAuth = false;
   readonly nest: NestRoutes;
   readonly interpreter: Interpreter;
@@ -69,7 +75,7 @@ class Routers {
     return router;
   }
 
-  /** A new router below a prefix. */
+  /** Creates a router, and mounts it on `parent` under the prefix `path`. */
   child(parent: Thing, path: string, name = parent.name): Thing {
     const router = new Thing("external", name);
     this.#add(parent, { kind: "mount", path, router, needsLogin: false });
@@ -94,7 +100,7 @@ class Routers {
     return this.#add(router, { kind: "route", path, route });
   }
 
-  /** A route as one object: of Fastify, hapi or @hono/zod-openapi. */
+  /** Adds a route that is described by one options object, as in Fastify, hapi and @hono/zod-openapi. */
   #addDescribed(router: Thing, given: Value, text: string): void {
     const options = isThing(given, "external") ? given.items[0] : given;
     const path = this.interpreter.stringOf(fieldOf(options, "url") ?? fieldOf(options, "path"));
@@ -113,7 +119,7 @@ class Routers {
       );
   }
 
-  /** `use` of Express, Koa and Hono. */
+  /** Handles a call of `use` in Express, Koa or Hono. */
   #use({ receiver, args, texts }: ExternalCall): Thing {
     const path =
       args.length > 1 && !isThing(args[0], "function") ? this.interpreter.stringOf(itemsOf(args[0])[0]) : undefined;
@@ -133,7 +139,7 @@ class Routers {
       : receiver;
   }
 
-  /** `register` of Fastify and hapi. */
+  /** Handles a call of `register` in Fastify or hapi. */
   #register({ receiver, args: [plugins, options] }: ExternalCall): Thing {
     const { interpreter } = this;
     for (const given of itemsOf(plugins)) {
@@ -219,7 +225,7 @@ class Routers {
     });
   }
 
-  /** The routes of the routers that are mounted nowhere. */
+  /** Returns all routes, starting from the top-level routers, which no other router mounts. */
   all(): readonly Route[] {
     const mounted = new Set([...this.#entries.values()].flat().map((entry) => entry.kind === "mount" && entry.router));
     return [...this.#entries.keys()]

@@ -1,14 +1,14 @@
-// What the scripts of a project start.
+// Finds out which programs a project's scripts start.
 import { join, relative, resolve } from "node:path";
 import { split } from "shlex";
 import type { Project } from "./project.ts";
 
-/** One command of a script. */
+/** A single shell command in a project's script. */
 export interface Command {
   readonly words: readonly string[];
-  /** The folder in which it runs, relative to the project. */
+  /** The folder in which the command runs, relative to the project. */
   readonly folder: string;
-  /** The variables that the script sets for it. */
+  /** The environment variables that the script sets for the command. */
   readonly env: ReadonlyMap<string, string>;
 }
 
@@ -24,7 +24,7 @@ function wordsOf(line: string): readonly string[] {
   }
 }
 
-/** The commands of a line of shell, with those of the scripts that it runs. */
+/** Splits a shell line into commands, including the commands of the package scripts that it runs. */
 export function commandsOf(
   project: Project,
   line: string,
@@ -68,7 +68,10 @@ export function startCommands(project: Project): readonly Command[] {
   return lines.flatMap((line) => commandsOf(project, line));
 }
 
-/** The source of a file that a script or a manifest names, possibly by its compiled form or without an extension. */
+/**
+ * Returns the source file for a path from a script or package.json, or null. The path may name the compiled file, or
+ * omit the extension.
+ */
 export function sourceOf(project: Project, path: string): string | null {
   const named = relative(project.root, resolve(project.root, path));
   const plain = named.replace(/\.[cm]?js$/, "");
@@ -88,7 +91,7 @@ export interface Launch {
   readonly command: Command;
 }
 
-/** Options whose value is no main file. */
+/** Matches the command-line options that take a value, which must not be mistaken for the main file. */
 const WITH_VALUE = /^(-r|--require|--import|--loader|--watch-path|--ignore|--config|-e|--env-file|-f|-P|--project)$/;
 
 export function launchesOf(project: Project, command: Command): readonly Launch[] {

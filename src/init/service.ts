@@ -20,25 +20,25 @@ import { findVariables } from "./variables.ts";
 
 export type { PackageJson, Route };
 
-/** A program of a project, with what the project's files show. */
+/** A program detected in a project, with everything that the project's files reveal about it. */
 export interface DetectedService {
-  /** Its main file, relative to the project. */
+  /** The program's main file, relative to the project. */
   readonly file: string;
-  /** What runs it: the file itself, or a tool such as fastify-cli. */
+  /** The command that runs the program: its main file itself, or a tool such as fastify-cli. */
   readonly start: SetupProgram;
-  /** Its own files. */
+  /** The program's own source files. */
   readonly parts: readonly string[];
-  /** Whether it waits for clients. */
+  /** Whether the program listens for clients. */
   readonly listens: boolean;
-  /** Its routes, in the order in which it adds them. */
+  /** The program's routes, in the order in which it adds them. */
   readonly routes: readonly Route[];
-  /** Null: it has no routes to register and log in. */
+  /** How a client registers and logs in. Null if the program has no routes for that. */
   readonly login: Login | null;
-  /** The names of the environment variables that it reads. */
+  /** The names of the environment variables that the program reads. */
   readonly variables: readonly string[];
   readonly environment: Environment;
   readonly databases: Databases;
-  /** Null without Postgres. */
+  /** How the program's tables are created. Null if it does not use Postgres. */
   readonly migrations: Migrations | null;
   /** A sentence for each step that the project needs before it can start. */
   readonly missingSteps: readonly string[];
@@ -56,11 +56,11 @@ const USUAL_NAMES = ["server", "index", "main", "app"];
 const launchesIn = (project: Project) => startCommands(project).flatMap((command) => launchesOf(project, command));
 
 /**
- * The programs of a project that listen, the best first: what its scripts start, its main file, and then all others. If
- * none does, what its scripts start.
+ * Returns the programs of a project that listen for clients, the best candidate first: those that its scripts start,
+ * then its main file, then all others. If no program listens, returns the programs that its scripts start.
  *
- * @param directory that of the project
- * @throws Error with the file and line that cannot be parsed, if that is in what the scripts start
+ * @param directory the project's directory
+ * @throws Error with the file and line that cannot be parsed, if the file is part of a program that the scripts start
  */
 export async function detectServices(directory: string, manifest: PackageJson): Promise<readonly DetectedService[]> {
   const project = new Project(directory, manifest);
@@ -175,7 +175,10 @@ function autoloadedBy(project: Project, { files }: Sources): readonly Autoloaded
   );
 }
 
-/** Files that wait for clients: those nearest to the top and with the usual names come first. */
+/**
+ * Returns the files whose code listens for clients. Files nearer to the project root, and those with the usual names,
+ * come first.
+ */
 function filesThatListen(project: Project): readonly string[] {
   const files = project
     .find(CODE)

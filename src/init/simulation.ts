@@ -26,7 +26,7 @@ export async function writeFirstSimulation(given: string | undefined) {
   const isTest = packages["vitest"] !== undefined;
   const isTyped = /\.[cm]?ts$/.test(service.file) || packages["typescript"] !== undefined;
   const folder = isTest ? (["test", "tests"].find((path) => existsSync(path)) ?? "") : "";
-  // It is an ES module, also in a project of CommonJS.
+  // The generated simulation is an ES module, even in a CommonJS project.
   const extension = `${manifest.type === "module" ? "" : "m"}${isTyped ? "ts" : "js"}`;
   const file = join(folder, `${name}.simulation${isTest ? ".test" : ""}.${extension}`);
   writeNew(file, renderSimulation(service, name, file, isTest));
@@ -34,9 +34,9 @@ export async function writeFirstSimulation(given: string | undefined) {
 }
 
 /**
- * Writes a first simulation for the operator in the current directory. Null: there is none.
+ * Writes a first simulation for the operator in the current directory. Returns null if there is no operator.
  *
- * @param given the main package; by default, the first that starts a manager
+ * @param given the main package; by default, the first that starts a controller manager
  */
 export function writeOperatorSimulation(given: string | undefined) {
   const operator = detectOperator(".", given);
@@ -63,7 +63,10 @@ function servicesOf(manifest: PackageJson): Promise<readonly DetectedService[]> 
   });
 }
 
-/** The name of the package without its scope, or that of the file. */
+/**
+ * Returns the name for the simulation: the package's name without its scope, or else the name of the service's main
+ * file.
+ */
 function nameOf({ name = "" }: PackageJson, { file }: DetectedService): string {
   const plain = /^(?:@[^/]*\/)?([\w.-]*[a-z0-9][\w.-]*)$/i.exec(name)?.[1];
   return plain ?? basename(file).replace(/(?<=.)\..*$/, "");

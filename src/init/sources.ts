@@ -10,7 +10,7 @@ import { aliasedPaths } from "../programs/sandbox/node/modules/aliases.ts";
 import type { Project } from "./project.ts";
 
 export interface Source {
-  /** Relative to the project. */
+  /** The path of the source file, relative to the project. */
   readonly path: string;
   readonly text: string;
   readonly tree: Program;
@@ -19,11 +19,11 @@ export interface Source {
 }
 
 export interface Sources {
-  /** By path. The first one is the main file. */
+  /** The program's source files, by path. The first one is the main file. */
   readonly files: ReadonlyMap<string, Source>;
-  /** Packages and modules of Node, each with the first file that imports it. */
+  /** The imported packages and built-in Node modules, each with the first file that imports it. */
   readonly packages: ReadonlyMap<string, string>;
-  /** The same for relative imports that lead to no file. */
+  /** The relative imports that resolve to no file, each with the first file that imports it. */
   readonly missing: ReadonlyMap<string, string>;
 }
 
@@ -43,7 +43,7 @@ export function walk(
 export const textOf = ({ text }: Source, node: Node | null | undefined): string =>
   node ? text.slice(node.start!, node.end!) : "";
 
-/** The name in an identifier or a string; else empty. */
+/** Returns the name of an identifier or the value of a string literal. Returns an empty string for any other node. */
 export const nameIn = (node: Node | null | undefined): string =>
   node?.type === "Identifier" ? node.name : node?.type === "StringLiteral" ? node.value : "";
 
@@ -59,7 +59,7 @@ function parseFile(path: string, text: string): Program {
   }
 }
 
-/** The specifiers in a file, each with whether it is needed at run time. */
+/** Returns the import specifiers in a file, each with whether it is needed at run time rather than only for types. */
 function specifiersIn(tree: Program): ReadonlyMap<string, boolean> {
   const found = new Map<string, boolean>();
   const add = (node: Node | null | undefined, isNeeded = true) => {
@@ -93,7 +93,8 @@ async function collect(project: Project, entries: readonly string[], resolver: P
       let found = "";
       for (const name of isBuiltin(specifier) ? [] : [specifier, ...aliasedPaths(specifier, resolve(root, path))])
         found ||= (await resolver.resolve(name, from)).path;
-      // What `prisma generate` writes is large, and has nothing of the service.
+      // Skip packages and generated code. The output of `prisma generate` is large, and contains none of the service's
+      // own code.
       if (found !== "" && !/\/(node_modules|generated)\//.test(`/${relative(root, found)}`)) {
         if (!isCode(found)) continue;
         imports.set(specifier, relative(root, found));

@@ -6,10 +6,15 @@ import type { Route } from "./route.ts";
 const TABLE = /create\s+table\s+(?:if\s+not\s+exists\s+)?(?:"?\w+"?\.)?"?(\w+)"?\s*\((.*?)\)\s*;/gis;
 const NO_COLUMN = /^(constraint|primary|foreign|unique|check|id|(created|updated)_?at)$/i;
 
-/** The same for `Category`, `categories` and `blog-posts`, `BlogPost`. */
+/**
+ * Normalizes a table or resource name, so that `Category` matches `categories`, and `BlogPost` matches `blog-posts`.
+ */
 const stemOf = (name: string) => name.toLowerCase().replace(/[-_]|(ies|y|e?s|e)$/g, "");
 
-/** The columns without a default that must have a value; if there are none, all without a default. */
+/**
+ * Derives a request body from SQL column definitions. Uses the NOT NULL columns that have no default or, if there are
+ * none, all columns without a default.
+ */
 function bodyOfColumns(definitions: string): Body {
   const columns = definitions.split(/,(?![^(]*\))/).flatMap((definition) => {
     const [, name, type = ""] = /^\s*"?(\w+)"?\s+(.*)/s.exec(definition) ?? [];

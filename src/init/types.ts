@@ -20,7 +20,10 @@ function schemaOfMembers(members: readonly Node[], scope: Scope): Thing {
   return objectOf([["properties", objectOf(required)]]);
 }
 
-/** The schema of an object type with its required fields, or what the name of a type stands for. */
+/**
+ * Converts a TypeScript object type to a schema with its required fields. For a type name, returns the value that the
+ * name refers to.
+ */
 export function schemaOfType(node: Node | null | undefined, scope: Scope): Value {
   switch (node?.type) {
     case "TSTypeAnnotation":

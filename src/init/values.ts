@@ -2,7 +2,7 @@
 import type { Class, Function as FunctionNode } from "@babel/types";
 import type { Source } from "./sources.ts";
 
-/** Undefined also stands for a value of which nothing is known. */
+/** A value as the static interpreter sees it. Undefined also stands for an unknown value. */
 export type Value = string | number | boolean | undefined | Thing;
 
 export interface Scope {
@@ -14,12 +14,15 @@ export interface Scope {
 /** An object, a list, a function or a class of the project, or anything that comes from a package. */
 export class Thing {
   readonly kind: "object" | "list" | "function" | "class" | "external";
-  /** Of an external, how the program got it: `express.Router`, `zod.z.string.email`. */
+  /**
+   * For a value from a package, the chain of names by which the program obtained it, such as `express.Router` or
+   * `zod.z.string.email`.
+   */
   readonly name: string;
   readonly fields = new Map<string, Value>();
   /** The items of a list, or the arguments of the call that has returned this. */
   items: readonly Value[] = [];
-  /** Of an external that a method has returned: the method's object. */
+  /** For a value that a package's method returned, the object on which that method was called. */
   receiver: Thing | undefined;
   code: { readonly node: FunctionNode | Class; readonly scope: Scope } | undefined;
 

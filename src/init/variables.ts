@@ -3,12 +3,15 @@ import type { Node } from "@babel/types";
 import { decoratorsOf } from "./bodies.ts";
 import { nameIn, type Source, textOf, walk } from "./sources.ts";
 
-/** `required`: the program does not start without it. `unsure`: it is read without a default. */
+/**
+ * How much a program needs an environment variable. `required` means that it does not start without the variable, and
+ * `unsure` that it reads the variable without a default.
+ */
 export type Need = "required" | "unsure" | "optional";
 
 export interface Variable {
   readonly need: Need;
-  /** The source text of its schema, or empty. */
+  /** The source text of the variable's validation schema, or an empty string. */
   readonly schema: string;
 }
 
@@ -37,7 +40,7 @@ function needOfRead(source: Source, above: readonly Node[]): Need {
     : "unsure";
 }
 
-/** The variable that a node reads or describes, if any. */
+/** Returns the environment variable that a syntax node reads or declares in a schema, or null. */
 function variableAt(
   source: Source,
   node: Node,
@@ -89,7 +92,10 @@ function variableAt(
   }
 }
 
-/** By name, from `process.env`, from getters such as Nest's `ConfigService`, and from schemas of the environment. */
+/**
+ * Finds the environment variables that a program uses, by name. Looks at `process.env`, at getters such as Nest's
+ * `ConfigService`, and at environment schemas.
+ */
 export function findVariables(sources: Iterable<Source>): Map<string, Variable> {
   const found = new Map<string, Variable>();
   for (const source of sources)

@@ -1,11 +1,14 @@
-/** The counters of instrumented code in this thread. They live outside realms, so that restarts of a program add up. */
+/**
+ * The coverage counters of instrumented code in this thread. They are stored outside the realms, so that counts
+ * accumulate across restarts of a program.
+ */
 
 /** The global function that gives an instrumented file its counters. */
 export const COUNTERS_GLOBAL = "$seatrialCounters";
 
-/** The hits of one instrumented file. */
+/** The coverage hit counts of one instrumented file. */
 export interface FileHits {
-  /** Its coverage as JSON, with the index of a counter in the place of each number of hits. */
+  /** The file's coverage data as JSON, in which each hit count is replaced by its index in `counts`. */
   readonly layout: string;
   readonly counts: Float64Array;
 }
@@ -40,23 +43,32 @@ function countersOf(layout: string, size: number): Float64Array {
   return counts;
 }
 
-/** From now on, instrumented code can run in this thread, and programs are compiled from instrumented sources. */
+/**
+ * Turns on coverage in this thread. From now on, instrumented code can run, and programs are compiled from instrumented
+ * sources.
+ */
 export function startCounting(instrument: Instrumenter): void {
   instrumenter = instrument;
   shareCounters(globalThis);
 }
 
-/** Lets instrumented code run in the realm of a global object. Does nothing unless this thread counts. */
+/**
+ * Lets instrumented code run in the realm whose global object is `global`. Does nothing unless coverage is on in this
+ * thread.
+ */
 export function shareCounters(global: object): void {
   if (instrumenter !== null) Object.defineProperty(global, COUNTERS_GLOBAL, { value: countersOf });
 }
 
-/** The instrumented source of a file; null if it is not measured, or this thread does not count. */
+/**
+ * Returns the instrumented source of a file. Returns null if the file is not measured, or if coverage is off in this
+ * thread.
+ */
 export function instrumentedSource(file: string): string | null {
   return instrumenter?.(file) ?? null;
 }
 
-/** The files that were hit since the last call. Sets their counters to zero. */
+/** Returns the hit counts of the files whose code has run since the last call, and resets their counters to zero. */
 export function takeHits(pathOf = (file: string) => file): readonly FileHits[] {
   const hits: FileHits[] = [];
   for (const [layout, counts] of counters) {

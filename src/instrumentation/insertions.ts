@@ -5,14 +5,19 @@ import { encode, type SourceMapMappings } from "@jridgewell/sourcemap-codec";
 export interface Insertion {
   readonly offset: number;
   readonly text: string;
-  /** It belongs to the code before the offset, and so it precedes the insertions there that do not. */
+  /**
+   * Whether the text belongs to the code before the offset. Such an insertion comes before the other insertions at the
+   * same offset.
+   */
   readonly isClosing?: boolean;
 }
 
 /**
- * A source with insertions. Those at one offset keep their order, after the closing ones.
+ * Applies insertions to a source. At the same offset, closing insertions come first, and otherwise insertions keep
+ * their order.
  *
- * @param mappings of the source. They are changed to those of the result, and returned in their encoded form
+ * @param mappings the source map mappings of the source. They are updated in place to match the result, and returned in
+ *   encoded form
  */
 export function applyInsertions(source: string, unsorted: readonly Insertion[], mappings: SourceMapMappings = []) {
   const insertions = unsorted.toSorted((a, b) => a.offset - b.offset || Number(!a.isClosing) - Number(!b.isClosing));

@@ -25,7 +25,7 @@ function identityOf(text: string, line: number): SourceMapSegment[] {
   return [...text.matchAll(/[\w$]+|\S/g)].map(({ index }) => [index, 0, line, index]);
 }
 
-/** Null if there is none that can be read. */
+/** Returns the source map that a file's `sourceMappingURL` comment points to, or null if there is no readable one. */
 function ownMapOf(file: string, source: string): SourceMap | null {
   const address = [...source.matchAll(/^\/\/[#@] sourceMappingURL=(\S+)/gm)].at(-1)?.[1];
   if (address === undefined) return null;

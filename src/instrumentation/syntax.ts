@@ -57,13 +57,19 @@ export interface SyntaxTree {
   readonly lastLine: number;
 }
 
-/** Parses leniently: whoever runs the source decides what is allowed in it. Throws SyntaxError. */
+/**
+ * Parses JavaScript leniently, and leaves it to the code that runs the source to decide what is allowed. Throws
+ * SyntaxError.
+ */
 export function parseSyntax(source: string, options: ParserOptions = {}): SyntaxTree {
   const { program, comments, loc } = parse(source, { attachComment: false, errorRecovery: true, ...options });
   return { program: program as unknown as SyntaxNode, comments: comments ?? [], lastLine: loc!.end.line };
 }
 
-/** Inserts statements at the start of a block. "use strict" has to stay first, and may lack its semicolon. */
+/**
+ * Returns an insertion that adds statements at the start of a block. They go after any directives, because "use strict"
+ * must stay first. A directive may lack its semicolon.
+ */
 export function atBodyStart(block: SyntaxNode, text: string): Insertion {
   const directive = block.directives.at(-1);
   if (directive === undefined) return { offset: block.start + 1, text };

@@ -24,7 +24,9 @@ export function describeFsError(error: unknown): string {
   return known[code ?? ""] ?? message;
 }
 
-/** Windows PowerShell writes UTF-16, with a mark in front. */
+/**
+ * Decodes a file as UTF-8, or as UTF-16 if it begins with a byte order mark, which is what Windows PowerShell writes.
+ */
 export function decodeFileText(bytes: Buffer): string {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
@@ -38,7 +40,7 @@ export function isDirectory(path: string): boolean {
 
 const HIDDEN_OR_INSTALLED = /(?:^|[\\/])(?:\.[^\\/]+|node_modules)[\\/]/;
 
-/** Everything below a directory by name, without hidden folders and installed packages. */
+/** Returns all paths below a directory, sorted by name. Hidden folders and installed packages are skipped. */
 export function filesIn(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => !HIDDEN_OR_INSTALLED.test(name))

@@ -1,4 +1,4 @@
-/** The assertions of Antithesis' SDK in a Go program, as its properties. */
+/** Turns the Antithesis SDK assertions in a Go program into properties. */
 
 import { toKebabCase } from "../api/names.ts";
 import type { Monitor, Property } from "../engine/checkers/property.ts";
@@ -10,7 +10,7 @@ import type { ProgramTypes } from "./sandbox/node/machine.ts";
 
 type Matcher = (hit: AssertionHit) => boolean;
 
-/** As in Antithesis, calls with the same message are one assertion. */
+/** An assertion and its call sites. As in Antithesis, calls with the same message form one assertion. */
 interface Assertion {
   readonly name: string;
   readonly calls: readonly AssertionCall[];
@@ -18,9 +18,10 @@ interface Assertion {
 }
 
 /**
- * One property for each assertion, and one for those that the sources do not show, such as calls of `AssertRaw`.
+ * Returns the properties for each assertion, plus one for assertions that are not found in the source code, such as
+ * calls of `AssertRaw`.
  *
- * @param calls null if the program does not use the SDK, and undefined if its sources are not known
+ * @param calls null if the program does not use the SDK, and undefined if its source code is not known
  */
 export function assertionProperties(
   calls: readonly AssertionCall[] | null | undefined,
@@ -40,7 +41,7 @@ function assertionsOf(calls: readonly AssertionCall[]): readonly Assertion[] {
   const taken = new Set<string>();
   return [...groups.values()].map((group) => {
     const { kind, message, file, line } = group[0]!;
-    // Different messages may differ only in what an id leaves out.
+    // Different messages may give the same kebab-case id, so number the duplicates.
     const wanted = toKebabCase(`assert ${message ?? `at ${baseName(file)} ${line}`}`);
     let name = wanted;
     for (let n = 2; taken.has(name); n++) name = `${wanted}-${n}`;
@@ -52,7 +53,10 @@ function assertionsOf(calls: readonly AssertionCall[]): readonly Assertion[] {
   });
 }
 
-/** A campaign must reach the program's own assertions. Others that it misses are only named beside the verdict. */
+/**
+ * Returns the properties for one assertion. A campaign must reach the program's own `always` and `sometimes`
+ * assertions. Other assertions that it misses are only listed next to the verdict.
+ */
 function propertiesOf({ name, calls, matches }: Assertion): readonly Property<ProgramTypes>[] {
   const source = printable(`an assertion at ${calls.map(({ file, line }) => `${file}:${line}`).join(", ")}`);
   const required = calls.some(({ kind, isOwn }) => isOwn && (kind === "always" || kind === "sometimes"));
@@ -108,7 +112,10 @@ function violationOf(hit: AssertionHit, host: string) {
   return [`on ${host}, the ${describeHit(hit)}`, { host, file, line, details }] as const;
 }
 
-/** A program may have hundreds of assertions, so the lines of a step are read once for all. */
+/**
+ * Caches the assertion hits in a step's output. A program may have hundreds of assertions, so the lines are parsed once
+ * for all of them.
+ */
 const hitsOfLines = new WeakMap<readonly string[], readonly AssertionHit[]>();
 
 function onHits(take: (hit: AssertionHit, host: string) => void): Monitor<ProgramTypes> {

@@ -23,7 +23,10 @@ const FAULTS: readonly Fault["kind"][] = [
   "rollingRestart",
 ];
 
-/** The definition of a suite that runs a program under a supervisor, after its setup, in runs that fit its timers. */
+/**
+ * Returns the definition of a suite that runs a program under a supervisor, after its setup programs, with run lengths
+ * that are adapted to its timers.
+ */
 export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
   const { setup = [], graceMs, chaosMs, settleMs, mayExit = simulation.restart !== undefined } = simulation;
   if (!mayExit && simulation.restart !== undefined) throw new Error("restart: has no effect with mayExit: false");
@@ -38,7 +41,7 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
       typeof one === "string" || one instanceof URL ? { program: one } : one,
     ]),
   );
-  // To the definition, each is a service that never fails.
+  // Pass each setup program to the suite definition as a service that never fails.
   const hosts = [...jobs].map(([id, job]) => {
     if (id in services) throw new Error(`${option}: ${id} is the name of a host of the setup`);
     const env = { ...applySettings(simulation, "n1", nodes).env, ...stringifyValues(job.env) };
@@ -50,12 +53,12 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
     properties: [...simulation.properties, ...(mayExit ? [noCrashLoop(isRestarted)] : [])],
     [option]: { ...services, ...Object.fromEntries(hosts) },
   });
-  // A command line in node_modules works on the project of the tested program.
+  // A command-line tool from node_modules needs the project root of the tested program.
   const { root } = definition.configOf("n1", 0);
   for (const { program } of jobs.values()) prepareProgram(program, undefined, root);
   const supervision = (): Supervision<ProgramTypes> => ({
     sigterm: { kind: "sigterm" },
-    // After an unsupported call the run is undecided, and more starts would only cost time.
+    // After an unsupported call the run is undecided, so further restarts would only cost time.
     restarts: ({ state, config }) => isRestarted(state.exitCode!) && firstUnsupportedCallOrStall(config) === null,
     isReady: ({ state }) => realmOfState(state).status.isListening,
     ...(jobs.size > 0 && { setup: setupOf(Object.keys(services), jobs) }),

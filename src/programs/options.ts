@@ -90,7 +90,7 @@ export const HOST_FIELDS = {
   nodes: optional(HostCount),
   probe: optional(ProbeSchema),
   look: optional(ProbeSchema),
-  // Checked once the hosts are known, because it may be a function of the host.
+  // `env` is validated once the hosts are known, because it may be a function of the host.
   env: optional(Schema.Unknown),
   args: optional(Arguments),
   go: optional(

@@ -10,11 +10,11 @@ import type { MessageFormatter } from "./sandbox/service.ts";
 
 export type MessageFormatters = Readonly<Record<ProcessId, MessageFormatter | undefined>>;
 
-/** The length of a message in a line. */
+/** The maximum length of a message in a narration line. */
 const MESSAGE_MAX = 300;
-/** The length of the words that are shown of a binary message. */
+/** The maximum total length of the words that are shown from a binary message. */
 const WORDS_MAX = 80;
-/** The frames that are shown of a panic. Its whole stack is plumbing. */
+/** The maximum number of frames shown for a panic. Its full stack appears only at the `plumbing` level of detail. */
 const FRAMES_MAX = 8;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: no text has them
@@ -31,10 +31,10 @@ const LOG_WEIGHTS: Readonly<Record<LogEntry["level"], Weight>> = {
 /** Narrates a run of a program: what clients ask, what goes over connections, and what the program prints. */
 export class ProgramNarrator implements Narrator<ProgramTypes> {
   readonly #formatters: MessageFormatters;
-  /** The pairs of processes between which a binary message has been told. */
+  /** The pairs of processes for which a binary message has already been narrated. */
   readonly #binaryLinks = new Set<string>();
 
-  /** @param formatters how to read what goes to and from some hosts; for all others, it is http */
+  /** @param formatters message formatters for the traffic of particular hosts; all other traffic is read as HTTP */
   constructor(formatters: MessageFormatters = {}) {
     this.#formatters = formatters;
   }
@@ -64,7 +64,8 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     if (!BINARY.test(text)) return [short(firstLine(text)), WEIGHT.turn];
     const head = /^[ -~]*HTTP\/1\.[01].*?\r\n\r\n/s.exec(text)?.[0];
     if (head !== undefined) return [short(firstLine(head) + describeBytes(text.slice(head.length))), WEIGHT.change];
-    // Nobody can tell a heartbeat from other messages here, and most are heartbeats.
+    // Give weight only to the first binary message on a link: most are heartbeats, which cannot be told apart from
+    // other messages here.
     const isFirst = !this.#binaryLinks.has(`${from} ${to}`);
     this.#binaryLinks.add(`${from} ${to}`);
     return [describeBytes(text), isFirst ? WEIGHT.detail : WEIGHT.plumbing];
@@ -130,13 +131,13 @@ function weightOf(item: OutputItem): Weight {
   return item.hit?.kind === "always" && !item.hit.condition ? WEIGHT.turn : WEIGHT.plumbing;
 }
 
-/** The size of a binary message, and the words in it. Each character stands for one byte. */
+/** Describes a binary message by its size and the readable words in it. `bytes` has one character per byte. */
 function describeBytes(bytes: string): string {
   const words = [...new Set(bytes.match(/[A-Za-z/][\w./:=-]{4,}/g))].join(" ");
   return `${pluralize(bytes.length, "binary byte")}${words === "" ? "" : `: ${truncate(words, WORDS_MAX)}`}`;
 }
 
-/** Of http, the request or the status, and the body. */
+/** Summarizes an HTTP message as its request line or status, followed by its body. */
 function firstLine(text: string): string {
   const [head = "", ...body] = text.split("\r\n\r\n");
   const first = (head.split("\r\n")[0] ?? "").replace(/ ?HTTP\/1\.[01] ?/, "");

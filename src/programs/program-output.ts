@@ -1,4 +1,4 @@
-/** What programs print, for reports that have no room for all of it. */
+/** Condenses the output of programs for reports, which have no room for all of it. */
 import type { ProcessId } from "../../models/kernel/index.ts";
 import { truncate, withoutColors } from "../engine/narration/text.ts";
 import { describeItem, readOutput } from "./sandbox/go/output/index.ts";
@@ -7,10 +7,10 @@ const FIRST_LINES = 6;
 const LAST_LINES = 10;
 const LINE_LENGTH_MAX = 300;
 
-/** A frame of a stack, or the bracket that ends an object. */
+/** Matches uninformative lines: a stack frame, or the closing bracket of an object. */
 const FILLER = /^\s+at \S|^[\s\]}),;^]*$/;
 
-/** The first and the last lines of all processes, without stacks and repeats. */
+/** Keeps the first and the last output lines of all processes, without stack traces and repeated lines. */
 export class OutputLog {
   readonly #lines: string[] = [];
   #leftOut = 0;
@@ -34,14 +34,17 @@ export class OutputLog {
   }
 }
 
-/** Without colours, stacks and closing brackets. The log entries and panics of Go programs have one line each. */
+/**
+ * Returns the printed lines without colours, stack traces and closing brackets. Each log entry or panic of a Go program
+ * becomes one line.
+ */
 export function meaningfulLines(printed: readonly string[]): readonly string[] {
   return readOutput(printed)
     .flatMap((item) => (item.kind === "assertion" ? [] : withoutColors(describeItem(item))))
     .flatMap((line) => (FILLER.test(line) ? [] : line.trim()));
 }
 
-/** The part of a program's last lines that says why it ended: from the error on, if one is named. */
+/** Returns the part of a program's last output that explains why it exited, starting at the error if there is one. */
 export function exitMessageOf(printed: readonly string[]): string {
   const items = readOutput(printed);
   const crash = items.find((item) => item.kind === "panic" && !item.panic.isRecovered);

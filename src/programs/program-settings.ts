@@ -4,33 +4,42 @@ import type { HttpRequest, ProgramConfig } from "./sandbox/node/machine.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
-/** How a program is run, on its own or beside a cluster. */
+/** The settings for running a program, on its own or with a cluster. */
 export interface ProgramSettings {
   /**
-   * The environment of all hosts, or a function that returns that of each. `PEERS` has all names, separated by
-   * commas, and `HOSTNAME` the host's own.
+   * The environment variables of all hosts, or a function that returns them for one host. `PEERS` is set to all host
+   * names, separated by commas, and `HOSTNAME` to the host's own name.
    */
   readonly env?: Variables | ((id: ProcessId) => Variables);
   /** The command line after the main file, such as `["serve", "--port", "80"]`. */
   readonly args?: readonly string[];
   /** How a Go package is built: `{ tags: ["sqlite"], ldflags: "-X main.version=1.2.3" }`. */
   readonly go?: GoOptions;
-  /** The port for requests and probes. The program is ready once it listens there. Left out: the first that it opens. */
+  /**
+   * The port for requests and probes. The program is ready once it listens there. Defaults to the first port that the
+   * program opens.
+   */
   readonly port?: number | undefined;
-  /** A request to every host while the system converges. Properties find the answer in `state.seen`. */
+  /**
+   * A request that is sent repeatedly to every host while the system converges. Properties find the answer in
+   * `state.seen`.
+   */
   readonly probe?: HttpRequest;
   /** The older name of `probe`. */
   readonly look?: HttpRequest;
-  /** The CPU time after which a step counts as stalled, in milliseconds [5000]. A start may take three times that. */
+  /**
+   * The CPU time after which a step counts as stalled, in milliseconds [5000]. The start of a program may take three
+   * times as long.
+   */
   readonly stepLimitMs?: number;
   /**
-   * Calls that cannot be simulated, and that the program can do without: `["child_process.execSync"]`. They throw an
-   * error. Any other such call also leaves the run undecided.
+   * Calls that cannot be simulated, but that the program can do without: `["child_process.execSync"]`. They throw an
+   * error. An unsupported call that is not listed here also throws, and leaves the run undecided.
    */
   readonly allowUnsupported?: readonly string[];
 }
 
-/** The part of a host's config that the settings decide. */
+/** Returns the part of a host's config that comes from the program settings. */
 export function applySettings(
   { env, args, port, stepLimitMs, allowUnsupported }: ProgramSettings,
   id: ProcessId,
@@ -45,7 +54,10 @@ export function applySettings(
   };
 }
 
-/** Variables are always strings, also where JavaScript gives `{ PORT: 3000 }`. */
+/**
+ * Converts the values of environment variables to strings and drops undefined ones. JavaScript users may write `{ PORT:
+ * 3000 }`.
+ */
 export function stringifyValues(variables: Variables | undefined): Variables {
   const set = Object.entries(variables ?? {}).filter(([, value]) => value !== undefined);
   return Object.fromEntries(set.map(([name, value]) => [name, String(value)]));

@@ -32,18 +32,18 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
    * `new URL("./server.ts", import.meta.url)`, works from everywhere.
    */
   readonly program: string | URL;
-  /** How many hosts run it. They are called `n1`, `n2`, …, and find each other by these names. */
+  /** The number of hosts that run the program. They are called `n1`, `n2`, …, and find each other by these names. */
   readonly nodes: number;
   /** Safety and liveness properties. `state.exports` has the program's exports, `state.seen` its answer to `probe`. */
   readonly properties: readonly Property<ProgramTypes>[];
   /**
-   * For a Raft of your own: reads a process's term, role, log and commit index. Adds the properties of Raft, and aims
-   * faults at the leader.
+   * For your own Raft implementation: reads a process's term, role, log and commit index. Adds the Raft properties, and
+   * aims faults at the leader.
    */
   readonly raft?: RaftOption<ProgramTypes>;
   /**
-   * The n-th request of a run, from 0; or a fast-check arbitrary of requests. They go to the program's `port`.
-   * Left out: no requests.
+   * Returns the n-th request of a run, starting at 0; or a fast-check arbitrary of requests. Requests go to the
+   * program's `port`. By default, there are none.
    */
   readonly request?: Requests<HttpRequest>;
   /**
@@ -51,11 +51,11 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
    * `commands` give it a generated input.
    */
   readonly client?: ClientBehaviour;
-  /** The hosts that clients ask. Left out: all. */
+  /** The hosts that clients send requests to. Defaults to all hosts that run the program. */
   readonly requestTo?: readonly ProcessId[];
   /**
-   * Databases and other programs beside the tested one. Each runs on a host that has the name of its key:
-   * `{ cache: redis() }` is found at `cache:6379`.
+   * Databases and other programs that the tested program uses. Each runs on a host named after its key: `{ cache:
+   * redis() }` is reachable at `cache:6379`.
    */
   readonly services?: Readonly<Record<ProcessId, Service>>;
   /** Services that the program also finds on `localhost`, at their usual ports: `["db"]` for `localhost:5432`. */
@@ -68,8 +68,8 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
    */
   readonly faults?: readonly Fault["kind"][];
   /**
-   * A program may end by itself, and a supervisor restarts it if it has failed. Left out: an exit is a violation,
-   * except after SIGTERM.
+   * Whether a program may exit by itself, in which case a supervisor restarts it if it has failed. By default, an exit
+   * is a violation, except after SIGTERM.
    */
   readonly mayExit?: boolean;
   /**
@@ -100,7 +100,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     services[name]!.engine === undefined ? [] : [[name, services[name]!.engine]],
   );
   const local = localPorts(simulation.localhost ?? [], services);
-  // Whoever defines a simulation learns at once what cannot run.
+  // Prepare the programs now, so that the user learns at once if one cannot run.
   checkPlatform();
   const own = prepareProgram(program, simulation.go);
   const bundles = new Map(beside.map((name) => [name, prepareProgram(services[name]!.program)]));
@@ -175,7 +175,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
   };
 }
 
-/** The service behind each address such as `localhost:5432`. */
+/** Maps each local address, such as `localhost:5432`, to the service behind it. */
 function localPorts(names: readonly ProcessId[], services: Readonly<Record<ProcessId, Service>>) {
   const local: Record<string, readonly ProcessId[]> = {};
   for (const name of new Set(names)) {
@@ -194,7 +194,9 @@ function checkName(option: string, name: string, ids: readonly ProcessId[]): voi
     throw new Error(`${option}: ${JSON.stringify(name)} is no name of a host: use a-z, 0-9 and -`);
 }
 
-/** A property sees the hosts that run the program apart from the services. */
+/**
+ * Wraps a property so that its `processes` are only the hosts that run the program. The services are passed separately.
+ */
 function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): Property<ProgramTypes> {
   return {
     ...property,
@@ -207,7 +209,7 @@ function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): P
   };
 }
 
-/** Polls of a converging system between two probes. */
+/** The number of convergence polls between two probes. */
 const PROBE_POLLS = 5;
 
 function isBuiltIn({ program }: Service): boolean {

@@ -19,14 +19,15 @@ type Blocker =
 type Finder = () => Blocker | null;
 type FinderOf<T extends MachineTypes> = (context: MonitorContext<T>) => Finder;
 
-/** Frames in an explanation. The evidence has all of them. */
+/** The number of stack frames shown in an explanation. The evidence has all of them. */
 const FRAMES_SHOWN = 4;
 
 /**
- * The properties of a simulation with programs, and the one that every step returns. After an unsupported call or a
- * stalled step, the rest of the run says nothing about the program: the properties see no more, and are undecided.
+ * Guards the properties of a simulation with programs, and adds the property that every step returns. After an
+ * unsupported call or a stalled step, the rest of the run says nothing about the program, so the properties stop
+ * observing and are undecided.
  *
- * @param builtIn the services that are part of seatrial. If one ends or stalls, that is not the program's fault either
+ * @param builtIn the services that are part of seatrial. If one exits or stalls, that is not the program's fault either
  */
 export function guardProperties<T extends MachineTypes>(
   properties: readonly Property<T>[],
@@ -68,7 +69,10 @@ function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: 
   };
 }
 
-/** A monitor may be an instance of a class, whose methods a spread would lose. */
+/**
+ * Copies a monitor into a plain object with bound methods. A monitor may be a class instance, whose methods a spread
+ * would lose.
+ */
 function bindMethods<T extends MachineTypes>(monitor: Monitor<T>): Monitor<T> {
   const members: Record<string, unknown> = {};
   for (let at = monitor; at !== null && at !== Object.prototype; at = Object.getPrototypeOf(at))
@@ -103,7 +107,10 @@ function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>): Property<T>
   };
 }
 
-/** A function that gives the first blocker that it has seen in a run, or null. */
+/**
+ * Returns a function that gives the first blocker of a run, or null. A blocker is an unsupported call, a stalled step
+ * or a broken built-in service.
+ */
 function blockerFinder<T extends MachineTypes>(
   { processes }: MonitorContext<T>,
   builtIn: readonly ProcessId[],
@@ -114,7 +121,7 @@ function blockerFinder<T extends MachineTypes>(
   return () => {
     if (found !== null) return found;
     for (const config of configs) found ??= firstUnsupportedCallOrStall(config);
-    // The frames of a built-in service are ours, and say nothing to its user.
+    // Drop the stack of a built-in service: its frames are seatrial's own, and mean nothing to the user.
     if (found !== null && builtIn.includes(found.host))
       found = found.kind === "gap" ? { ...found, stack: [] } : brokenService(found.host, "does not return from a step");
     for (const { id, state } of services) {

@@ -9,17 +9,17 @@ import { NODE_VERSION, VERSION } from "./loader/project.ts";
 import { probeFile, warn, writeAtomically } from "./loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";
 
-/** A counterexample as it was found. */
+/** A counterexample as it was found, before shrinking. */
 export interface FoundRun extends Omit<FoundViolation, "run"> {
   readonly suite: string;
   readonly bug: string | null;
   readonly origin: Failure["origin"];
-  /** The user's own modules of suites. */
+  /** The user's modules that define suites. */
   readonly modules?: readonly string[];
   readonly binaries?: Failure["binaries"];
 }
 
-/** Adds its origin to the counterexample of a generated run. */
+/** Adds the origin (seed, profile and run number) to the counterexample of a generated run. */
 export function foundRunOf(
   campaign: { plan: CampaignPlan; modules: readonly string[]; suite?: Pick<Failure, "binaries"> },
   found: FoundViolation,
@@ -91,7 +91,10 @@ export function suitesOptions(modules: readonly string[]): string {
   return modules.map((module) => ` --suites ${shellQuote(projectPath(module))}`).join("");
 }
 
-/** A path from the current directory, with slashes, so that it also fits a checkout in another place. */
+/**
+ * Returns a path relative to the current directory, with forward slashes, so that it also works in a checkout
+ * elsewhere.
+ */
 export function projectPath(path: string): string {
   return relative(process.cwd(), path).replaceAll(sep, "/") || ".";
 }
@@ -114,7 +117,7 @@ export class OutputFiles {
     return this.attempt(directory, () => probeFile(join(directory, ".seatrial")));
   }
 
-  /** Writes a file as a whole or not at all. */
+  /** Writes a file atomically. Returns whether that succeeded. */
   write(file: string, text: string | Buffer, options: { readonly mode?: number } = {}): boolean {
     return this.attempt(file, () => writeAtomically(file, text, options));
   }
@@ -131,7 +134,7 @@ export class OutputFiles {
     for (const one of [file, pagePathOf(file)]) rmSync(one, { force: true });
   }
 
-  /** Performs an action that writes to `what`, and remembers if it fails. */
+  /** Runs an action that writes to the path `what`. If it throws, prints and remembers the error, and returns false. */
   attempt(what: string, action: () => void): boolean {
     try {
       action();

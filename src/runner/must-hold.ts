@@ -16,8 +16,8 @@ import { shrinkViolation } from "./tasks/tasks.ts";
 import { assertHolds, planTest, reportError, type TestRun } from "./test-run.ts";
 
 /**
- * Throws unless the campaign of a test holds. Its callers do not await it, so it cannot call `runSuites`; it shares
- * the plan and the verdict with that.
+ * Runs the campaign of a test, and throws unless its verdict is `holds`. Its callers do not await it, so it cannot call
+ * `runSuites`, but it uses the same plan and verdict logic.
  *
  * @deprecated Use `simulate` of `seatrial/vitest`.
  */

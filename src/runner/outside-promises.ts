@@ -1,7 +1,10 @@
 import { setImmediate } from "node:timers";
 import type { AnySuite } from "../engine/harness/suite.ts";
 
-/** Does work that generates or runs scenarios of some suites, in a place where their async clients can run. */
+/**
+ * Runs `work`, which generates or runs scenarios. If a suite has async clients, it is called from `setImmediate`,
+ * because such clients cannot run inside a promise job.
+ */
 export async function outsidePromiseJobs<T>(
   suites: AnySuite | readonly AnySuite[],
   work: () => T,

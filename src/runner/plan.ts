@@ -18,7 +18,7 @@ export interface PlanOptions {
   readonly manifests?: string;
 }
 
-/** The part of a plan that, with a seed and a number, decides a scenario. */
+/** Returns the settings of a plan that, together with a seed and a run number, determine a scenario. */
 export function scenarioSettings(
   suite: AnySuite,
   { profile, schedule, manifests }: PlanOptions,

@@ -20,7 +20,7 @@ export function progressOf({ sums, violationCount, faults }: BatchCollector, tot
   return { done: sums.runs + faults.length, total, ...figures, faults: faults.length };
 }
 
-/** @param started a value of `performance.now()` */
+/** Returns the seconds that have elapsed since `started`, a value of `performance.now()`. */
 export function secondsSince(started: number): number {
   return (performance.now() - started) / 1000;
 }
@@ -43,7 +43,7 @@ export class Progress {
     this.#secondsMax = secondsMax;
   }
 
-  /** Starts a new piece of work, and the clock for its time left. */
+  /** Starts showing progress for a new piece of work, and resets the clock for its remaining time. */
   begin(label: string): void {
     this.#label = label;
     this.#started = performance.now();
@@ -60,13 +60,13 @@ export class Progress {
     else this.#stream.write(`${text}\n`);
   }
 
-  /** Prints a line that stays on the screen. It may quote users' text. */
+  /** Prints a line that stays on the screen. The text is sanitized and truncated, because it may quote users' input. */
   say(text: string): void {
     this.clear();
     this.#stream.write(`${truncate(printable(text), LINE_LENGTH_MAX)}\n`);
   }
 
-  /** Removes the redrawn line. */
+  /** Erases the progress line from the terminal. */
   clear(): void {
     if (!this.#drawn) return;
     this.#stream.write("\r\u001b[2K");

@@ -56,7 +56,7 @@ export async function planCampaign(given: readonly string[], seed: number, optio
   const names: string[] = [];
   for (const name of given)
     names.push(...(files.includes(name) ? (await suitesIn(name)).map((suite) => suite.name) : [name]));
-  // Files that the user names may be about any suite.
+  // Load all suites if the user names scenario or finding files, because those may be about any suite.
   const suites = await loadNamedSuites(modules, (options.scenario ?? options.findings) === undefined ? names : []);
   const findings = loadFindings(suites, options.findings);
   const mustTakeManifests = names.length === 0 && options.manifests !== undefined;
@@ -75,7 +75,10 @@ export async function planCampaign(given: readonly string[], seed: number, optio
   return { plans, modules, findings, workers: Math.min(options.workers ?? availableParallelism(), Math.max(...tasks)) };
 }
 
-/** Guided search learns from all runs in order, so it needs them in one process. */
+/**
+ * Throws UsageError if guided search is combined with options that it does not support. It learns from all runs in
+ * order, so it needs them in one process.
+ */
 function assertGuidable({ guided, searchCorpus, queue, shard, manifests }: RunOptions): void {
   if (guided !== true && searchCorpus === undefined) return;
   if (queue !== undefined || (shard?.of ?? 1) > 1)
@@ -88,7 +91,7 @@ function assertGuidable({ guided, searchCorpus, queue, shard, manifests }: RunOp
     );
 }
 
-/** Adds earlier failures and named scenarios to a plan. In a sharded campaign, only the first part has them. */
+/** Adds earlier failures and named scenarios to a plan. In a sharded campaign, only the first shard runs them. */
 function withCorpus(suites: readonly AnySuite[], suite: AnySuite, plan: CampaignPlan, options: RunOptions): SuitePlan {
   const { runs, shard, profile } = plan;
   if (runs > 0 && runs <= shard.index)
@@ -146,7 +149,7 @@ export async function runOnWorkers(
     }
     const replay = { findings: options.findings, schedule: options.schedule, manifests: options.manifests };
     reports.writeUnfinished(campaignResultOf(plans, [], { ...replay, workers, interrupted: true }), output);
-    // Its parser takes a while to load.
+    // Import the coverage module only when needed, because its parser takes a while to load.
     const coverage = options.coverage === true ? await import("./campaign/coverage.ts") : undefined;
     const unjudged = await runSuites(plans, {
       ...session,

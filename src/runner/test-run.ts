@@ -1,4 +1,7 @@
-/** The campaign of a test. It runs in the test's thread, because a suite that a test file defines lives there. */
+/**
+ * Runs the campaign of a test. It runs in the test's own thread, because a suite that a test file defines exists only
+ * there.
+ */
 import { join } from "node:path";
 import type { CampaignResult } from "../engine/harness/result.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
@@ -50,22 +53,28 @@ export function runTest(suite: AnySuite, test: TestRun): Promise<CampaignResult>
 }
 
 export function planTest(suite: AnySuite, { runs, seed, reports }: TestRun): SuitePlan {
-  // The default profile of `seatrial run`, so that a seed gives the same runs in both.
-  // Nobody reads the notes of a test that passes, so even a short one must reach every required property.
+  // Use the default profile of `seatrial run`, so that a seed gives the same runs in both. Lower its run count, so that
+  // even a short test must reach every required property: nobody reads the notes of a test that passes.
   const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: Math.min(runs, TEST_RUNS) };
   const { entries, unreadable } = savedFailures([suite], suite, reports);
   const corpus = [...entries, ...namedScenarios([suite], suite).map(withoutExpectedFinding)];
   return { suite, plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } }, corpus, unreadable };
 }
 
-/** This thread cannot load the fix of a finding. It checks the violation, but not which finding explains it. */
+/**
+ * Removes `expect.finding` from a scenario, because this thread cannot load the fix of a finding. The violation is
+ * still checked, but not which finding explains it.
+ */
 function withoutExpectedFinding(entry: LoadedScenario): LoadedScenario {
   if (entry.scenario.expect === undefined) return entry;
   const { finding: _finding, ...expect } = entry.scenario.expect;
   return { ...entry, scenario: { ...entry.scenario, expect } };
 }
 
-/** Throws the report of a campaign that is violated or undecided. Prints the limits of a verdict that holds. */
+/**
+ * Throws an error with the report if the campaign is violated or undecided. If it holds, prints the caveats of the
+ * verdict.
+ */
 export function assertHolds({ summary }: AnySuite, result: CampaignResult): void {
   if (result.verdict !== "holds")
     throw reportError(
@@ -74,7 +83,9 @@ export function assertHolds({ summary }: AnySuite, result: CampaignResult): void
   for (const caveat of caveatsOf(result)) warn(printable(`${summary}: ${caveat}`));
 }
 
-/** An error without a stack, which would only show seatrial's own code. */
+/**
+ * Creates an error whose message is a report. It has no stack frames, because they would only show seatrial's own code.
+ */
 export function reportError(report: string): Error {
   return Object.assign(new Error(report), { stack: `Error: ${report}` });
 }

@@ -36,8 +36,8 @@ export function nodeOf(user: UserName): string | null {
 }
 
 /**
- * Decides who may do what. It takes the place of RBAC and the node authoriser. Administrators and components of the
- * control plane may do everything, kubelets what they need, and others nothing. A user without a name is not
+ * Authorizes a request, in place of RBAC and the node authorizer. Administrators and control plane components may do
+ * everything, kubelets may do what they need, and all other users may do nothing. A user with an empty name is not
  * authenticated.
  */
 export const authorize: Authorize = (user, request) => {
@@ -55,7 +55,10 @@ function mayNode(request: Asked): boolean {
   return (NODE_RULES[`${request.resource}${subresource}`] ?? []).includes(request.verb);
 }
 
-/** The refusal in the API's words (apiserver pkg/endpoints/handlers/responsewriters/errors.go, forbiddenMessage). */
+/**
+ * Returns the Forbidden status for a request that the user may not make, with the real API server's message (apiserver
+ * pkg/endpoints/handlers/responsewriters/errors.go, forbiddenMessage).
+ */
 function denial(user: UserName, request: Asked) {
   const { group } = resourceNamed(request.resource);
   const subresource = "subresource" in request && request.subresource !== "" ? `/${request.subresource}` : "";

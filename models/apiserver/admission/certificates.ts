@@ -1,4 +1,7 @@
-/** Who may ask for, approve and sign certificates (kubernetes plugin/pkg/admission/certificates). */
+/**
+ * Admission plugins that control which users may request, approve and sign certificates (kubernetes
+ * plugin/pkg/admission/certificates).
+ */
 import type { ApiRequest, Status } from "../../machinery/api.ts";
 import { parseCertificateRequest } from "../../machinery/certificates.ts";
 import { deepEqual } from "../../machinery/equality.ts";
@@ -10,7 +13,10 @@ import { SIGNING_REQUESTS, type SigningRequest } from "../kinds/certificates.ts"
 import type { AdmissionContext, AdmissionPlugin } from "../strategy.ts";
 import { isCreateOf } from "./creates.ts";
 
-/** A new request names the user who has made it (pkg/registry/certificates/certificates/strategy.go). */
+/**
+ * Records the requesting user in the spec of a new CertificateSigningRequest
+ * (pkg/registry/certificates/certificates/strategy.go).
+ */
 export const certificateRequester: AdmissionPlugin = {
   name: "CertificateRequester",
   admit(context, request, object) {
@@ -42,7 +48,7 @@ export const certificateSigning: AdmissionPlugin = {
   },
 };
 
-/** Nobody can ask for the client certificate of an administrator. */
+/** Rejects a CertificateSigningRequest that asks for an administrator's client certificate. */
 export const certificateSubjectRestriction: AdmissionPlugin = {
   name: "CertificateSubjectRestriction",
   validate(_context, request, object) {
@@ -60,7 +66,10 @@ function isWriteOf(subresource: string, request: ApiRequest): boolean {
   return request.resource === SIGNING_REQUESTS && "subresource" in request && request.subresource === subresource;
 }
 
-/** The permission is for one signer, or for all of its domain (pkg/certauthorization). */
+/**
+ * Returns a Forbidden status unless the user may apply `verb` to the signer of `csr`, in which case it returns null.
+ * The permission can name that signer, or all signers of its domain (pkg/certauthorization).
+ */
 function signerRefusal(
   context: AdmissionContext,
   request: ApiRequest,

@@ -6,7 +6,10 @@ export function isCreateOf(resource: ResourceName, request: ApiRequest): request
   return request.verb === "create" && request.resource === resource && request.subresource === "";
 }
 
-/** The real plugins refuse before a name is generated, so they name its beginning (admission/errors.go, NewForbidden). */
+/**
+ * Returns the Forbidden status for a rejected create request. The real plugins reject before a name is generated, so
+ * the message falls back to the `generateName` prefix (admission/errors.go, NewForbidden).
+ */
 export function refusedCreate({ resource, object: { metadata } }: CreateRequest, why: string): Status {
   return forbidden(resource, metadata.name || metadata.generateName || "Unknown", why);
 }

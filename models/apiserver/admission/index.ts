@@ -68,8 +68,8 @@ export const DEFAULT_ADMISSION: readonly AdmissionPlugin[] = [
 ];
 
 /**
- * The default plugins that are not disabled, after the two that stand for parts of the registries. ServiceAccountToken
- * is a part of the real ServiceAccount, and is disabled with it.
+ * Returns the default admission plugins that are not disabled, preceded by the two plugins that model logic of the real
+ * registries. ServiceAccountToken is part of the real ServiceAccount plugin, and is disabled with it.
  *
  * @param protectsClasses whether VolumeAttributesClasses get their finalizer
  */

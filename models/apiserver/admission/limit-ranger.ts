@@ -1,4 +1,7 @@
-/** Gives containers the requests and limits of their namespace (kubernetes plugin/pkg/admission/limitranger/admission.go). */
+/**
+ * Applies the LimitRanges of a namespace, which give containers default requests and limits (kubernetes
+ * plugin/pkg/admission/limitranger/admission.go).
+ */
 import type {
   Container,
   KubeObject,
@@ -73,7 +76,10 @@ function withDefaults(pod: Pod, { spec }: LimitRange): Pod {
   return withMeta({ ...pod, spec: made } as Pod, { annotations });
 }
 
-/** What an item of a LimitRange applies to: requests, and limits, which claims do not have. */
+/**
+ * The amounts that a LimitRange item is checked against. `limits` is null for a PersistentVolumeClaim, which has only
+ * requests.
+ */
 interface Amounts {
   readonly requests: ResourceList;
   readonly limits: ResourceList | null;
@@ -111,7 +117,10 @@ function amountsOf({ type, min, max, maxLimitRequestRatio }: LimitRangeItem, obj
   return [{ requests: sums(pod, "requests"), limits: sums(limitsAsRequests(pod), "limits") }];
 }
 
-/** minConstraint. */
+/**
+ * Returns an error message if the request is missing, or if the request or the limit is below the minimum of a
+ * LimitRange. Otherwise returns null (minConstraint).
+ */
 function tooLittle(type: string, name: string, least: Quantity, { requests, limits }: Amounts): string | null {
   const rule = `minimum ${name} usage per ${type} is ${least}`;
   const request = requests[name];
@@ -121,7 +130,10 @@ function tooLittle(type: string, name: string, least: Quantity, { requests, limi
   return limit !== undefined && compareQuantities(limit, least) < 0 ? `${rule}, but limit is ${limit}` : null;
 }
 
-/** maxConstraint; for claims maxRequestConstraint. */
+/**
+ * Returns an error message if the amounts violate the maximum of a LimitRange, or null (maxConstraint; for claims,
+ * maxRequestConstraint).
+ */
 function tooMuch(type: string, name: string, most: Quantity, { requests, limits }: Amounts): string | null {
   const rule = `maximum ${name} usage per ${type} is ${most}`;
   const request = requests[name];
@@ -132,7 +144,10 @@ function tooMuch(type: string, name: string, most: Quantity, { requests, limits 
   return request !== undefined && compareQuantities(request, most) > 0 ? `${rule}, but request is ${request}` : null;
 }
 
-/** limitRequestRatioConstraint. */
+/**
+ * Returns an error message if the ratio of limit to request exceeds the maximum of a LimitRange, or if either is
+ * missing or 0. Otherwise returns null (limitRequestRatioConstraint).
+ */
 function tooFar(type: string, name: string, most: Quantity, { requests, limits }: Amounts): string | null {
   const rule = `${name} max limit to request ratio per ${type} is ${most}`;
   const request = milliValue(requests[name]);

@@ -6,10 +6,11 @@ import type { AdmissionPlugin } from "../strategy.ts";
 const IMMORTAL = ["default", "kube-system", "kube-public"];
 
 /**
- * Refuses to create an object in a namespace that does not exist or is being deleted, and to delete a namespace of the
- * system (apiserver pkg/admission/plugin/namespace/lifecycle/admission.go).
+ * Refuses to create an object in a namespace that does not exist or is being deleted, and to delete a system namespace
+ * (apiserver pkg/admission/plugin/namespace/lifecycle/admission.go).
  *
- * The real plugin asks the store for a namespace that its cache does not have. Here the server has done that before.
+ * The real plugin reads a namespace from the store if its cache does not have it. In this model, the server does that
+ * read before it runs admission.
  */
 export const namespaceLifecycle: AdmissionPlugin = {
   name: "NamespaceLifecycle",

@@ -8,7 +8,10 @@ import { MIRROR_POD_ANNOTATION, NOT_READY_TAINT as NOT_READY } from "../../machi
 import type { AdmissionPlugin } from "../strategy.ts";
 import { nodeOf } from "./authorize.ts";
 
-/** A new node gets no pods until it is ready (kubernetes plugin/pkg/admission/nodetaint/admission.go). */
+/**
+ * Adds the not-ready taint to a new node, so that it gets no pods until it is ready (kubernetes
+ * plugin/pkg/admission/nodetaint/admission.go).
+ */
 export const taintNodesByCondition: AdmissionPlugin = {
   name: "TaintNodesByCondition",
   admit(_context, request, object) {
@@ -71,7 +74,10 @@ function podRefusal(node: string, request: ApiRequest, object: Pod | null, old: 
   return `unexpected operation "${request.verb.toUpperCase()}", node "${node}" can only create and delete mirror pods`;
 }
 
-/** An unknown pod counts as one of the node, because the request then fails for another reason. */
+/**
+ * Whether a pod is bound to `node`. Also true for an unknown pod (null), because the request then fails for another
+ * reason.
+ */
 function isOn(pod: Pod | null, node: string): boolean {
   return pod === null || pod.spec?.nodeName === node;
 }

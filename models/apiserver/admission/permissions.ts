@@ -1,4 +1,7 @@
-/** Checks of permissions that need the object of a request. The real server makes them in its handlers and registries. */
+/**
+ * Authorization checks that need the object of a request. The real API server performs them in its handlers and
+ * registries.
+ */
 import type { ApiRequest, Status } from "../../machinery/api.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
@@ -20,8 +23,9 @@ import { ALL_RULES } from "../authorization/rules.ts";
 import type { AdmissionContext, AdmissionPlugin } from "../strategy.ts";
 
 /**
- * An apply or an update that creates its object needs the verb `create`, too (apiserver endpoints/handlers/update.go,
- * withAuthorization). Nobody can grant permissions that they do not hold (kubernetes pkg/registry/rbac, policybased).
+ * Checks two authorization rules. An apply or an update that creates its object also needs the verb `create` (apiserver
+ * endpoints/handlers/update.go, withAuthorization). Users cannot grant permissions that they do not hold (kubernetes
+ * pkg/registry/rbac, policybased).
  */
 export const permissions: AdmissionPlugin = {
   name: "Permissions",
@@ -71,7 +75,10 @@ function grantRefusal(
   return refuse("must have cluster-admin privileges to use the aggregationRule");
 }
 
-/** Whoever may update a role may change its owners and finalizers (pkg/registry/rbac/helpers.go). */
+/**
+ * Returns the object without the metadata that the garbage collector changes. An update of a role or a binding that
+ * changes only its owner references and finalizers skips the escalation check (pkg/registry/rbac/helpers.go).
+ */
 function withoutCollectorFields(object: KubeObject): KubeObject {
   const {
     ownerReferences: _,

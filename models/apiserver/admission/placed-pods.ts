@@ -19,7 +19,7 @@ export const podTopologyLabels: AdmissionPlugin = {
   },
 };
 
-/** A pod cannot be resized beyond its node (kubernetes plugin/pkg/admission/podresize). */
+/** Rejects a pod resize that does not fit on the pod's node (kubernetes plugin/pkg/admission/podresize). */
 export const podResizeValidator: AdmissionPlugin = {
   name: "PodResizeValidator",
   validate(context, request, object, old) {

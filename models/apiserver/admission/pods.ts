@@ -1,4 +1,4 @@
-/** Completes pods with tolerations and a service account. */
+/** Admission plugins that add default tolerations and a service account to pods. */
 import { copyWith } from "../../kernel/index.ts";
 import type { Pod, Toleration } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";

@@ -31,7 +31,10 @@ export const priority: AdmissionPlugin = {
   },
 };
 
-/** The same, but it refuses a preemption policy other than that of the class, which `priority` replaces. */
+/**
+ * The Priority admission plugin with one more check: it rejects a pod whose preemption policy differs from that of its
+ * PriorityClass, where `priority` just overwrites the policy.
+ */
 export const strictPriority: AdmissionPlugin = {
   ...priority,
   validate(context, request, object, old) {
@@ -45,8 +48,8 @@ export const strictPriority: AdmissionPlugin = {
 };
 
 /**
- * The priority of the class that the pod names, or else of the default class, or else 0. Null: the class does not exist
- * (admitPod).
+ * Returns the priority of the class that the pod names, or else of the default class, or else 0. Returns null if the
+ * named class does not exist (admitPod).
  */
 function priorityOf(context: AdmissionContext, pod: Pod): Priority | null {
   const name = pod.spec.priorityClassName ?? "";
@@ -61,7 +64,10 @@ function ofClass({ metadata, value, preemptionPolicy }: PriorityClass): Priority
   return { className: metadata.name, value, preemptionPolicy: preemptionPolicy ?? "PreemptLowerPriority" };
 }
 
-/** The default class. If there are several, the one with the lowest value counts (getDefaultPriority). */
+/**
+ * Returns the priority of the default PriorityClass, or 0 if there is none. If there are several, the one with the
+ * lowest value is used (getDefaultPriority).
+ */
 function defaultPriority(context: AdmissionContext): Priority {
   let lowest: PriorityClass | null = null;
   for (const one of context.list("priorityclasses", "") as readonly PriorityClass[])
@@ -84,7 +90,10 @@ function prioritised(pod: Pod, { className, value, preemptionPolicy }: Priority)
   return { ...pod, spec: className === "" ? spec : { ...spec, priorityClassName: className } } as Pod;
 }
 
-/** An update may leave out the fields that admission has set. */
+/**
+ * Copies the priority and the preemption policy from the old pod if an update omits the priority, because clients may
+ * omit fields that admission has set.
+ */
 function kept(pod: Pod, old: Pod | null): KubeObject {
   const missing = old !== null && pod.spec?.priority === undefined && old.spec.priority !== undefined;
   if (!missing) return pod;
@@ -106,7 +115,7 @@ function podRefusal(context: AdmissionContext, pod: Pod) {
   );
 }
 
-/** Only one class can be the default (validatePriorityClass). */
+/** Returns a Forbidden status if `added` would be a second default PriorityClass, or null (validatePriorityClass). */
 function classRefusal(context: AdmissionContext, added: PriorityClass) {
   if (added.globalDefault !== true) return null;
   const other = (context.list("priorityclasses", "") as readonly PriorityClass[]).find(

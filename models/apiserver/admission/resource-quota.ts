@@ -1,4 +1,7 @@
-/** Refuses what exceeds a quota (kubernetes apiserver pkg/admission/plugin/resourcequota/controller.go, CheckRequest). */
+/**
+ * Rejects requests that would exceed a ResourceQuota (kubernetes apiserver
+ * pkg/admission/plugin/resourcequota/controller.go, CheckRequest).
+ */
 import type { ApiRequest, ResourceName } from "../../machinery/api.ts";
 import type { KubeObject, Pod, ResourceList, ResourceQuota } from "../../machinery/kinds/index.ts";
 import { type Amounts, amountOf, counts, isInScope, quantityOf, usageOf } from "../../machinery/quota.ts";
@@ -18,7 +21,10 @@ export const resourceQuota: AdmissionPlugin = {
   },
 };
 
-/** Creates count, and updates of services and claims, whose type and size can change (Handles). */
+/**
+ * Whether a request is charged against quotas. Creates are, and so are updates of services and claims, whose type or
+ * size can change (Handles).
+ */
 function isCounted(request: ApiRequest): boolean {
   if (!("subresource" in request) || request.subresource !== "" || request.resource === "events") return false;
   if (request.verb === "create") return true;
@@ -26,7 +32,10 @@ function isCounted(request: ApiRequest): boolean {
   return isUpdate && (request.resource === "services" || request.resource === "persistentvolumeclaims");
 }
 
-/** A pod counts again when it is resized, or gets a deadline, which puts it into the scope Terminating (pods.go, Handles). */
+/**
+ * Whether a pod update must be charged against quotas again. That is the case if the pod is resized, or if setting
+ * `activeDeadlineSeconds` moves it into the scope Terminating (pods.go, Handles).
+ */
 function changesPodUsage(request: ApiRequest, object: KubeObject, old: KubeObject | null): boolean {
   if (request.resource !== "pods" || old === null || !("subresource" in request)) return false;
   const hasDeadline = (pod: KubeObject) => (pod as Pod).spec.activeDeadlineSeconds !== undefined;
@@ -34,8 +43,8 @@ function changesPodUsage(request: ApiRequest, object: KubeObject, old: KubeObjec
 }
 
 /**
- * What a quota has in use once the object is stored. Null: the object does not count in it. A text: why the quota does not
- * allow the object. Without a status, the quota limits nothing yet.
+ * Returns the usage of a quota once the object is stored. Returns null if the object does not count against the quota,
+ * or an error message if the quota does not allow the object. A quota without a status limits nothing yet.
  */
 export function chargeOf(
   quota: ResourceQuota,
@@ -75,7 +84,10 @@ export function chargeOf(
 
 const MUST_BE_STATED = /^(requests\.|limits\.)?(cpu|memory)$/;
 
-/** If a quota limits CPU or memory, each container must state how much it wants (evaluator/core/pods.go, Constraints). */
+/**
+ * Returns a message that lists the containers which lack a required request or limit, or "" if none does. If a quota
+ * limits CPU or memory, each container must specify that amount (evaluator/core/pods.go, Constraints).
+ */
 function missingIn({ spec }: Pod, names: readonly string[]): string {
   if (Object.keys({ ...spec.resources?.requests, ...spec.resources?.limits }).length > 0) return "";
   const missing = names.flatMap((name) => {

@@ -32,7 +32,10 @@ const TOKEN_SOURCES = {
   ],
 };
 
-/** A pod needs an account that exists. It gets a volume with the account's token, and the account's pull secrets. */
+/**
+ * Requires a pod's service account to exist, and adds a volume with the account's token and the account's image pull
+ * secrets to the pod.
+ */
 export const serviceAccountToken: AdmissionPlugin = {
   name: "ServiceAccountToken",
   admit(context, request, object) {
@@ -64,13 +67,16 @@ function isMirror(pod: Pod): boolean {
   return annotationOf(pod, MIRROR_POD_ANNOTATION) !== null;
 }
 
-/** The real plugin waits up to two seconds for the default account of a new namespace. Here, it counts as created. */
+/**
+ * Returns the service account, or null if it does not exist. The `default` account is treated as always existing,
+ * whereas the real plugin waits up to two seconds for it in a new namespace.
+ */
 function accountNamed(context: AdmissionContext, namespace: string, name: string): ServiceAccount | null {
   const account = context.get("serviceaccounts", namespace, name);
   return account ?? (name === DEFAULT ? { apiVersion: "v1", kind: "ServiceAccount", metadata: { name } } : null);
 }
 
-/** Mounts the token in all containers that have nothing at its path. */
+/** Mounts the service account token in all containers that have no other mount at the token's path. */
 function withToken({ metadata, spec }: Pod): PodSpec {
   const { initContainers, containers, volumes = [] } = spec;
   const lacksToken = ({ volumeMounts = [] }: Container) =>
@@ -117,7 +123,10 @@ function projectedSources(volume: Volume): readonly object[] {
   return (volume["projected"] as { readonly sources?: readonly object[] } | undefined)?.sources ?? [];
 }
 
-/** A place where a pod names a Secret, and the list of the account that may have to name it, too. */
+/**
+ * A reference from a pod to a Secret. `list` is the field of the service account that may also have to list that
+ * Secret.
+ */
 interface SecretUse {
   readonly where: string;
   readonly secret: string;

@@ -1,4 +1,7 @@
-/** Completes claims and volumes with a storage class and a finalizer, and limits the growth of claims. */
+/**
+ * Admission plugins that add a default storage class and a protection finalizer to claims and volumes, and restrict the
+ * expansion of claims.
+ */
 import type { KubeObject, PersistentVolumeClaim, StorageClass } from "../../machinery/kinds/index.ts";
 import { annotationOf, hasFinalizer, withMeta } from "../../machinery/meta.ts";
 import { compareQuantities } from "../../machinery/quantity.ts";
@@ -37,7 +40,10 @@ export function defaultClassOf(classes: readonly StorageClass[]): StorageClass |
   return newestDefault(classes, IS_DEFAULT);
 }
 
-/** The same for any kind of class. `annotation` marks the default ones. */
+/**
+ * Returns the newest default class of any kind, or null. `annotation` is the annotation that marks a class as a
+ * default.
+ */
 export function newestDefault<Class extends KubeObject>(classes: readonly Class[], annotation: string): Class | null {
   let chosen: Class | null = null;
   for (const one of classes)
@@ -70,7 +76,10 @@ export const storageObjectInUseProtection: AdmissionPlugin = {
   },
 };
 
-/** The part of that plugin for VolumeAttributesClasses. Only a cluster with their controller has it. */
+/**
+ * The part of the StorageObjectInUseProtection plugin that adds a finalizer to VolumeAttributesClasses. It is enabled
+ * only in a cluster that runs the controller for them.
+ */
 export const attributesClassProtection: AdmissionPlugin = {
   name: storageObjectInUseProtection.name,
   admit(_context, request, object) {

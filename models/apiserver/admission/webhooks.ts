@@ -1,4 +1,7 @@
-/** Admission webhooks: which ones a request has to pass, what they are asked, and what follows from their answers (apiserver admission/plugin/webhook). */
+/**
+ * Admission webhooks: selects the webhooks for a request, builds their AdmissionReviews, and interprets their responses
+ * (apiserver admission/plugin/webhook).
+ */
 import type { ReviewCall, ReviewOutcome, Status } from "../../machinery/api.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import { jsonPatch } from "../../machinery/json-patch.ts";
@@ -25,7 +28,7 @@ import {
 } from "./dynamic/types.ts";
 import { isPlainHttp, REVIEW_VERSIONS } from "./dynamic/webhook-validation.ts";
 
-/** Asks the webhooks of a phase one after the other, by the names of their configurations. */
+/** Calls the webhooks of an admission phase one after the other, ordered by the names of their configurations. */
 export function askWebhooks(host: Host, phase: Phase, first: Change, reinvocation: Reinvocation): Outcome<Change> {
   const { context, isComplete } = host;
   let change = first;
@@ -53,7 +56,7 @@ export function askWebhooks(host: Host, phase: Phase, first: Change, reinvocatio
   return passed(change);
 }
 
-/** The object after one webhook. */
+/** Calls one webhook, and returns the object with the webhook's patch applied. */
 function ask(host: Host, phase: Phase, webhook: Webhook, change: Change, key: string): Outcome<KubeObject | null> {
   const { context } = host;
   const { name, clientConfig, timeoutSeconds = 10 } = webhook;
@@ -103,7 +106,7 @@ export function reviewOf(
   return { kind: "AdmissionReview", apiVersion, request: { uid, ...admissionRequestOf(context, change), ...objects } };
 }
 
-/** What a webhook has decided. */
+/** The decision of a webhook: the request passes, possibly with a patched object, or is rejected. */
 export type Decision =
   | { readonly kind: "passed"; readonly object: KubeObject | null; readonly warnings: readonly string[] }
   | { readonly kind: "refused"; readonly status: Status; readonly warnings?: readonly string[] };
@@ -128,7 +131,10 @@ function verified(webhook: Webhook, phase: Phase, { uid, outcome }: Answered): R
   return flaw === null ? outcome : { kind: "failed", message: `received invalid webhook response: ${flaw}` };
 }
 
-/** Version 1 of a review has to name its kind, its request and the type of its patch (VerifyAdmissionResponse). */
+/**
+ * Returns an error message if a webhook's response is malformed, or null. A v1 AdmissionReview response must state its
+ * kind, the request's UID and the type of its patch (VerifyAdmissionResponse).
+ */
 function responseFlaw(webhook: Webhook, phase: Phase, uid: string, review: Json): string | null {
   const { apiVersion = "", kind = "", response } = (review ?? {}) as Answer;
   const wanted = { apiVersion: reviewVersionOf(webhook), kind: "AdmissionReview" };
@@ -147,7 +153,7 @@ function responseFlaw(webhook: Webhook, phase: Phase, uid: string, review: Json)
   return patchType === "JSONPatch" ? null : `unsupported patch type ${JSON.stringify(patchType)}`;
 }
 
-/** What follows from the answer of a webhook, or from a call without one. */
+/** Returns the decision that follows from a webhook's response or, if the call failed, from its `failurePolicy`. */
 export function decisionOf(
   webhook: Webhook,
   phase: Phase,
@@ -180,7 +186,7 @@ export function decisionOf(
   return { kind: "passed", object: patched, warnings };
 }
 
-/** webhook/errors/statuserror.go, ToStatusErr. */
+/** Builds the error status for a request that a webhook has denied (webhook/errors/statuserror.go, ToStatusErr). */
 function denial(name: string, { status }: Response): Status {
   const { code = 0, message = "", reason = "", details } = status ?? {};
   const text = message || reason;

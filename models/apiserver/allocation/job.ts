@@ -1,10 +1,10 @@
 /**
- * A job takes addresses and ports for a service, or gives them back. For each range, it reads the range, changes it,
- * and writes it if nobody else has changed it (kubernetes pkg/registry/core/service/allocator/storage/storage.go,
- * tryUpdate).
+ * An allocation job allocates or releases the IP addresses and node ports of a service. For each range, it reads the
+ * range, changes it, and writes it back if nobody else has changed it in the meantime (kubernetes
+ * pkg/registry/core/service/allocator/storage/storage.go, tryUpdate).
  *
- * A job is plain data. Its owner makes the calls to the store that it asks for, one at a time, and passes on the
- * answers.
+ * A job is plain data. Its owner performs the store calls that the job requests, one at a time, and passes the results
+ * back to it.
  */
 import { assert } from "../../kernel/index.ts";
 import type { Status } from "../../machinery/api.ts";
@@ -49,35 +49,38 @@ export const RANGE_KEYS: Readonly<Record<RangeName, Key>> = {
 };
 
 export interface Job {
-  /** The service, with everything that it has got so far. */
+  /** The service, with the addresses and ports that have been allocated so far. */
   readonly service: Service;
   readonly changes: readonly RangeChange[];
-  /** The position of the current change. */
+  /** The index of the current change in `changes`. */
   readonly at: number;
-  /** The items that the current write takes, and the service with them. Null while the range is being read. */
+  /**
+   * The addresses or ports that the write in progress allocates, and the service with them filled in. Null while the
+   * range is being read.
+   */
   readonly writing: { readonly items: readonly string[]; readonly service: Service } | null;
-  /** Gives back what earlier writes have taken, if the rest fails. */
+  /** The changes that release everything that earlier writes have allocated. They are applied if a later step fails. */
   readonly taken: readonly RangeChange[];
   /** How many writes met a conflict. */
   readonly conflicts: number;
 }
 
-/** What a job asks its owner to do, or its result. */
+/** The next store call that an allocation job asks its owner to make, or the job's result. */
 export type Move =
   | { readonly kind: "read"; readonly key: Key }
-  /** Writes a key if it is still at that revision; 0: if it does not exist. */
+  /** Writes the key if it is still at `revision`. A revision of 0 requires that the key does not exist. */
   | { readonly kind: "write"; readonly key: Key; readonly revision: Revision; readonly object: RangeAllocation }
   | { readonly kind: "done"; readonly service: Service; readonly taken: readonly RangeChange[] }
-  /** `undo`: what must be given back. */
+  /** The allocation has failed. `undo` lists the changes that release the items allocated so far. */
   | { readonly kind: "refused"; readonly status: Status; readonly undo: readonly RangeChange[] };
 
-/** What came of a read or a write. */
+/** The result of reading or writing a range in the store. */
 export type Answer =
   | { readonly kind: "range"; readonly object: RangeAllocation | null; readonly revision: Revision }
   | { readonly kind: "written" }
-  /** Somebody else has written the range. This is its new content. */
+  /** Another writer has changed the range. `object` is the range's new content. */
   | { readonly kind: "conflict"; readonly object: RangeAllocation | null; readonly revision: Revision }
-  /** The call has failed. `unknown`: it may have happened. */
+  /** The store call has failed. `unknown` is true if it may have taken effect anyway. */
   | { readonly kind: "failed"; readonly unknown: boolean };
 
 export type JobStep = readonly [job: Job, move: Move];
@@ -157,7 +160,7 @@ function grant(range: Range, wish: Wish, service: Service): Grant {
   return { status: wishRefused(wish, service, got.message) };
 }
 
-/** The refusal of an address or a port that the client has asked for. */
+/** Returns the error status for a specific address or port that the client requested, but that cannot be allocated. */
 function wishRefused({ place, item }: Wish, service: Service, message: string): Status {
   const { name } = service.metadata;
   const flaw = (field: string, value: unknown, detail: string): Status =>
@@ -181,7 +184,10 @@ function written(job: Job, change: RangeChange): JobStep {
   return next({ ...job, service: writing?.service ?? job.service, at: job.at + 1, writing: null, taken });
 }
 
-/** Gives back what earlier writes have taken. If the last write may have happened, the repair loop frees its items. */
+/**
+ * Ends a job with an error, and asks its owner to release the items that earlier writes have allocated. If the outcome
+ * of the last write is unknown, the repair loop frees that write's items.
+ */
 function refused(job: Job, status: Status): JobStep {
   return [job, { kind: "refused", status, undo: job.taken }];
 }

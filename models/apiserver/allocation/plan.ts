@@ -1,5 +1,5 @@
 /**
- * Decides which addresses and ports a service takes and gives back for a request (kubernetes
+ * Decides which addresses and ports a request allocates and releases for a service (kubernetes
  * pkg/registry/core/service/storage/alloc.go).
  */
 import type { Service, ServicePort } from "../../machinery/kinds/index.ts";
@@ -17,7 +17,7 @@ import {
 
 export type RangeName = "serviceips" | "servicenodeports";
 
-/** The field of the service for an address or a port. */
+/** The field of a service that receives an allocated address or port. */
 export type Place =
   | { readonly kind: "clusterIP" }
   | { readonly kind: "nodePort"; readonly ports: readonly number[] }
@@ -25,10 +25,10 @@ export type Place =
 
 /** An address or a port that the service needs. */
 export interface Wish {
-  /** The item that the service asks for; empty: any free item. */
+  /** The specific address or port that the service requests, or "" for any free one. */
   readonly item: string;
   readonly place: Place;
-  /** Decides where the search for a free item begins. */
+  /** The seed that determines where the search for a free address or port begins. */
   readonly salt: string;
 }
 
@@ -45,14 +45,14 @@ export interface Plan {
   readonly after: readonly RangeChange[];
 }
 
-/** A new service takes an address and ports (allocateCreate). */
+/** Plans the allocation of an address and ports for a new service (allocateCreate). */
 export function planOfCreate(service: Service): Plan {
   return planOf(ipWishes(service), [...portWishes(service, []), ...healthWishes(service, null)], [], []);
 }
 
 /**
- * An update takes what the service additionally needs before the write, and gives back what it no longer needs after it
- * (allocateUpdate, ReleaseDeferred).
+ * Plans the allocations for an update of a service. New addresses and ports are allocated before the write, and those
+ * no longer needed are released after it (allocateUpdate, ReleaseDeferred).
  */
 export function planOfUpdate(service: Service, old: Service): Plan {
   const isNew = !needsClusterIP(old.spec) && needsClusterIP(service.spec);
@@ -69,9 +69,9 @@ export function planOfUpdate(service: Service, old: Service): Plan {
 }
 
 /**
- * A deleted service gives back its address and ports (releaseAllocatedResources). Those that another service also uses
- * stay allocated, because they could otherwise be allocated once more (kubernetes#64466). `others`: all services that
- * exist.
+ * Plans the release of a deleted service's address and ports (releaseAllocatedResources). Those that another service
+ * also uses stay allocated, because they could otherwise be allocated a second time (kubernetes#64466). `others` lists
+ * all existing services.
  */
 export function planOfDelete(service: Service, others: readonly Service[]): Plan {
   const rest = others.filter(({ metadata }) => metadata.uid !== service.metadata.uid);
@@ -104,7 +104,10 @@ function changeOf(range: RangeName, take: readonly Wish[], give: readonly string
   return take.length === 0 && give.length === 0 ? [] : [{ range, take, give }];
 }
 
-/** ExternalName and headless services need no address (allocClusterIPs). */
+/**
+ * Returns the cluster IP allocation that a service needs. ExternalName and headless services need none
+ * (allocClusterIPs).
+ */
 function ipWishes(service: Service): readonly Wish[] {
   const { spec } = service;
   if (!needsClusterIP(spec) || spec.clusterIP === NONE_IP) return [];
@@ -112,8 +115,9 @@ function ipWishes(service: Service): readonly Wish[] {
 }
 
 /**
- * The node ports that a service needs (initNodePorts, updateNodePorts). A number that it asks for is taken unless the
- * service already has it. Ports with the same number and different protocols share one node port.
+ * Returns the node port allocations that a service needs (initNodePorts, updateNodePorts). A requested node port is
+ * allocated unless the service already holds it. Ports with the same number and different protocols share one node
+ * port.
  */
 function portWishes(service: Service, held: readonly number[]): readonly Wish[] {
   const { spec } = service;
@@ -154,10 +158,10 @@ function healthWishes(service: Service, old: Service | null): readonly Wish[] {
   return [{ item, place: { kind: "healthCheckNodePort" }, salt: saltOf(service, "health") }];
 }
 
-/** All addresses of the simulation are of one family (alloc.go, initIPFamilyFields). */
+/** The IP family fields of a service. The simulation has only IPv4 addresses (alloc.go, initIPFamilyFields). */
 const SINGLE_STACK = { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" } as const;
 
-/** The service with an item that it has got. */
+/** Returns the service with the allocated address or port `item` filled into the field that `wish` names. */
 export function fulfilled(service: Service, wish: Wish, item: string): Service {
   const { spec } = service;
   switch (wish.place.kind) {
@@ -175,7 +179,9 @@ export function fulfilled(service: Service, wish: Wish, item: string): Service {
   }
 }
 
-/** Gives ports without a node port the one that they share with another port. */
+/**
+ * Gives each port without a node port the node port of another port that has the same number and a different protocol.
+ */
 export function withSharedPorts(service: Service): Service {
   const { ports = [] } = service.spec;
   if (!allocatesNodePorts(service.spec) || ports.every(({ nodePort = 0 }) => nodePort !== 0)) return service;

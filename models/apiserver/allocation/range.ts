@@ -28,7 +28,7 @@ import { bytesFromBase64, bytesToBase64 } from "./bytes.ts";
 /** A range as the store has it (pkg/apis/core RangeAllocation). `data` is the bitmap as one large number in base64. */
 export interface RangeAllocation extends KubeObject {
   readonly kind: "RangeAllocation";
-  /** `10.96.0.0/12` or `30000-32767`. Empty: not initialised yet. */
+  /** The range as text, such as `10.96.0.0/12` or `30000-32767`. Empty if the range is not initialized yet. */
   readonly range: string;
   readonly data: string;
 }
@@ -70,8 +70,8 @@ function band(size: number, least: number, most: number, step: number): number {
 }
 
 /**
- * A range without the address of the network and, for IPv4, the broadcast address. IPv6 ranges have at most 65,536
- * addresses (ipallocator New).
+ * Creates an empty range of the addresses in a CIDR block, excluding the network address and, for IPv4, the broadcast
+ * address. IPv6 ranges have at most 65,536 addresses (ipallocator New).
  */
 export function ipRange(cidr: string): Range {
   const block = cidrOf(cidr);
@@ -132,7 +132,7 @@ export function takenIn(range: Range): readonly string[] {
 /** Why an item cannot be allocated, with the allocator's message. */
 export type TakeError = { readonly kind: "outside" | "taken"; readonly message: string };
 
-/** Allocates a certain item (Allocate). */
+/** Allocates a specific address or port (Allocate). */
 export function take(range: Range, item: string): Range | TakeError {
   const at = placeIn(range, item);
   const what = range.spec.kind === "ips" ? "IP" : "port";
@@ -169,7 +169,10 @@ export function give(range: Range, item: string): Range {
   return used === range.used ? range : { ...range, used };
 }
 
-/** The object for the store. It has the name of its key: `serviceips` or `servicenodeports` (Snapshot). */
+/**
+ * Converts a range to the object that is stored. `name` is the last part of its key: `serviceips` or `servicenodeports`
+ * (Snapshot).
+ */
 export function toObject(range: Range, name: string): RangeAllocation {
   return {
     apiVersion: "v1",
@@ -181,8 +184,8 @@ export function toObject(range: Range, name: string): RangeAllocation {
 }
 
 /**
- * Reads a range from its object. `configured`: the server's own range, with nothing allocated. Null: the stored range
- * is a different one (Restore).
+ * Reads a range from its stored object. `configured` is the server's own range, with nothing allocated. Returns null if
+ * the stored range covers different addresses or ports (Restore).
  */
 export function fromObject(object: RangeAllocation | null, configured: Range): Range | null {
   if (object === null || object.range === "") return configured;

@@ -25,13 +25,13 @@ const TRIES_MAX = 4;
 export interface Problem {
   readonly reason: "NotAllocated" | "AlreadyAllocated" | "OutOfRange" | "MayHaveLeaked" | "Leaked";
   readonly item: string;
-  /** `namespace/name`; empty: no service uses the item. */
+  /** The service that uses the address or port, as `namespace/name`. Empty if no service uses it. */
   readonly service: string;
 }
 
 export interface Repaired {
   readonly range: Range;
-  /** How many more times an unused item is seen before it is freed, by item. */
+  /** For each allocated item that no service uses, the number of further repair runs before it is freed. */
   readonly leaks: OrderedMap<number>;
   readonly problems: readonly Problem[];
 }
@@ -96,10 +96,11 @@ export interface Repair {
         readonly problems: readonly Problem[];
       };
   /**
-   * Whether it has succeeded since the server started. Until then, nothing can be allocated, and it tries again soon.
+   * Whether the repair loop has succeeded since the server started. Until then, nothing can be allocated, and the loop
+   * retries soon.
    */
   readonly hasRun: boolean;
-  /** When it runs next. Local monotonic time. */
+  /** The time of the repair loop's next run, on the local monotonic clock. */
   readonly dueAt: Micros;
 }
 
@@ -112,7 +113,10 @@ export type RepairMove =
 
 export type RepairNext = readonly [repair: Repair, move: RepairMove];
 
-/** The loop of a server that starts. It is due at once, because nothing can be allocated before it has run. */
+/**
+ * Creates the repair loop for a server that is starting. The loop is due at once, because nothing can be allocated
+ * before it has run.
+ */
 export function newRepair(name: RangeName, now: Micros): Repair {
   return { name, leaks: emptyOrderedMap(), stage: { kind: "idle" }, hasRun: false, dueAt: now };
 }
@@ -129,8 +133,8 @@ function reading(repair: Repair, tries: number): RepairNext {
 }
 
 /**
- * Continues after a read or a write. The range is read before the services. If a service takes an item in between, it
- * writes the range, and the write of the loop meets a conflict.
+ * Advances the repair loop after a read or a write. The range is read before the services, so if a service allocates an
+ * item in between, the loop's own write fails with a conflict.
  */
 export function stepRepair(repair: Repair, answer: Answer): RepairNext {
   const { stage } = repair;
@@ -153,8 +157,8 @@ export function stepRepair(repair: Repair, answer: Answer): RepairNext {
 }
 
 /**
- * Continues after the list of services; null: the list has failed. `configured`: the server's own range, with nothing
- * allocated.
+ * Advances the repair loop after the services have been listed. `services` is null if the list has failed. `configured`
+ * is the server's own range, with nothing allocated.
  */
 export function servicesListed(repair: Repair, configured: Range, services: readonly Service[] | null): RepairNext {
   const { stage } = repair;

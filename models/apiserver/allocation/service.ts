@@ -4,7 +4,10 @@ import type { Service, ServicePort, ServiceSpec } from "../../machinery/kinds/in
 
 export const NONE_IP = "None";
 
-/** All types except ExternalName need an address. A headless service counts as one that does (needsClusterIP). */
+/**
+ * Whether a service needs a cluster IP. True for every type except ExternalName, even for a headless service
+ * (needsClusterIP).
+ */
 export function needsClusterIP({ type = "ClusterIP" }: ServiceSpec): boolean {
   return type !== "ExternalName";
 }
@@ -13,26 +16,33 @@ export function needsNodePort({ type }: ServiceSpec): boolean {
   return type === "NodePort" || type === "LoadBalancer";
 }
 
-/** A LoadBalancer can do without node ports (shouldAllocateNodePorts). */
+/**
+ * Whether node ports are allocated automatically for a service. That is the case for NodePort, and for LoadBalancer
+ * unless `allocateLoadBalancerNodePorts` is false (shouldAllocateNodePorts).
+ */
 export function allocatesNodePorts(spec: ServiceSpec): boolean {
   if (spec.type === "NodePort") return true;
   return spec.type === "LoadBalancer" && spec.allocateLoadBalancerNodePorts !== false;
 }
 
-/** With this policy, a load balancer asks each node whether it has endpoints of the service (NeedsHealthCheck). */
+/**
+ * Whether a service needs a health check node port. A LoadBalancer with `externalTrafficPolicy: Local` does, because
+ * the load balancer asks each node whether it has endpoints of the service (NeedsHealthCheck).
+ */
 export function needsHealthCheck({ type, externalTrafficPolicy }: ServiceSpec): boolean {
   return type === "LoadBalancer" && externalTrafficPolicy === "Local";
 }
 
-/** The address of a service; empty: none (IsServiceIPSet). */
+/** Returns the cluster IP that a service holds, or "" if it has none (IsServiceIPSet). */
 export function heldIP(service: Service): string {
   const { clusterIP = "" } = service.spec;
   return clusterIP === NONE_IP || !needsClusterIP(service.spec) ? "" : clusterIP;
 }
 
 /**
- * The node ports of a service, with that of its health check (kubernetes#54885). A number that several protocols share
- * counts once. One that a protocol uses twice counts twice (collectServiceNodePorts).
+ * Returns the node ports that a service holds, including its health check port (kubernetes#54885). A number that
+ * several protocols share is listed once; a number that one protocol uses twice is listed twice
+ * (collectServiceNodePorts).
  */
 export function heldPorts({ spec }: Service): readonly number[] {
   const ports: number[] = [];
@@ -48,12 +58,15 @@ export function heldPorts({ spec }: Service): readonly number[] {
   return ports;
 }
 
-/** A text that is different for each service and purpose. It decides where the search for a free item begins. */
+/**
+ * Returns a seed string that differs for each service and purpose. The seed determines where the search for a free
+ * address or port begins.
+ */
 export function saltOf({ metadata }: Service, what: string): string {
   return `${metadata.namespace ?? ""}/${metadata.name}/${metadata.uid ?? ""}/${what}/${fnv32a(what)}`;
 }
 
-/** An update that leaves out the allocated address and ports keeps them (patchAllocatedValues). */
+/** Copies the allocated address and ports from the old service if an update omits them (patchAllocatedValues). */
 export function withAllocated(service: Service, old: Service): Service {
   let { spec } = service;
   if (needsClusterIP(old.spec) && needsClusterIP(spec)) {
@@ -70,7 +83,10 @@ export function withAllocated(service: Service, old: Service): Service {
   return spec === service.spec ? service : { ...service, spec };
 }
 
-/** A port without a node port keeps that of the port with its name, unless another port of the update asks for it. */
+/**
+ * Gives each port without a node port the node port of the old port with the same name, unless another port in the
+ * update requests that node port.
+ */
 function withNodePorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   const { ports = [] } = spec;
   let changed = false;

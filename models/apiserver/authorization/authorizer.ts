@@ -1,4 +1,7 @@
-/** Decides by roles and their bindings (kubernetes plugin/pkg/auth/authorizer/rbac, pkg/registry/rbac/validation). */
+/**
+ * The RBAC authorizer, which decides requests by roles and role bindings (kubernetes plugin/pkg/auth/authorizer/rbac,
+ * pkg/registry/rbac/validation).
+ */
 import type { ResourceName, Status } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import {
@@ -17,20 +20,20 @@ import { failure } from "../../machinery/status.ts";
 import { accountUserName, MASTERS_GROUP, NODES_GROUP, type UserInfo } from "../../machinery/users.ts";
 import { type Access, ruleAllows } from "./rules.ts";
 
-/** The objects of a cluster. An `AdmissionContext` is one. */
+/** Read access to the objects of a cluster. `AdmissionContext` satisfies this interface. */
 export interface ObjectReader {
   get(resource: ResourceName, namespace: string, name: string): KubeObject | null;
-  /** An empty namespace stands for all. */
+  /** Lists the objects of a resource in a namespace, or in all namespaces if `namespace` is empty. */
   list(resource: ResourceName, namespace: string): readonly KubeObject[];
 }
 
 export interface Decision {
   readonly allowed: boolean;
-  /** The binding that allows it, or the roles that are missing. May be empty. */
+  /** The reason for the decision: the binding that allows the access, or the roles that are missing. May be empty. */
   readonly reason: string;
 }
 
-/** Whether a user may do something. */
+/** Decides whether a user is authorized for an access, and gives the reason. */
 export function decideAccess(objects: ObjectReader, user: UserInfo, access: Access): Decision {
   if (user.groups.includes(MASTERS_GROUP)) return { allowed: true, reason: "" };
   const allows = (rule: PolicyRule) => ruleAllows(rule, access);
@@ -52,13 +55,16 @@ export function rulesOf(
   return { rules: grants.flatMap(({ rules }) => rules ?? []), errors: errorsOf(grants) };
 }
 
-/** The rules of the role that a binding names. Null: there is no such role. */
+/** Returns the rules of the role that a binding refers to, or null if the role does not exist. */
 export function rulesOfRole(objects: ObjectReader, ref: RoleRef, namespace: string): readonly PolicyRule[] | null {
   const role = ref.kind === "Role" ? objects.get(ROLES, namespace, ref.name) : objects.get(CLUSTER_ROLES, "", ref.name);
   return role === null ? null : ((role as Role).rules ?? []);
 }
 
-/** A kubelet has the rules of `system:node` for all objects. The real node authoriser limits them to those of its pods. */
+/**
+ * Returns the rules of the ClusterRole `system:node` for a kubelet, and no rules for other users. The rules apply to
+ * all objects, whereas the real node authorizer limits them to the objects of the kubelet's pods.
+ */
 function nodeRules(objects: ObjectReader, { username, groups }: UserInfo): readonly PolicyRule[] {
   if (!username.startsWith("system:node:") || !groups.includes(NODES_GROUP)) return [];
   return rulesOfRole(objects, { kind: "ClusterRole", name: "system:node" }, "") ?? [];
@@ -68,7 +74,7 @@ function nodeRules(objects: ObjectReader, { username, groups }: UserInfo): reado
 interface Grant {
   readonly binding: RoleBinding;
   readonly subject: Subject;
-  /** Null: its role does not exist. */
+  /** The rules of the binding's role, or null if the role does not exist. */
   readonly rules: readonly PolicyRule[] | null;
 }
 
@@ -83,7 +89,10 @@ function grantsOf(objects: ObjectReader, user: UserInfo, namespace: string): rea
   return grants;
 }
 
-/** A service account without a namespace is one of the binding's namespace. */
+/**
+ * Whether a user matches a subject of a binding. A service account subject without a namespace is taken to be in
+ * `home`, the binding's namespace.
+ */
 function isSubject({ username, groups }: UserInfo, { kind, name, namespace }: Subject, home: string): boolean {
   if (kind === "User") return name === username;
   if (kind === "Group") return groups.includes(name);
@@ -106,7 +115,10 @@ function errorsOf(grants: readonly Grant[]): string {
   return errors.length > 1 ? `[${errors.join(", ")}]` : (errors[0] ?? "");
 }
 
-/** The answer 403 to a user who may not do this, or null (apiserver endpoints/handlers/responsewriters/errors.go). */
+/**
+ * Returns the 403 Forbidden status if the user is not authorized for the access, or null (apiserver
+ * endpoints/handlers/responsewriters/errors.go).
+ */
 export function accessRefusal(objects: ObjectReader, user: UserInfo, access: Access): Status | null {
   const { allowed, reason } = decideAccess(objects, user, access);
   if (allowed) return null;

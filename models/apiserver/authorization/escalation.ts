@@ -22,7 +22,10 @@ export function escalationOf(
   return `${who} is attempting to grant RBAC permissions not currently held:\n${describe(missing)}${unresolved}`;
 }
 
-/** Each single thing that a rule allows. A star stays one, so only a star covers it. */
+/**
+ * Expands a policy rule into the individual accesses that it allows. A `*` is not expanded, so only another `*` covers
+ * it.
+ */
 function accessesOf(rule: PolicyRule): readonly Access[] {
   const { verbs = [], apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } = rule;
   const names = resourceNames.length === 0 ? [""] : resourceNames;
@@ -37,7 +40,7 @@ function accessesOf(rule: PolicyRule): readonly Access[] {
   return [...ofResources, ...nonResourceURLs.flatMap((path) => verbs.map((verb) => ({ verb, path })))];
 }
 
-/** One line for each resource and name, with all its verbs. */
+/** Formats accesses for an error message, with one line for each resource and name that lists all its verbs. */
 function describe(accesses: readonly Access[]): string {
   const lines: string[] = [];
   const verbs = new Map<string, readonly string[]>();

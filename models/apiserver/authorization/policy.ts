@@ -9,7 +9,10 @@ export function isBuiltIn({ metadata }: KubeObject): boolean {
   return metadata.labels?.[BOOTSTRAPPING_LABEL] !== undefined;
 }
 
-/** The objects by their resource. Each call reads the table, which most clusters never need. */
+/**
+ * Returns the built-in roles and bindings, grouped by resource. Every call parses the table again, because most
+ * clusters never need it.
+ */
 export function builtInPolicy(): ReadonlyMap<ResourceName, readonly KubeObject[]> {
   const policy = new Map<ResourceName, KubeObject[]>();
   for (const line of POLICY.trim().split("\n")) {
@@ -21,7 +24,7 @@ export function builtInPolicy(): ReadonlyMap<ResourceName, readonly KubeObject[]
     policy.set(resource, [...(policy.get(resource) ?? []), object]);
   }
   const roles: Role[] = policy.get(CLUSTER_ROLES)!;
-  // Each of them includes the one before.
+  // Aggregate in this order, because `edit` includes `view`, and `admin` includes `edit`.
   for (const name of ["view", "edit", "admin"]) {
     const at = roles.findIndex(({ metadata }) => metadata.name === name);
     roles[at] = { ...roles[at]!, rules: aggregatedRules(roles[at]!, roles) };

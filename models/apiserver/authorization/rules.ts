@@ -1,7 +1,7 @@
-/** What a rule of a role allows (kubernetes pkg/apis/rbac/v1/evaluation_helpers.go). */
+/** Decides which requests an RBAC policy rule allows (kubernetes pkg/apis/rbac/v1/evaluation_helpers.go). */
 import type { PolicyRule } from "../../machinery/rbac.ts";
 
-/** A request for a resource. Names that are left out are empty. */
+/** An access to a resource, as the authorizer checks it. Omitted fields count as empty strings. */
 interface ResourceAccess {
   readonly verb: string;
   readonly group: string;
@@ -12,7 +12,7 @@ interface ResourceAccess {
   readonly name?: string;
 }
 
-/** A request for anything else, such as `/healthz`. The verb is the method in lower case. */
+/** An access to a non-resource URL, such as `/healthz`. The verb is the HTTP method in lower case. */
 interface PathAccess {
   readonly verb: string;
   readonly path: string;
@@ -42,7 +42,10 @@ function hasOrAll(list: readonly string[] | undefined, value: string): boolean {
   return (list ?? []).some((one) => one === "*" || one === value);
 }
 
-/** A star stands for all resources, also before a subresource. After a resource, it is no wildcard. */
+/**
+ * Whether a rule's `resources` cover a resource and subresource. A `*` matches every resource, also in front of a
+ * subresource. In the position of the subresource, `*` is not a wildcard.
+ */
 function hasResource(resources: readonly string[], resource: string, subresource: string): boolean {
   if (subresource === "") return hasOrAll(resources, resource);
   return hasOrAll(resources, `${resource}/${subresource}`) || resources.includes(`*/${subresource}`);

@@ -31,13 +31,13 @@ export function emptyCache(resource: ResourceName, capacity: number): Cache {
   };
 }
 
-/** The event that the cache makes of a put in the store (watch_cache.go, processEvent). */
+/** Returns the cache event for a put in the store (watch_cache.go, processEvent). */
 export function putEvent(cache: Cache, key: string, object: KubeObject, revision: Revision, now: number): CacheEvent {
   const old = mapGet(cache.objects, key) ?? null;
   return { revision, type: old === null ? "added" : "modified", key, object, old, at: now };
 }
 
-/** The event that the cache makes of a deletion in the store, or null if it does not have the object. */
+/** Returns the cache event for a deletion in the store, or null if the cache does not have the object. */
 export function deleteEvent(cache: Cache, key: string, revision: Revision, now: number): CacheEvent | null {
   const old = mapGet(cache.objects, key);
   if (old === undefined) return null;
@@ -45,9 +45,9 @@ export function deleteEvent(cache: Cache, key: string, revision: Revision, now: 
 }
 
 /**
- * Adds an event to the ring of a cache, and changes its objects accordingly (watch_cache.go, processEvent,
- * updateCache). A full ring doubles if it would lose an event that is too young to be lost, and is halved if half of it
- * would be enough (resizeCacheLocked).
+ * Appends an event to the ring buffer of a cache, and applies it to the cached objects (watch_cache.go, processEvent,
+ * updateCache). A full ring doubles in size if it would otherwise drop an event that is still too recent, and is halved
+ * if half its size would be enough (resizeCacheLocked).
  */
 export function addEvent(turn: ServerTurn, cache: CacheDraft, event: CacheEvent): void {
   if (cache.ring.length - cache.ringStart >= cache.capacity) makeRoom(turn, cache, event.at);

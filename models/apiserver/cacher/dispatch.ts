@@ -9,8 +9,9 @@ import { eventFor, hasTrigger, passes, triggersOf, watchEvent } from "./matching
 import { sendEvents } from "./sending.ts";
 
 /**
- * Sends an event to the watches that select its object. The triggers find them without a look at all watches: an event
- * of a pod concerns one kubelet of 1,000 (cacher.go, dispatchEvent, startDispatching).
+ * Sends an event to the watches that select its object. Watches are indexed by trigger (an object name or a node name),
+ * so they need not all be scanned: a pod event concerns only one kubelet out of 1,000 (cacher.go, dispatchEvent,
+ * startDispatching).
  */
 export function dispatch(turn: ServerTurn, position: number, event: CacheEvent): void {
   const { byTrigger, resource } = turn.state.caches[position]!;

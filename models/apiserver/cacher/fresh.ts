@@ -8,9 +8,10 @@ import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Next } from "../types.ts";
 
 /**
- * Answers a get or a list from the cache once the cache has reached a revision (watch_cache.go,
- * waitUntilFreshAndBlock). If there are no new events, only the store can say that the cache is up to date, so it is
- * asked for its progress. `fallback`: if the cache takes too long, the store is read; else the request is refused.
+ * Answers a get or a list from the cache once the cache has reached `revision` (watch_cache.go,
+ * waitUntilFreshAndBlock). If there are no new events, only the store can confirm that the cache is up to date, so the
+ * server requests a progress notification. If the wait times out, the request is read from the store if `fallback` is
+ * true, and is rejected otherwise.
  */
 export function awaitFresh(turn: ServerTurn, flight: FlightDraft, revision: Revision, fallback: boolean): Next | null {
   const { reflector, now } = turn;
@@ -41,14 +42,20 @@ export function cacheAdvanced(turn: ServerTurn): void {
   for (const flight of served) turn.finish(flight, answerFromCache(turn, flight));
 }
 
-/** Ends the waits that have taken too long. For the others, the store is asked for its progress again. */
+/**
+ * Ends the waits for a fresh cache that have timed out. If other requests are still waiting, requests another progress
+ * notification from the store.
+ */
 export function waitsDue(turn: ServerTurn): void {
   if (!isAnyoneWaiting(turn)) return;
   endWaits(turn, turn.now);
   if (isAnyoneWaiting(turn)) askProgress(turn);
 }
 
-/** Ends the waits whose time is over by `now`; without `now`, ends all of them, because the caches are listed again. */
+/**
+ * Ends the waits for a fresh cache that have timed out by `now`. Without `now`, ends all waits, as is needed when the
+ * caches are relisted.
+ */
 export function endWaits(turn: ServerTurn, now: number = Number.MAX_SAFE_INTEGER): void {
   const { waiting, revision } = turn.reflector;
   const still: string[] = [];

@@ -37,8 +37,8 @@ function readPage(turn: ServerTurn): void {
 }
 
 /**
- * The store has answered with a page. All pages show the revision of the first one. After the last, the caches are
- * ready.
+ * Handles a page of the list that fills the caches. All pages are read at the revision of the first page. After the
+ * last page, the caches are ready.
  */
 export function pageRead(turn: ServerTurn, response: CallOutcome): void {
   const { reflector } = turn;
@@ -77,7 +77,9 @@ export function pageRead(turn: ServerTurn, response: CallOutcome): void {
   cacheAdvanced(turn);
 }
 
-/** The position of a resource's cache. A custom resource gets its cache when the server first hears of it. */
+/**
+ * Returns the index of a resource's cache. Creates the cache if the server sees a custom resource for the first time.
+ */
 export function cacheFor(turn: ServerTurn, resource: ResourceName): number {
   const position = turn.positionOf(resource);
   if (position >= 0) return position;
@@ -86,7 +88,10 @@ export function cacheFor(turn: ServerTurn, resource: ResourceName): number {
   return state.caches.length - 1;
 }
 
-/** The store's watch reports changes, or that there were none up to a revision. */
+/**
+ * Handles a response of the server's watch on the store, which reports either changes or that there were none up to a
+ * revision.
+ */
 export function takeStream(
   turn: ServerTurn,
   { canceled, compactRevision, created, events, revision }: WatchResponse,
@@ -120,12 +125,19 @@ function takeEvent(turn: ServerTurn, { type, kv }: StoreEvent): void {
   if (resource === DEFINITIONS && isRedefined(event)) endVersionedWatches(turn, key);
 }
 
-/** The real server then sets up the storage of the resource again (customresource_handler.go, tearDown). */
+/**
+ * Whether an event deletes a CustomResourceDefinition or changes its spec. The real server then sets up the resource's
+ * storage again (customresource_handler.go, tearDown).
+ */
 function isRedefined({ type, object, old }: CacheEvent): boolean {
   return type === "deleted" || (old !== null && specChanged(object, old));
 }
 
-/** Whether a definition or a policy has changed, or an object of one that is being deleted. */
+/**
+ * Whether the caches have changed in a way that the server's own controllers must handle: a change to a
+ * CustomResourceDefinition, to a validating admission policy, or to a custom resource whose definition is being
+ * deleted.
+ */
 function concernsDefinitions(turn: ServerTurn, before: readonly Cache[]): boolean {
   const { caches } = turn.state;
   for (let position = RESOURCES.length; position < caches.length; position++) {
@@ -141,7 +153,7 @@ function wakeForDefinitions(turn: ServerTurn): void {
   if (dueForDefinitions(turn).length + dueForPolicies(turn).length > 0) turn.wakeBy(turn.now);
 }
 
-/** The store has sent all events up to a revision (etcd's progress notification). */
+/** Handles an etcd progress notification, which confirms that the store has sent all events up to `revision`. */
 function progressed(turn: ServerTurn, revision: number): void {
   const { reflector } = turn;
   turn.note(note.cacheProgress);
@@ -153,8 +165,8 @@ function progressed(turn: ServerTurn, revision: number): void {
 }
 
 /**
- * The store has compacted events that the caches have not seen. All watches of clients end, and all objects are listed
- * again (cacher.go, terminateAllWatchers).
+ * Ends all client watches and relists all objects, because the store has compacted events that the caches have not seen
+ * (cacher.go, terminateAllWatchers).
  */
 function restart(turn: ServerTurn): void {
   turn.note(note.streamCompacted);

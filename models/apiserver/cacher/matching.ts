@@ -16,15 +16,15 @@ import { maySelect } from "./selection.ts";
 
 /** Which objects of a resource a request selects. */
 export interface Filter {
-  /** Empty: all namespaces. */
+  /** The namespace to select from, or "" for all namespaces. */
   readonly namespace: NamespaceName;
   readonly labels: Selector;
   readonly fields: FieldSelector;
-  /** The fields of a custom resource are those of the request's version. */
+  /** The request, whose API version determines which fields of a custom resource the field selector sees. */
   readonly request?: { readonly apiVersion?: string };
 }
 
-/** The filter of a request whose selectors are valid (see `selectionFlaw`). */
+/** Returns the filter for a request. The caller must already have validated the request's label and field selectors. */
 export function filterOf(
   request: Selection & { readonly namespace: NamespaceName; readonly apiVersion?: string },
 ): Filter {
@@ -59,7 +59,10 @@ export function eventFor(passed: boolean, passesNow: boolean, event: CacheEvent)
   return passed ? "DELETED" : null;
 }
 
-/** The event as a watch gets it. A deletion shows the last state that passed, with the version of the event. */
+/**
+ * Converts a cache event to the event that a watch receives. A DELETED event carries the last state of the object that
+ * matched the selectors, with the resource version of the event.
+ */
 export function watchEvent(type: WatchEvent["type"], event: CacheEvent): WatchEvent {
   if (type !== "DELETED") return { type, object: event.object };
   return { type, object: event.type === "deleted" ? event.object : atRevision(event.old!, event.revision) };
@@ -69,8 +72,9 @@ const NAME = "metadata.name";
 const NODE = "spec.nodeName";
 
 /**
- * The trigger of a watch whose field selector asks for one name or, for pods, one node; else empty. Only events with
- * this trigger are compared with the selectors (cacher.go, IndexedTriggerFuncs).
+ * Returns the trigger under which a watch is indexed: the object name or, for pods, the node name that its field
+ * selector requires. Returns "" if it requires neither. Only events with the same trigger are compared with the watch's
+ * selectors (cacher.go, IndexedTriggerFuncs).
  */
 export function triggerOf(resource: ResourceInfo, fields: FieldSelector): string {
   for (const { field, equal, value } of fields) {
@@ -80,7 +84,10 @@ export function triggerOf(resource: ResourceInfo, fields: FieldSelector): string
   return "";
 }
 
-/** Whether an object has a trigger. */
+/**
+ * Whether an object matches a watch's trigger, which is a required object name or node name. Every object matches the
+ * empty trigger.
+ */
 export function hasTrigger(trigger: string, object: KubeObject): boolean {
   if (trigger === "") return true;
   if (trigger.startsWith(NAME)) return trigger === `${NAME}=${object.metadata.name}`;
@@ -94,7 +101,10 @@ export function beyondTrigger(fields: FieldSelector, trigger: string): FieldSele
     : fields.filter(({ field, equal, value }) => !equal || `${field}=${value}` !== trigger);
 }
 
-/** The triggers that an event has, by the object before and after it. */
+/**
+ * Returns the triggers (index keys) of the watches that may select an event, based on the object before and after the
+ * event.
+ */
 export function triggersOf(resource: ResourceInfo, { object, old }: CacheEvent): readonly string[] {
   const triggers = ["", `${NAME}=${object.metadata.name}`];
   if (resource.name === "pods") {

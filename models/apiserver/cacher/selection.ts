@@ -52,9 +52,9 @@ const FIELDS: Readonly<Record<ResourceName, readonly string[]>> = {
 };
 
 /**
- * Why the selectors of a request are not valid, in the API's words, or null.
+ * Returns the API's error message if the selectors of a request are not valid, or null.
  *
- * @param definition that of a custom resource
+ * @param definition the CustomResourceDefinition, if the resource is a custom one
  */
 export function selectionFlaw(
   resource: ResourceName,
@@ -82,7 +82,7 @@ function unknownField(resource: ResourceName, field: string): string {
 
 // ---- Custom resources. A field selector is about the version of its request.
 
-/** Whether only the converted objects show which of them a request selects. */
+/** Whether a request's field selector can be evaluated only after a conversion webhook has converted the objects. */
 export function needsConversionToSelect(definition: KubeObject, { fieldSelector }: Selection): boolean {
   return hasWebhook(definition) && parseFieldSelector(fieldSelector)!.some(({ field }) => !NAMES.includes(field));
 }

@@ -1,4 +1,7 @@
-/** The messages of a watch. Events of a custom resource are converted to its version, and keep their order meanwhile. */
+/**
+ * Sends the messages of a watch. Events of a custom resource are converted to the watch's API version, and stay in
+ * order while they wait for the conversion.
+ */
 import { at, mapDelete, mapEntries, mapGet, mapSet } from "../../kernel/index.ts";
 import type { Status, WatchEvent, WatchId } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
@@ -32,7 +35,10 @@ export function sendEvents(turn: ServerTurn, watcher: ApiWatcher, events: readon
   convertEvents(turn, watcher, definition, pending);
 }
 
-/** The messages are numbered, so that the client notices a gap. */
+/**
+ * Sends one message of events to a watch's client. Messages carry a sequence number, so that the client can detect a
+ * gap.
+ */
 function sendMessage(turn: ServerTurn, watcher: ApiWatcher, events: readonly WatchEvent[]): void {
   const { watchId, client, sequence } = watcher;
   turn.send(client, { kind: "apiWatchEvents", watchId, sequence, events });
@@ -75,7 +81,10 @@ function convertEvents(
   else if (refused !== null) failWatch(turn, watchId, refused);
 }
 
-/** Sends events whose objects are converted, and goes on with those that have come since. */
+/**
+ * Sends the events of a watch once their objects have been converted, then continues with the events that arrived
+ * during the conversion.
+ */
 export function eventsConverted(turn: ServerTurn, conversion: Converting, objects: readonly KubeObject[]): void {
   const { definition, watchId, later } = conversion;
   const watcher = mapGet(turn.state.watchers, watchId);

@@ -25,12 +25,15 @@ import { sendEvents, unregister } from "./sending.ts";
 
 const SECOND_US = 1_000_000;
 
-/** The answer to a client while the caches are being listed (cacher.go, ready). */
+/** Returns the 429 status that clients receive while the caches are being listed (cacher.go, ready). */
 export function notReady(): Status {
   return tooManyRequests("storage is (re)initializing", 1);
 }
 
-/** Opens a watch (cacher.go, Watch). Its first message has the events so far, or says why there is no watch. */
+/**
+ * Opens a watch (cacher.go, Watch). The first message contains the initial events, or the reason why the watch was
+ * rejected.
+ */
 export function openWatch(turn: ServerTurn, client: ProcessId, watchId: WatchId, request: ApiWatchRequest): void {
   if (mapGet(turn.state.watchers, watchId) !== undefined) return;
   const position = turn.positionOf(request.resource);
@@ -92,7 +95,10 @@ function endOfInitial({ apiVersion, kind }: ResourceInfo, revision: number): Wat
   return { type: "BOOKMARK", object: { apiVersion, kind, metadata } };
 }
 
-/** All objects that exist, as added: the first events of a watch from version 0. */
+/**
+ * Returns an ADDED event for every existing object that passes the filter. These are the first events of a watch from
+ * resource version 0.
+ */
 function existing(turn: ServerTurn, info: ResourceInfo, cache: Cache, filter: Filter): readonly WatchEvent[] {
   return rangeInCache(turn, info, cache, filter).map((object) => ({ type: "ADDED", object }));
 }
@@ -129,7 +135,10 @@ export function stopWatch(turn: ServerTurn, watchId: WatchId): void {
   if (watcher !== undefined) unregister(turn, watcher);
 }
 
-/** A client asks whether its watch still exists; with an empty id, whether the server does. */
+/**
+ * Answers a client's ping, which asks whether its watch still exists. With an empty `watchId`, the ping only asks
+ * whether the server is alive.
+ */
 export function ping(turn: ServerTurn, client: ProcessId, watchId: WatchId): void {
   if (watchId === "") {
     turn.send(client, { kind: "apiPong", watchId, sequence: 0 });
@@ -163,7 +172,10 @@ export function terminateWatches(turn: ServerTurn, position: number): void {
   for (const id of ids) endWatch(turn, mapGet(turn.state.watchers, id)!);
 }
 
-/** Ends the watches of a custom resource in one of its versions, because its definition has changed or is gone. */
+/**
+ * Ends the watches on a custom resource that request a specific API version, because the resource's definition has
+ * changed or was deleted.
+ */
 export function endVersionedWatches(turn: ServerTurn, resource: ResourceName): void {
   const cache = turn.cacheOf(resource);
   for (const [, ids] of cache === undefined ? [] : mapEntries(cache.byTrigger))
@@ -211,7 +223,7 @@ export function watchesDue(turn: ServerTurn): void {
   }
 }
 
-/** When the next bookmark or end is due. */
+/** Returns the earliest time at which a watch needs a bookmark or times out. */
 export function nextWatchDue(turn: ServerTurn): Micros {
   const first = mapFirst(turn.state.agenda, "");
   return first === undefined ? Number.MAX_SAFE_INTEGER : Number(first[0]) * SECOND_US;

@@ -17,7 +17,7 @@ import {
 import { dnsSubdomain, pathSegment } from "./names.ts";
 import { validateKeptPrefix } from "./sent-meta.ts";
 
-/** The rules that set a kind apart. The value in brackets applies if a rule is left out. */
+/** The rules that are specific to a kind. The value in brackets is the default for an omitted rule. */
 export interface KindRules<O extends KubeObject = KubeObject> {
   /** Checks the name [a DNS subdomain]. */
   readonly name?: NameCheck;
@@ -41,9 +41,14 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   /** Restores further fields that an update of the status cannot change. The spec is always restored. */
   readonly updateStatus?: (object: O, old: O) => O;
   readonly validateStatus?: (object: O, old: O, errors: Errors) => void;
-  /** Further checks of a status that a client has sent over http. Statuses of components are spared them. */
+  /**
+   * Additional checks for a status that a client has sent over HTTP. Statuses that built-in components write skip them.
+   */
   readonly validateSentStatus?: (object: O, old: O, errors: Errors) => void;
-  /** Checks what only shows in an object as its client has written it, such as empty lists. `old` is null for a new one. */
+  /**
+   * Checks details that are visible only in the object as the client wrote it, such as empty lists. `old` is null for a
+   * new object.
+   */
   readonly validateWritten?: (sent: SentAs, old: O | null, errors: Errors) => void;
   /** Checks an object that a client has sent over http, in this version. `old` is null for a new one. */
   readonly validateVersion?: (apiVersion: string, object: O, old: O | null, errors: Errors) => void;
@@ -55,24 +60,27 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   readonly needsVersion?: boolean;
   /** Completes an object that a client has sent over http, for instance with times. `old` is null for a new object. */
   readonly stamp?: (object: O, old: O | null, now: Time, sent: KubeObject | null) => O;
-  /** What the client is told about a valid object. `old` is null for a new one. */
+  /** Returns the warnings that the client receives for a valid object. `old` is null for a new object. */
   readonly warnings?: (object: O, old: O | null) => readonly string[];
   readonly gracePeriodSeconds?: (object: O, requested: number | null) => number | null;
   readonly defaultPropagation?: "Orphan" | "Background";
   /** The fields that field selectors can use, besides name and namespace. */
   readonly fields?: (object: O) => Readonly<Record<string, string>>;
-  /** All fields that field selectors can use, as one literal. This is faster, and is for pods. */
+  /**
+   * Returns all fields that field selectors can use, as one object literal. A faster alternative to `fields`, used for
+   * pods.
+   */
   readonly allFields?: (object: O) => Readonly<Record<string, string>>;
 }
 
 /** The rules of a subresource other than the status. */
 interface SubresourceRules<O extends KubeObject> {
-  /** Restores all fields that the subresource cannot change. The generation is counted afterwards. */
+  /** Restores all fields that the subresource cannot change. The generation is updated afterwards. */
   readonly update: (object: O, old: O) => O;
   readonly validate: (object: O, old: O, errors: Errors) => void;
 }
 
-/** The strategy of a kind in the schema. */
+/** Builds the strategy of a built-in kind, whose fields are in the schema, from its rules. */
 export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules: KindRules<O>): Strategy {
   const struct = structOfKind(resource.apiVersion, resource.kind)!;
   const generation = rules.generation as ((object: KubeObject, old: KubeObject) => boolean) | undefined;
@@ -172,8 +180,8 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
 }
 
 /**
- * The strategy of a custom resource that nobody has defined, or of a built-in kind without rules. It accepts every spec that has the
- * types of its kind. The status is written by its subresource, and every field
+ * Returns the strategy for a custom resource without a CustomResourceDefinition, or for a built-in kind without rules.
+ * It accepts any spec whose field types match the kind. The status is written through its subresource, and every field
  * except metadata and status counts as spec (apiextensions-apiserver pkg/registry/customresource/strategy.go).
  */
 export function customStrategy(resource: ResourceInfo, object?: KubeObject): Strategy {
@@ -230,7 +238,10 @@ function withoutStatus(object: KubeObject, resource: ResourceInfo): KubeObject {
   return status === undefined || !resource.hasStatus ? object : rest;
 }
 
-/** An update of the object cannot change its status. */
+/**
+ * Returns the object with the status of `old` if the resource has a status subresource, because an ordinary update
+ * cannot change the status.
+ */
 function withStatusOf(object: KubeObject, old: KubeObject, resource: ResourceInfo): KubeObject {
   if (!resource.hasStatus) return object;
   const before = (old as UnstructuredObject).status;
@@ -240,8 +251,9 @@ function withStatusOf(object: KubeObject, old: KubeObject, resource: ResourceInf
 }
 
 /**
- * An update of the status cannot change the spec. It can change most of the metadata (status strategies of
- * pkg/registry). The deployment controller writes its annotations in this way.
+ * Returns the result of a status update: the old object with the new status and metadata. A status update cannot change
+ * the spec, but can change most of the metadata (status strategies of pkg/registry). The deployment controller writes
+ * its annotations this way.
  */
 function statusUpdate(object: KubeObject, old: KubeObject): KubeObject {
   const status = (object as UnstructuredObject).status;
@@ -251,8 +263,8 @@ function statusUpdate(object: KubeObject, old: KubeObject): KubeObject {
 }
 
 /**
- * For a custom resource, an update of the status cannot change the metadata either. Only the version is kept, as a
- * precondition, and who manages the status.
+ * Returns the result of a status update of a custom resource, which can change neither the spec nor the metadata. Only
+ * `resourceVersion`, as a precondition, and `managedFields` are taken from the new metadata.
  */
 function customStatusUpdate(object: KubeObject, old: KubeObject): KubeObject {
   const written = statusUpdate(object, old);
@@ -298,7 +310,7 @@ export function specChanged(object: KubeObject, old: KubeObject): boolean {
   return !deepEqual((object as UnstructuredObject).spec, (old as UnstructuredObject).spec);
 }
 
-/** The object with a list or a map of its old metadata. */
+/** Returns the object with the metadata field `name` restored from `old`. */
 export function withMetaOf<O extends KubeObject>(
   object: O,
   old: O,
@@ -310,7 +322,10 @@ export function withMetaOf<O extends KubeObject>(
   return { ...object, metadata: before === undefined ? metadata : { ...metadata, [name]: before } };
 }
 
-/** The object with the metadata of the old one, apart from what a write of a status may change (ResetObjectMetaForStatus). */
+/**
+ * Returns the object with the labels, annotations, finalizers and owner references of `old`, which a status write must
+ * not change (ResetObjectMetaForStatus).
+ */
 export function withMetaForStatus<O extends KubeObject>(object: O, old: O): O {
   const names = ["labels", "annotations", "finalizers", "ownerReferences"] as const;
   return names.reduce((result, name) => withMetaOf(result, old, name), object);

@@ -20,7 +20,7 @@ interface RequestCondition {
 
 export interface SigningRequest extends KubeObject {
   readonly spec?: Partial<UserInfo> & {
-    /** PEM, in base64. */
+    /** The certificate request in PEM, encoded in base64. */
     readonly request?: string;
     readonly signerName?: string;
     readonly expirationSeconds?: number;
@@ -36,7 +36,7 @@ const USAGES =
 
 /** Only the subresource `approval` sets these conditions. */
 const DECISIONS = ["Approved", "Denied"];
-/** These are always true, and are never removed. */
+/** The condition types whose status must be True, and which can never be removed. */
 const FINAL = [...DECISIONS, "Failed"];
 const CONDITIONS = "status.conditions";
 
@@ -83,7 +83,7 @@ function validateSpec({ spec = {} }: SigningRequest, errors: Errors): void {
 }
 
 const DOMAIN_MAX = 253;
-/** A domain, a namespace and the name of an object. */
+/** The maximum length of a signer name, which is enough for a domain, a namespace and an object name. */
 const SIGNER_NAME_MAX = 571;
 
 function validateSignerName(name: string, field: string, errors: Errors): void {
@@ -153,7 +153,7 @@ function withConditions(
   return { ...csr, status: { ...csr.status, conditions } };
 }
 
-/** An update of the status cannot change a decision. */
+/** Restores the old Approved and Denied conditions, because a status update cannot change them. */
 function withOldDecisions(csr: SigningRequest, old: SigningRequest): SigningRequest {
   return withConditions(csr, (condition) => {
     const { type = "" } = condition;

@@ -66,8 +66,8 @@ export const PRIORITY_CLASS: KindRules<PriorityClass> = {
 };
 
 /**
- * The prefix `system-` is reserved, and other classes have a largest value (scheduling/validation
- * ValidatePriorityClass).
+ * Validates a PriorityClass. The name prefix `system-` is reserved for the built-in classes, and the value of other
+ * classes has an upper limit (scheduling/validation ValidatePriorityClass).
  */
 function validatePriorityClass(priority: PriorityClass, errors: Errors): void {
   const { name } = priority.metadata;

@@ -62,7 +62,10 @@ export function validateLabelSelector(selector: LabelSelector | undefined, field
   });
 }
 
-/** An operator decides whether a requirement has values. False: the operator is unknown. */
+/**
+ * Checks that a selector requirement has values exactly if its operator needs them. Returns false if the operator is
+ * unknown.
+ */
 export function validateOperatorValues(
   { operator, values }: Pick<LabelSelectorRequirement, "operator" | "values">,
   field: string,
@@ -84,7 +87,10 @@ export function validateOperatorValues(
   }
 }
 
-/** meta/v1/validation, ValidateLabelSelectorRequirement. */
+/**
+ * Validates the key, the operator and the values of a label selector requirement (meta/v1/validation,
+ * ValidateLabelSelectorRequirement).
+ */
 export function validateRequirement(
   requirement: LabelSelectorRequirement,
   field: string,
@@ -145,14 +151,20 @@ export function isOvercommitted(name: string): boolean {
   return isNativeResource(name) && !name.startsWith("hugepages-");
 }
 
-/** The name of any resource (core/validation validateResourceName). */
+/**
+ * Returns the validation messages for a resource name such as `cpu`, which must be a standard name or have a domain
+ * (core/validation validateResourceName).
+ */
 export function resourceName(name: string): readonly string[] {
   const messages = qualifiedName(name);
   if (messages.length > 0 || name.includes("/") || name === "storage" || isOfQuota(name)) return messages;
   return ["must be a standard resource type or fully qualified"];
 }
 
-/** The name of a container's resource (validateContainerResourceName). */
+/**
+ * Returns the validation messages for the name of a container's resource, which must be a standard container resource
+ * or have a domain (validateContainerResourceName).
+ */
 export function containerResourceName(name: string): readonly string[] {
   if (OF_CONTAINERS.includes(name)) return [];
   if (!name.includes("/") && !name.startsWith("hugepages-"))
@@ -161,7 +173,10 @@ export function containerResourceName(name: string): readonly string[] {
   return [...resourceName(name), "doesn't follow extended resource name standard"];
 }
 
-/** An amount is not negative, and a whole number if it counts things (ValidateResourceQuantityValue). */
+/**
+ * Checks that a resource quantity is not negative, and that it is an integer if it counts objects or an extended
+ * resource (ValidateResourceQuantityValue).
+ */
 export function validateAmount(name: string, quantity: Quantity, field: string, errors: Errors): boolean {
   const isValid = validateQuantity(quantity, field, errors);
   if (milliValue(quantity) % 1000 !== 0 && (COUNTED.includes(name) || isExtendedResource(name)))
@@ -191,7 +206,7 @@ export function validateResourceList(
   }
 }
 
-/** Checks a selector at a cursor. */
+/** Validates the label selector that a `Place` points to. */
 export function validateSelectorAt({ value: selector, path, errors }: Place): void {
   validateLabelSelector(selector as LabelSelector | undefined, path, errors);
 }
@@ -229,7 +244,7 @@ export function validatePortAt({ value: port = 0, path, errors }: Place): void {
   invalidAll(errors, path, port, typeof port === "string" ? portName(port) : portNumber(port as number));
 }
 
-/** The name of a CSI or DRA driver (core/validation ValidateCSIDriverName). */
+/** Validates the name of a CSI or DRA driver (core/validation ValidateCSIDriverName). */
 export function validateDriverName(name: Place): void {
   if (!name.require()) return;
   name.maxBytes(63);

@@ -78,7 +78,10 @@ function withStringData(secret: Secret): Secret {
   return { ...rest, data: { ...secret.data, ...encoded } };
 }
 
-/** Only the first of the checks of Go's tls.X509KeyPair. */
+/**
+ * Returns a message if the certificate or the key of a TLS Secret contains no PEM data. This is only the first of the
+ * checks in Go's tls.X509KeyPair.
+ */
 function missingPem(data: StringMap): readonly string[] {
   const lacks = (key: string) => !atob(data[key] ?? "").includes("-----BEGIN ");
   const input = lacks("tls.crt") ? "certificate" : lacks("tls.key") ? "key" : null;
@@ -102,7 +105,10 @@ function sizeOf(data: StringMap, length: (text: string) => number): number {
   return Object.values(data).reduce((sum, text) => sum + length(text), 0);
 }
 
-/** The limit applies to the decoded values, not to their base64 (core.MaxSecretSize). */
+/**
+ * Checks the total size of the data in a ConfigMap or a Secret. The limit applies to the decoded values, not to their
+ * base64 encoding (core.MaxSecretSize).
+ */
 function validateSize(bytes: number, field: string, errors: Errors): void {
   if (bytes > BYTES_MAX) errors.push(tooLong(field, BYTES_MAX));
 }

@@ -19,7 +19,9 @@ import { validateContainerSecurity } from "./security.ts";
 
 /** The names in a pod that its containers refer to, or must not use again. */
 export interface Surroundings {
-  /** The volumes of the pod. Null: unknown, because the claims of a StatefulSet add more. */
+  /**
+   * The names of the pod's volumes. Null if they are unknown, because the claim templates of a StatefulSet add more.
+   */
   readonly volumes: ReadonlySet<string> | null;
   readonly names: Set<string>;
   /** The grace period of the pod. */
@@ -100,7 +102,10 @@ function validateContainer(container: Container, field: string, around: Surround
 
 const NOT_EPHEMERAL = ["ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules"];
 
-/** A container that is added to a running pod takes nothing that the pod would have to provide (validateEphemeralContainers). */
+/**
+ * Validates ephemeral containers. They are added to a running pod, so they must not set fields that the pod would have
+ * to provide for, such as ports or resources (validateEphemeralContainers).
+ */
 export function validateEphemeralContainers(containers: Place, around: Surroundings): void {
   const targets = new Set(around.names);
   for (const container of containers.items) {
@@ -120,7 +125,7 @@ export function validateEphemeralContainers(containers: Place, around: Surroundi
   }
 }
 
-/** CPU and memory each have at most one policy (validateResizePolicy). */
+/** Validates a container's resize policies. CPU and memory each have at most one (validateResizePolicy). */
 function validateResizePolicy(policies: Place, { spec }: Surroundings): void {
   const seen = new Set<string>();
   for (const policy of policies.items) {
@@ -139,7 +144,10 @@ function validateNoRestartOnResize(container: Place): void {
       restart.invalid("must not be set to 'RestartContainer' for non-sidecar initContainers");
 }
 
-/** A container uses each claim of its pod, or each request of one, at most once (validateResourceClaimNames). */
+/**
+ * Checks that a container refers to each resource claim of its pod, or to each request within a claim, at most once
+ * (validateResourceClaimNames).
+ */
 function validateClaims(container: Place, { spec }: Surroundings): void {
   const names = top(spec ?? {})
     .at("resourceClaims")
@@ -234,7 +242,10 @@ function validateMounts(container: Place, around: Surroundings): void {
 
 const PLAIN_MOUNT = ["name", "mountPath", "readOnly"];
 
-/** Most of these errors have the path of the list, without a position. */
+/**
+ * Validates the options of a volume mount, such as `subPath` and `mountPropagation`. Most of these errors are reported
+ * at the path of the mount list, without an index.
+ */
 function validateMountOptions(mount: Place, mounts: Place, container: Place): void {
   const option = (name: string) => mount.at(name).shownAt(`${mounts.path}.${name}`);
   option("subPath").check(descendingPath);
@@ -252,7 +263,10 @@ function validateMountOptions(mount: Place, mounts: Place, container: Place): vo
     recursive.forbid("may only be specified when mountPropagation is None or not specified");
 }
 
-/** A block device is a claim that the container does not also mount (ValidateVolumeDevices). */
+/**
+ * Validates a container's block devices. Each must refer to a claim volume that the container does not also mount
+ * (ValidateVolumeDevices).
+ */
 function validateDevices(container: Place, { volumes, spec }: Surroundings): void {
   const [names, paths] = [new Set<string>(), new Set<string>()];
   for (const device of container.at("volumeDevices").items) {

@@ -8,10 +8,16 @@ import { jobTemplateDefaults, validateJobSpec } from "./job.ts";
 import { dnsSubdomain } from "./names.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
-/** The names of the jobs add 11 characters, and must have at most 63 (batch/validation ValidateCronJobCreate). */
+/**
+ * The maximum length of a CronJob's name. The names of its Jobs add 11 characters, and must have at most 63
+ * (batch/validation ValidateCronJobCreate).
+ */
 const NAME_CHARACTERS_MAX = 52;
 
-/** The form of the names in the time zone database, which is not at hand: `Europe/Berlin`, `Etc/GMT+1`, `UTC`. */
+/**
+ * Matches the form of time zone names, such as `Europe/Berlin`, `Etc/GMT+1` and `UTC`. Only the form is checked,
+ * because the time zone database is not available.
+ */
 const ZONE = /^[A-Z][\w+-]{1,13}(\/[A-Z][\w+-]{1,13}){0,2}$/;
 
 export const CRON_JOB: KindRules<CronJob> = {

@@ -10,7 +10,7 @@ import { validateAccess } from "./persistent-volume.ts";
 import { immutableFields, type Place, top } from "./place.ts";
 import { validateTokenLifetime } from "./volume-sources.ts";
 
-/** SetDefaults_CSIDriver. */
+/** The default values of a CSIDriver's spec (SetDefaults_CSIDriver). */
 const DRIVER: Fields = {
   attachRequired: true,
   podInfoOnMount: false,
@@ -144,7 +144,10 @@ export const VOLUME_ATTACHMENT: KindRules = {
   },
 };
 
-/** A volume that stands for one in a pod's spec is a CSI volume and nothing more (ValidatePersistentVolumeSpec). */
+/**
+ * Validates a PersistentVolume spec that represents an inline volume of a pod. It must be a CSI volume, without a
+ * claim, a capacity, a node affinity or a class (ValidatePersistentVolumeSpec).
+ */
 function validateInlineVolume(spec: Place): void {
   const context = "in the context of inline volumes";
   for (const name of spec.present("claimRef", "capacity", "nodeAffinity", "storageClassName"))

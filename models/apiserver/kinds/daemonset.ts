@@ -31,7 +31,10 @@ export const DAEMON_SET: KindRules<DaemonSet> = {
 
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
-/** An annotation counts the changes of the template (apps/daemonset strategy; apps/v1 conversion.go). */
+/**
+ * Updates the annotation that counts the changes to a DaemonSet's template (apps/daemonset strategy; apps/v1
+ * conversion.go).
+ */
 function withTemplateGeneration(set: DaemonSet, old: DaemonSet | null): DaemonSet {
   const before = Number((old ?? set).metadata.annotations?.[TEMPLATE_GENERATION]) || 0;
   if (old !== null && before === 0) return set;

@@ -5,12 +5,18 @@ import { typeInvalid } from "./fields.ts";
 
 const NOTHING: readonly [] = [];
 
-/** What is wrong with the fields of a value, as bits: a wrong type, null or missing, or unknown. */
+/**
+ * Bit flags for the decoding problems in a value: a field with the wrong type, a field that is null or missing, and an
+ * unknown field.
+ */
 const MISTYPED = 1;
 const NULL = 2;
 const UNKNOWN = 4;
 
-/** Looks for flaws without computing paths, which is faster. Nearly all objects have no flaws. */
+/**
+ * Returns the bit flags of a value's decoding problems. It computes no field paths, which makes it fast for the usual
+ * object that has no problems.
+ */
 function flagsOf(type: FieldType, value: unknown): number {
   if (value === null || value === undefined) return NULL;
   switch (type.kind) {
@@ -33,7 +39,10 @@ function flagsOf(type: FieldType, value: unknown): number {
   }
 }
 
-/** Skips the parts that the value shares with `checked`, which has passed this check before. */
+/**
+ * Returns the bit flags of a struct's decoding problems. Skips the fields that the value shares with `checked`, which
+ * has already passed this check.
+ */
 function structFlags(struct: Struct, value: unknown, checked: object | null): number {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return MISTYPED;
   let flags = 0;
@@ -48,7 +57,7 @@ function structFlags(struct: Struct, value: unknown, checked: object | null): nu
 }
 
 interface Found {
-  /** A path: `spec.template.spec.containers[0].image`. */
+  /** The paths of the unknown fields, such as `spec.template.spec.containers[0].image`. */
   readonly unknown: string[];
   readonly mistyped: FieldError[];
 }
@@ -160,7 +169,10 @@ function zeroOf(type: FieldType): unknown {
   return type.accepts("") ? "" : type.name === "bool" ? false : 0;
 }
 
-/** The message of encoding/json. It names the innermost struct, and a path without positions in lists. */
+/**
+ * Returns the error for a value of the wrong type, with the message of Go's encoding/json. The message names the
+ * innermost struct, and a path without list indexes.
+ */
 function mistyped(value: unknown, type: FieldType, path: string, owner: string): FieldError {
   if (type.kind === "basic" && type.name === "bytes" && typeof value === "string")
     return typeInvalid(path, `illegal base64 data at input byte ${base64Flaw(value)}`);

@@ -9,7 +9,7 @@ import { immutableFields, type Place, top } from "./place.ts";
 
 const PROTOCOLS = ["SCTP", "TCP", "UDP"];
 
-/** The blocks in which no endpoint can be, and their names in messages. */
+/** The IP ranges that must not contain an endpoint address, each with its error message. */
 const SPECIAL = [
   ["loopback range", "127.0.0.0/8", "::1/128"],
   ["link-local range", "169.254.0.0/16", "fe80::/10"],
@@ -19,7 +19,10 @@ const SPECIAL = [
   blocks: blocks.map(cidrOf),
 }));
 
-/** An address that can receive a service's traffic (ValidateEndpointIP). */
+/**
+ * Returns the validation messages for an endpoint's IP, which must be an address that can receive a service's traffic
+ * (ValidateEndpointIP).
+ */
 export function endpointAddress(text: string): readonly string[] {
   const address = parseAddressSloppy(text);
   if (address === null) return ["must be a valid IP address"];
@@ -37,7 +40,7 @@ export const ENDPOINTS: KindRules = {
   },
 };
 
-/** validateEndpointSubsets. */
+/** Validates one subset of an Endpoints object, which needs at least one address (validateEndpointSubsets). */
 function validateSubset(subset: Place): void {
   const addresses = [...subset.at("addresses").items, ...subset.at("notReadyAddresses").items];
   if (addresses.length === 0) subset.missing("must specify `addresses` or `notReadyAddresses`");

@@ -1,17 +1,20 @@
-/** Checks the variables of a container, and the fields of a pod that it can read (core/validation, ValidateEnv). */
+/**
+ * Validates a container's environment variables, and the pod fields that it reads through the downward API
+ * (core/validation, ValidateEnv).
+ */
 import { canonicalQuantity, milliValue } from "../../machinery/quantity.ts";
 import { asPrefix, configKey, dnsLabel, dnsSubdomain, environmentName, noBacksteps, qualifiedName } from "./names.ts";
 import type { Place } from "./place.ts";
 
 const SOURCES = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"];
 
-/** The fields of a pod that a variable can have. */
+/** The pod fields that the downward API can expose as environment variables. */
 const OF_VARIABLES = [
   ...["metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName", "spec.serviceAccountName"],
   ...["status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs"],
 ];
 
-/** The fields of a pod that a file can have. */
+/** The pod fields that the downward API can expose as files in a volume. */
 export const OF_FILES = [
   "metadata.annotations",
   "metadata.labels",
@@ -67,7 +70,10 @@ export function validateEnvironmentSources(sources: Place): void {
   }
 }
 
-/** A selector names one of these fields, or one label or annotation (validateObjectFieldSelector). */
+/**
+ * Checks that a downward API `fieldRef` names one of the `supported` fields, or a single label or annotation
+ * (validateObjectFieldSelector).
+ */
 export function validateFieldSelector(selector: Place, supported: readonly string[]): void {
   const path = selector.at("fieldPath");
   if (!path.require()) return;
@@ -90,7 +96,10 @@ const AMOUNTS = ["limits", "requests"].flatMap((list) =>
 );
 const BYTE_UNITS = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
-/** A selector names a request or a limit, and a unit that fits it (validateContainerResourceFieldSelector). */
+/**
+ * Checks that a `resourceFieldRef` names a request or a limit, and has a divisor that fits that resource
+ * (validateContainerResourceFieldSelector).
+ */
 export function validateResourceSelector(selector: Place, needsContainer: boolean): void {
   const resource = selector.at("resource");
   const isPages = /^(limits|requests)\.hugepages-/.test(resource.text);

@@ -39,7 +39,7 @@ export function mappedList<T>(list: readonly T[], change: (item: T) => T): reado
   return copy ?? list;
 }
 
-/** Any fields of an object whose kind has no TypeScript type. */
+/** The fields of an object whose kind has no TypeScript type. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** Replaces the structs at a path by the results of a function. `*` stands for each item of a list. */

@@ -5,7 +5,7 @@ import { type Fields, filled, mappedAt } from "./fill.ts";
 import { dnsLabel, dnsSubdomain } from "./names.ts";
 import { type Place, top } from "./place.ts";
 
-/** Sets numbers that are missing or zero. */
+/** Returns a function that applies `defaults` to the numeric fields that are missing or zero. */
 function withNumbers(defaults: Readonly<Record<string, number>>): (fields: Fields) => Fields {
   return (fields) => {
     const missing = Object.entries(defaults).filter(([name]) => !fields[name]);
@@ -39,7 +39,10 @@ export const FLOW_SCHEMA: KindRules = {
   },
 };
 
-/** ValidateFlowSchemaPolicyRulesWithSubjects. */
+/**
+ * Validates a rule of a FlowSchema, which needs subjects and at least one resource or non-resource rule
+ * (ValidateFlowSchemaPolicyRulesWithSubjects).
+ */
 function validateRule(rule: Place): void {
   const [resources, others] = [rule.at("resourceRules"), rule.at("nonResourceRules")];
   rule.at("subjects").require("subjects must contain at least one value");
@@ -79,7 +82,10 @@ function validateRule(rule: Place): void {
 
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
-/** A list has names, or only `*`. Returns whether it has names. */
+/**
+ * Checks that a list contains either names or the single wildcard `*`. Returns true if it contains names and no
+ * wildcard.
+ */
 function namesSome(list: Place, what: string, whenEmpty: string): boolean {
   if (!list.require(whenEmpty)) return false;
   if (!list.texts.includes("*")) return true;
@@ -87,7 +93,10 @@ function namesSome(list: Place, what: string, whenEmpty: string): boolean {
   return false;
 }
 
-/** ValidateNonResourceURLPath. */
+/**
+ * Returns the validation messages for a non-resource URL. It must start with a slash, and may have a wildcard only as
+ * its last segment (ValidateNonResourceURLPath).
+ */
 function urlPath(path: string): readonly string[] {
   if (path === "") return ["must not be empty"];
   if (!path.startsWith("/")) return ["must start with slash"];
@@ -102,7 +111,9 @@ const SUBJECTS = [
   ["User", "user"],
 ] as const;
 
-/** A subject has the field of its kind, and no other (ValidateFlowSchemaSubject). */
+/**
+ * Checks that a FlowSchema subject sets the field that matches its `kind`, and no other (ValidateFlowSchemaSubject).
+ */
 function validateSubject(subject: Place): void {
   const kinds: readonly string[] = SUBJECTS.map(([kind]) => kind);
   if (!kinds.includes(subject.at("kind").text)) {
@@ -156,10 +167,13 @@ function validateShares(level: Place): void {
   level.at("lendablePercent").between(0, 100);
 }
 
-/** The bits of a hash from which a hand of queues is dealt (shufflesharding.MaxHashBits). */
+/** The number of hash bits that shuffle sharding can use to pick the queues of a flow (shufflesharding.MaxHashBits). */
 const HASH_BITS = 60;
 
-/** ValidateLimitedPriorityLevelConfiguration. */
+/**
+ * Validates the shares, the limit response and the queuing of a Limited priority level
+ * (ValidateLimitedPriorityLevelConfiguration).
+ */
 function validateLimited(limited: Place): void {
   validateShares(limited);
   limited.at("borrowingLimitPercent").atLeast(0, "if specified, must be a non-negative integer");

@@ -52,7 +52,10 @@ export const HORIZONTAL_POD_AUTOSCALER: KindRules<HorizontalPodAutoscaler> = {
   },
 };
 
-/** validateHorizontalPodAutoscalerSpec. */
+/**
+ * Validates the spec of a HorizontalPodAutoscaler: replica bounds, target, metrics and behavior
+ * (validateHorizontalPodAutoscalerSpec).
+ */
 function validate({ spec }: HorizontalPodAutoscaler, errors: Errors): void {
   const { minReplicas = 1, maxReplicas, scaleTargetRef, metrics = [], behavior } = spec ?? {};
   if (minReplicas < 1) errors.push(invalid("spec.minReplicas", minReplicas, "must be greater than or equal to 1"));
@@ -77,13 +80,16 @@ function validateTargetNames(reference: Place): void {
   reference.at("name").requireValid(pathSegment);
 }
 
-/** ValidateAPIVersion. */
+/**
+ * Returns the validation messages for an `apiVersion`, which must include an API group if `needsGroup` is true
+ * (ValidateAPIVersion).
+ */
 function groupVersion(text: string, needsGroup: boolean): readonly string[] {
   if (text.split("/").length > 2) return [`unexpected GroupVersion string: ${text}`];
   return needsGroup && text.indexOf("/") <= 0 ? ["apiVersion must specify API group"] : [];
 }
 
-/** The fields for the types of metrics, in the order in which the API looks at them. */
+/** The name of the source field for each metric type, in the order in which the real API server checks them. */
 const SOURCES: Readonly<Record<string, string>> = {
   Object: "object",
   External: "external",
@@ -92,7 +98,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   ContainerResource: "containerResource",
 };
 
-/** A metric has the source of its type, and no other (validateMetricSpec). */
+/** Checks that a metric sets the source field that matches its `type`, and no other (validateMetricSpec). */
 function validateMetric(metric: Place): void {
   const type = metric.at("type");
   const source = Object.hasOwn(SOURCES, type.text) ? SOURCES[type.text] : undefined;
@@ -148,7 +154,10 @@ function validateSource(source: Place, kind: string): void {
 const WINDOW_MAX = 3600;
 const PERIOD_MAX = 1800;
 
-/** validateScalingRules, validateScalingPolicy. */
+/**
+ * Validates the stabilization window and the policies for one scaling direction (validateScalingRules,
+ * validateScalingPolicy).
+ */
 function validateRules(rules: ScalingRules, field: string, errors: Errors): void {
   const { stabilizationWindowSeconds: window = 0, selectPolicy = "Max", policies = [] } = rules;
   const at = `${field}.stabilizationWindowSeconds`;

@@ -99,7 +99,7 @@ function validateName(host: string, at: string, errors: Errors): void {
   invalidAll(errors, at, host, host.includes("*") ? wildcardSubdomain(host) : dnsSubdomain(host));
 }
 
-/** validateHTTPIngressPath */
+/** Validates an HTTP path of an Ingress: its path type, path and backend (validateHTTPIngressPath). */
 function validatePath({ path = "", pathType, backend = {} }: Path, at: string, errors: Errors): void {
   if (pathType === undefined) {
     errors.push(required(`${at}.pathType`, "pathType must be specified"));
@@ -120,7 +120,7 @@ function validatePath({ path = "", pathType, backend = {} }: Path, at: string, e
   validateBackend(backend, `${at}.backend`, errors);
 }
 
-/** validateIngressBackend */
+/** Validates an Ingress backend, which is either a service with a port or a resource (validateIngressBackend). */
 function validateBackend({ service, resource }: Backend, at: string, errors: Errors): void {
   if (service !== undefined && resource !== undefined)
     errors.push(invalid(at, "", "cannot set both resource and service backends"));

@@ -84,7 +84,7 @@ function validateExitCodes(
     errors.push(invalid(`${field}.values`, values, "must be ordered"));
 }
 
-/** Checks the rules of which one is enough for success (validateSuccessPolicy). */
+/** Validates the rules of a Job's success policy. The Job succeeds if any one rule is met (validateSuccessPolicy). */
 export function validateSuccessPolicy(
   { successPolicy, completions = 0 }: Partial<JobSpec>,
   field: string,
@@ -113,7 +113,10 @@ export function validateSuccessPolicy(
   });
 }
 
-/** How many indexes a text such as `0,2-4` names, or what is wrong with it (validateIndexesFormat). */
+/**
+ * Returns the number of indexes in a string such as `0,2-4`, or an error message if the string is not valid
+ * (validateIndexesFormat).
+ */
 export function countIndexes(text: string, completions: number): number | string {
   let [total, before] = [0, -1];
   for (const part of text === "" ? [] : text.split(",")) {

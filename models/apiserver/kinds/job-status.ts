@@ -17,8 +17,8 @@ const has = ({ conditions }: JobStatus, type: string): boolean => isConditionTru
 const isFinished = (status: JobStatus): boolean => END.some((type) => has(status, type));
 
 /**
- * Most rules apply only if one of their fields changes, so that an older status that breaks them can still be updated
- * (getStatusValidationOptions).
+ * Validates an update of a Job's status. Most rules apply only if one of their fields changes, so that an older status
+ * that violates them can still be updated (getStatusValidationOptions).
  */
 export function validateJobStatus(job: Job, { status: old = {} }: Job, errors: Errors): void {
   const { status = {} } = job;
@@ -85,7 +85,7 @@ function validateTimes(status: JobStatus, changes: (name: keyof JobStatus) => bo
     errors.push(invalid(field, completionTime, "must be equal to or after `startTime`"));
 }
 
-/** When a Job is finished, no pods may be left that would still change its counts. */
+/** Validates the status of a finished Job, which must have no pods left that could still change its counts. */
 function validateEnd({ spec, status = {} }: Job, isLookedAt: (name: keyof JobStatus) => boolean, errors: Errors): void {
   const { active = 0, terminating = 0, startTime, uncountedTerminatedPods: uncounted } = status;
   if (isLookedAt("active") && active > 0)
@@ -100,7 +100,10 @@ function validateEnd({ spec, status = {} }: Job, isLookedAt: (name: keyof JobSta
     errors.push(invalid("status.terminating", terminating, "terminating>0 is invalid for finished job"));
 }
 
-/** The rules for a status that the controller of the cluster never breaks (validateJobStatus). */
+/**
+ * Validates a Job status that a client has sent, with the additional rules that the built-in Job controller never
+ * violates (validateJobStatus).
+ */
 export function validateSentJobStatus({ spec, status = {} }: Job, { status: old = {} }: Job, errors: Errors): void {
   const place = new Place(status, "status", errors);
   const uncounted = place.at("uncountedTerminatedPods");
@@ -126,8 +129,8 @@ export function validateSentJobStatus({ spec, status = {} }: Job, { status: old 
 }
 
 /**
- * Times are stored in whole seconds, but compared as they were sent. So a client that repeats a time with a fraction
- * changes it (ValidateJobStatusUpdate).
+ * Rejects a status update that repeats a stored start or completion time with a fraction of a second. Times are stored
+ * in whole seconds but compared as they were sent, so the fraction counts as a change (ValidateJobStatusUpdate).
  */
 export function validateWrittenTimes({ subresource, written }: SentAs, old: Job | null, errors: Errors): void {
   if (subresource !== "status" || old === null) return;

@@ -45,7 +45,9 @@ export const JOB: KindRules<Job> = {
 
 const INT32_MAX = 2 ** 31 - 1;
 
-/** A Job without labels gets those of its pods (batch/v1 SetDefaults_Job). */
+/**
+ * Applies the defaults of a Job. A Job without labels gets the labels of its pod template (batch/v1 SetDefaults_Job).
+ */
 function jobDefaults(job: Job): Job {
   return mapped(labelled(job), "spec", jobSpecDefaults);
 }
@@ -83,7 +85,8 @@ export function jobTemplateDefaults(spec: JobSpec): JobSpec {
 }
 
 /**
- * The selector matches the UID of the Job, so that no other Job selects its pods (batch/job strategy generateSelector).
+ * Generates a Job's selector and pod labels, unless `manualSelector` is set. The selector matches the Job's UID, so
+ * that no other Job selects its pods (batch/job strategy generateSelector).
  */
 function generateSelector(job: Job): Job {
   if (job.spec?.manualSelector === true) return job;
@@ -230,7 +233,10 @@ function validateIndexLimits(spec: Partial<JobSpec>, field: string, errors: Erro
   if (successPolicy !== undefined) errors.push(invalid(`${field}.successPolicy`, successPolicy, only));
 }
 
-/** The failed indexes of a Job must fit into its status. */
+/**
+ * Limits `maxFailedIndexes` and, above 100,000 completions, also `parallelism`, so that the list of failed indexes fits
+ * into the Job's status.
+ */
 function validateLargeJob(spec: Place): void {
   const atMost = (name: string, most: number, when = "") =>
     spec.at(name).between(Number.NEGATIVE_INFINITY, most, `must be less than or equal to ${most}${when}`);

@@ -9,8 +9,9 @@ import { qualifiedName } from "./names.ts";
 type Keyed = Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">;
 
 /**
- * A new pod's own values for the keys become a part of the selectors, so later changes of its labels do not remove them
- * (core/pod/strategy.go, mutatePodAffinity, mutateTopologySpreadConstraints).
+ * Merges a new pod's values for `matchLabelKeys` and `mismatchLabelKeys` into its affinity and spread selectors, so
+ * that later label changes do not affect them (core/pod/strategy.go, mutatePodAffinity,
+ * mutateTopologySpreadConstraints).
  */
 export function withMergedLabelKeys(pod: Pod): Pod {
   const { labels } = pod.metadata;
@@ -33,7 +34,10 @@ export function withMergedLabelKeys(pod: Pod): Pod {
   });
 }
 
-/** Keys that the pod does not have are ignored. */
+/**
+ * Adds a requirement to the label selector for each of `matchLabelKeys` and `mismatchLabelKeys`, with the value from
+ * `labels`. Keys that are not in `labels` are ignored.
+ */
 function merged<K extends Keyed>(keyed: K, labels: StringMap): K {
   const requirements = (keys: readonly string[], operator: "In" | "NotIn") =>
     keys.filter((key) => Object.hasOwn(labels, key)).map((key) => ({ key, operator, values: [labels[key]!] }));
@@ -63,7 +67,10 @@ export function validateLabelKeys(keyed: Keyed, field: string, errors: Errors): 
   });
 }
 
-/** A pod is checked after the merge, so one requirement for the key is its own. */
+/**
+ * Whether a label key also appears in the selector as the user wrote it. A pod is validated after its label keys are
+ * merged in, so one requirement for the key is expected.
+ */
 function isRepeated({ matchLabels = {}, matchExpressions = [] }: LabelSelector, key: string): boolean {
   return matchExpressions.filter((one) => one.key === key).length > (Object.hasOwn(matchLabels, key) ? 0 : 1);
 }

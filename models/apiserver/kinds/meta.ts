@@ -87,13 +87,19 @@ const STANDARD_FINALIZERS = ["kubernetes", "orphan", "foregroundDeletion"];
 export const validateCustomFinalizerName: FinalizerCheck = (finalizer, field, errors) =>
   invalidAll(errors, field, finalizer, qualifiedName(finalizer));
 
-/** core/validation ValidateFinalizerName. */
+/**
+ * Checks that a finalizer of a built-in kind is a qualified name, and is either a standard finalizer or has a domain
+ * prefix (core/validation ValidateFinalizerName).
+ */
 export function validateFinalizerName(finalizer: string, field: string, errors: Errors): void {
   validateCustomFinalizerName(finalizer, field, errors);
   validateQualified(finalizer, field, errors);
 }
 
-/** core/validation validateKubeFinalizerName. */
+/**
+ * Checks that a finalizer has a domain prefix, unless it is a standard finalizer (core/validation
+ * validateKubeFinalizerName).
+ */
 function validateQualified(finalizer: string, field: string, errors: Errors): void {
   if (!finalizer.includes("/") && !STANDARD_FINALIZERS.includes(finalizer))
     errors.push(invalid(field, finalizer, "name is neither a standard finalizer name nor is it fully qualified"));

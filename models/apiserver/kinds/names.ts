@@ -66,13 +66,19 @@ function check(
   return pattern.test(value) ? messages : [...messages, message];
 }
 
-/** Lowercase letters, digits and `-`, at most 63 characters (IsDNS1123Label). */
+/**
+ * Returns the validation messages for a DNS label: lowercase letters, digits and `-`, at most 63 characters
+ * (IsDNS1123Label).
+ */
 export function dnsLabel(value: string): readonly string[] {
   const isDotted = value.includes(".") && SUBDOMAIN.test(value);
   return check(value, LABEL, isDotted ? "must not contain dots" : LABEL_MESSAGE, 63);
 }
 
-/** DNS labels with dots between them, at most 253 characters (IsDNS1123Subdomain). */
+/**
+ * Returns the validation messages for a DNS subdomain: DNS labels separated by dots, at most 253 characters
+ * (IsDNS1123Subdomain).
+ */
 export function dnsSubdomain(value: string): readonly string[] {
   return check(value, SUBDOMAIN, SUBDOMAIN_MESSAGE, 253);
 }
@@ -85,17 +91,20 @@ const LETTER_LABEL_MESSAGE = regexMessage(
   ["my-name", "abc-123"],
 );
 
-/** A DNS label that begins with a letter (IsDNS1035Label). */
+/** Returns the validation messages for a DNS label that must begin with a letter (IsDNS1035Label). */
 export function dns1035Label(value: string): readonly string[] {
   return check(value, LETTER_LABEL, LETTER_LABEL_MESSAGE, 63);
 }
 
-/** A DNS subdomain whose first label is `*` (IsWildcardDNS1123Subdomain). */
+/** Returns the validation messages for a DNS subdomain whose first label must be `*` (IsWildcardDNS1123Subdomain). */
 export function wildcardSubdomain(value: string): readonly string[] {
   return check(value, WILDCARD, WILDCARD_MESSAGE, 253);
 }
 
-/** A name that may have a DNS subdomain and `/` before it (IsQualifiedName). */
+/**
+ * Returns the validation messages for a qualified name: a name with an optional prefix of a DNS subdomain and `/`
+ * (IsQualifiedName).
+ */
 export function qualifiedName(value: string): readonly string[] {
   const parts = value.split("/");
   if (parts.length > 2)
@@ -118,18 +127,23 @@ export function qualifiedName(value: string): readonly string[] {
   return messages.length === 0 ? NONE : messages;
 }
 
-/** A value of a label; it may be empty (IsValidLabelValue). */
+/** Returns the validation messages for a label value, which may be empty (IsValidLabelValue). */
 export function labelValue(value: string): readonly string[] {
   return check(value, LABEL_VALUE, LABEL_VALUE_MESSAGE, 63, "bytes");
 }
 
-/** A text that can be a part of a path (content.IsPathSegmentName). */
+/**
+ * Returns the validation messages for a name that must be usable as one segment of a URL path
+ * (content.IsPathSegmentName).
+ */
 export function pathSegment(value: string): readonly string[] {
   if (value === "." || value === "..") return [`may not be '${value}'`];
   return ["/", "%"].filter((one) => value.includes(one)).map((one) => `may not contain '${one}'`);
 }
 
-/** The name of a port, like an IANA service name (IsValidPortName). */
+/**
+ * Returns the validation messages for a port name, which follows the rules for IANA service names (IsValidPortName).
+ */
 export function portName(value: string): readonly string[] {
   const messages: string[] = [];
   if (value.length > 15) messages.push(maxLength(15, "characters"));
@@ -141,12 +155,12 @@ export function portName(value: string): readonly string[] {
   return messages;
 }
 
-/** From 1 to 65535 (IsValidPortNum). */
+/** Returns the validation messages for a port number, which must be from 1 to 65535 (IsValidPortNum). */
 export function portNumber(value: number): readonly string[] {
   return value >= 1 && value <= 65535 ? NONE : ["must be between 1 and 65535, inclusive"];
 }
 
-/** A key of a ConfigMap or a Secret (IsConfigMapKey). */
+/** Returns the validation messages for a key of a ConfigMap or a Secret (IsConfigMapKey). */
 export function configKey(value: string): readonly string[] {
   const messages: string[] = [];
   if (value.length > 253) messages.push(maxLength(253, "characters"));
@@ -164,7 +178,10 @@ export function configKey(value: string): readonly string[] {
   return messages;
 }
 
-/** Printable ASCII characters except `=` (IsRelaxedEnvVarName). */
+/**
+ * Returns the validation messages for an environment variable name, which may contain any printable ASCII character
+ * except `=` (IsRelaxedEnvVarName).
+ */
 export function environmentName(value: string): readonly string[] {
   const printable = /^[ -<>-~]+$/.test(value);
   return printable
@@ -172,7 +189,7 @@ export function environmentName(value: string): readonly string[] {
     : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
-/** A number with a percent sign (IsValidPercent). */
+/** Returns the validation messages for a percentage: digits followed by `%` (IsValidPercent). */
 export function percent(value: string): readonly string[] {
   return /^[0-9]+%$/.test(value)
     ? NONE
@@ -184,12 +201,18 @@ export function percent(value: string): readonly string[] {
       ];
 }
 
-/** An IPv4 or IPv6 address, with the tolerance of older fields (IsValidIPForLegacyField). */
+/**
+ * Returns the validation messages for an IPv4 or IPv6 address, by the lenient rules of legacy fields
+ * (IsValidIPForLegacyField).
+ */
 export function ipAddress(value: string): readonly string[] {
   return legacyIpFlaws(value);
 }
 
-/** A check of the whole text by a pattern, with the message of util/validation. */
+/**
+ * Creates a check that the whole string matches the regular expression `format`, with an error message in the style of
+ * util/validation.
+ */
 export function matching(
   format: string,
   message: string,
@@ -199,7 +222,10 @@ export function matching(
   return (value) => (pattern.test(value) ? NONE : [regexMessage(message, format, examples)]);
 }
 
-/** The beginning of a name, which may end with a dash (api/validation, maskTrailingDash). */
+/**
+ * Masks the trailing dash of a name prefix such as `generateName`, so that the prefix can be validated as a complete
+ * name (api/validation, maskTrailingDash).
+ */
 export function asPrefix(prefix: string): string {
   return prefix.length > 1 && prefix.endsWith("-") ? `${prefix.slice(0, -2)}a` : prefix;
 }
@@ -207,7 +233,10 @@ export function asPrefix(prefix: string): string {
 const PATH_FORMAT = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const PATH = new RegExp(`^${PATH_FORMAT}$`);
 
-/** A DNS subdomain, a slash and a path (IsDomainPrefixedPath). */
+/**
+ * Returns the validation messages for a domain-prefixed path: a DNS subdomain, a slash and a path
+ * (IsDomainPrefixedPath).
+ */
 export function domainPrefixedPath(value: string): readonly string[] {
   const slash = value.indexOf("/");
   if (slash <= 0 || slash === value.length - 1) return ['must be a domain-prefixed path (such as "acme.io/foo")'];
@@ -217,17 +246,23 @@ export function domainPrefixedPath(value: string): readonly string[] {
   return [...dnsSubdomain(value.slice(0, slash)), ...ofPath];
 }
 
-/** A path without `..` (core/validation validatePathNoBacksteps). */
+/** Returns a validation message if a path has a `..` segment (core/validation validatePathNoBacksteps). */
 export function noBacksteps(path: string): readonly string[] {
   return path.split("/").includes("..") ? ["must not contain '..'"] : NONE;
 }
 
-/** A path below a folder (validateLocalDescendingPath). */
+/**
+ * Returns the validation messages for a path that must be relative and have no `..` segment
+ * (validateLocalDescendingPath).
+ */
 export function descendingPath(path: string): readonly string[] {
   return path.startsWith("/") ? ["must be a relative path", ...noBacksteps(path)] : noBacksteps(path);
 }
 
-/** The path of a file in a volume. Names that begin with `..` are the kubelet's (ValidateLocalNonReservedPath). */
+/**
+ * Returns the validation messages for the path of a file in a volume. Names that begin with `..` are reserved for the
+ * kubelet (ValidateLocalNonReservedPath).
+ */
 export function filePath(path: string): readonly string[] {
   const isReserved = path.startsWith("..") && !path.startsWith("../");
   return isReserved ? [...descendingPath(path), "must not start with '..'"] : descendingPath(path);

@@ -28,7 +28,7 @@ export const NAMESPACE: KindRules<Namespace> = {
   fields: ({ status }) => ({ "status.phase": status?.phase ?? "" }),
 };
 
-/** A namespace has its name as a label (core/v1 SetDefaults_Namespace). */
+/** Adds the label that contains the namespace's own name (core/v1 SetDefaults_Namespace). */
 function namespaceDefaults(namespace: Namespace): Namespace {
   const { name } = namespace.metadata;
   if (!name || namespace.metadata.labels?.[NAME_LABEL] === name) return namespace;
@@ -39,8 +39,8 @@ function namespaceDefaults(namespace: Namespace): Namespace {
 }
 
 /**
- * A new namespace is active. Its finalizer keeps it until its content is deleted (core/namespace strategy
- * PrepareForCreate).
+ * Gives a new namespace the phase Active and the `kubernetes` finalizer, which keeps it until its content is deleted
+ * (core/namespace strategy PrepareForCreate).
  */
 function newNamespace(namespace: Namespace): Namespace {
   const finalizers = namespace.spec?.finalizers ?? [];
@@ -48,7 +48,10 @@ function newNamespace(namespace: Namespace): Namespace {
   return { ...namespace, spec, status: { phase: "Active" } };
 }
 
-/** The phase follows from the deletion timestamp (core/validation ValidateNamespaceStatusUpdate). */
+/**
+ * Checks that a namespace's phase is Terminating if it has a deletion timestamp, and Active otherwise (core/validation
+ * ValidateNamespaceStatusUpdate).
+ */
 function validatePhase({ metadata, status }: Namespace, _old: Namespace, errors: Errors): void {
   const [phase, state] = metadata.deletionTimestamp === undefined ? ["Active", "empty"] : ["Terminating", "not empty"];
   if ((status?.phase ?? "Active") !== phase)

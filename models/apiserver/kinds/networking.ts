@@ -15,7 +15,7 @@ import { validateReference } from "./ingress.ts";
 import { dnsLabel, dnsSubdomain, domainPrefixedPath, pathSegment } from "./names.ts";
 import { immutableFields, type Place, top } from "./place.ts";
 
-/** The directions of a policy, and the names of their peers. */
+/** The two directions of a NetworkPolicy, each with the name of the field that lists its peers. */
 const DIRECTIONS = [
   ["ingress", "from"],
   ["egress", "to"],
@@ -38,7 +38,10 @@ export const NETWORK_POLICY: KindRules = {
   },
 };
 
-/** A policy is about incoming traffic, and about outgoing traffic if it has rules for that (SetDefaults_NetworkPolicy). */
+/**
+ * Applies the defaults of a NetworkPolicy. `policyTypes` defaults to Ingress, plus Egress if the policy has egress
+ * rules, and ports default to TCP (SetDefaults_NetworkPolicy).
+ */
 function policyDefaults(spec: Fields): Fields {
   const policyTypes = top(spec).at("egress").isEmpty ? ["Ingress"] : ["Ingress", "Egress"];
   return DIRECTIONS.reduce(
@@ -47,7 +50,10 @@ function policyDefaults(spec: Fields): Fields {
   );
 }
 
-/** Only a number can begin a range (ValidateNetworkPolicyPort). */
+/**
+ * Validates a port of a NetworkPolicy rule. `endPort` is allowed only if `port` is a number
+ * (ValidateNetworkPolicyPort).
+ */
 function validatePolicyPort(rule: Place): void {
   const [port, end] = [rule.at("port"), rule.at("endPort")];
   rule.at("protocol").oneOf(["TCP", "UDP", "SCTP"]);

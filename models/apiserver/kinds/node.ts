@@ -12,7 +12,7 @@ export const NODE: KindRules<Node> = {
   // A kubelet sends the status when it registers its node.
   createsStatus: true,
   defaults: (node) =>
-    // What the node can allocate is by default its whole capacity (core/v1 SetDefaults_NodeStatus).
+    // `allocatable` defaults to the node's whole capacity (core/v1 SetDefaults_NodeStatus).
     mapped(node, "status", (status) =>
       status.allocatable === undefined && status.capacity !== undefined
         ? { ...status, allocatable: status.capacity }
@@ -57,8 +57,8 @@ function validateNodeStatus(node: Node, errors: Errors): void {
 }
 
 /**
- * A node has at most one block of addresses of each family. `podCIDR` counts only if `podCIDRs` is empty
- * (core/validation ValidateNode; core/v1 conversion).
+ * Validates a node's pod CIDRs, of which it has at most one per IP family. `podCIDR` is used only if `podCIDRs` is
+ * empty (core/validation ValidateNode; core/v1 conversion).
  */
 function validateBlocks(spec: NodeSpec | undefined, errors: Errors): void {
   const listed = spec?.podCIDRs ?? [];
@@ -93,7 +93,8 @@ function validateTaints(taints: readonly Taint[], field: string, errors: Errors)
 }
 
 /**
- * Blocks of addresses and the provider's id can be set once, and then not changed (core/validation ValidateNodeUpdate).
+ * Checks that an update does not change a node's pod CIDRs or provider ID once they are set (core/validation
+ * ValidateNodeUpdate).
  */
 function validateNodeUpdate(node: Node, old: Node, errors: Errors): void {
   const before = old.spec ?? {};

@@ -22,8 +22,8 @@ export const PERSISTENT_VOLUME_CLAIM: KindRules<PersistentVolumeClaim> = {
 };
 
 /**
- * The two fields for the source of a claim's data get the same value. The older one alone can only name a claim or a
- * snapshot, and no source is in another namespace (pkg/api/persistentvolumeclaim/util.go).
+ * Fills in a claim's `dataSource` and `dataSourceRef` from each other. `dataSource` on its own is kept only if it names
+ * a claim or a snapshot, and a source in another namespace is dropped (pkg/api/persistentvolumeclaim/util.go).
  */
 function withDataSources(claim: PersistentVolumeClaim): PersistentVolumeClaim {
   const { dataSource, dataSourceRef, ...rest } = (claim.spec ?? {}) as unknown as Readonly<
@@ -42,7 +42,7 @@ function withDataSources(claim: PersistentVolumeClaim): PersistentVolumeClaim {
   return { ...claim, spec: { ...rest, ...sources } as PersistentVolumeClaimSpec };
 }
 
-/** validateDataSource, validateDataSourceRef. */
+/** Validates the `dataSource` and `dataSourceRef` of a claim (validateDataSource, validateDataSourceRef). */
 function validateDataSources(spec: Place): void {
   const sources = spec.present("dataSource", "dataSourceRef").map((name) => spec.at(name));
   for (const source of sources) {
@@ -69,7 +69,10 @@ const RESIZE_STATES = [
   "NodeResizePending",
 ];
 
-/** ValidatePersistentVolumeClaimStatusUpdate. */
+/**
+ * Validates the status of a claim, including its capacity and allocated resources
+ * (ValidatePersistentVolumeClaimStatusUpdate).
+ */
 function validateClaimStatus(status: Place): void {
   for (const [, amount] of [...status.at("capacity").entries, ...status.at("allocatedResources").entries])
     if (compareQuantities(amount.text, 0) < 0) amount.invalid("must be a valid resource quantity");
@@ -82,7 +85,7 @@ function validateClaimStatus(status: Place): void {
   for (const [, state] of states.entries) state.shownAt(states.path).oneOf(RESIZE_STATES);
 }
 
-/** The warning about the annotation that claims and volumes once had for their class. */
+/** Returns a warning if a claim or a volume uses the deprecated storage class annotation. */
 export function classAnnotationWarnings({ metadata }: KubeObject): readonly string[] {
   if (metadata.annotations?.[BETA_STORAGE_CLASS_ANNOTATION] === undefined) return [];
   return [
@@ -128,8 +131,8 @@ const MUTABLE =
   "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
 
 /**
- * A claim can get its volume and its class once. A bound claim can request more storage, but never less than it has
- * (core/validation ValidatePersistentVolumeClaimUpdate).
+ * Validates an update of a claim. Its volume name and storage class can be set only once. A bound claim can request
+ * more storage, but never less than it has (core/validation ValidatePersistentVolumeClaimUpdate).
  */
 function validateClaimUpdate(claim: PersistentVolumeClaim, old: PersistentVolumeClaim, errors: Errors): void {
   const [now, before] = [claim, old].map(({ metadata }) => metadata.annotations?.[BETA_STORAGE_CLASS_ANNOTATION]);

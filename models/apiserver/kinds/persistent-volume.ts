@@ -37,7 +37,10 @@ export const PERSISTENT_VOLUME: KindRules<PersistentVolume> = {
   ],
 };
 
-/** The status says when its phase has last changed (core/persistentvolume strategy). */
+/**
+ * Sets `status.lastPhaseTransitionTime` of a volume to the time of its latest phase change (core/persistentvolume
+ * strategy).
+ */
 function withTransitionTime(volume: PersistentVolume, old: PersistentVolume | null, now: Time): PersistentVolume {
   const [given, before] = [volume, old].map((one) => top(one?.status ?? {}).at("lastPhaseTransitionTime").value);
   const status = { phase: "Pending", ...volume.status };
@@ -81,7 +84,10 @@ export function validateAccess(spec: Place): string | undefined {
   return validateSource(spec, SOURCES, true);
 }
 
-/** A CSI volume can get the secret for its expansion later. */
+/**
+ * Returns the volume source in `spec` for the immutability check against `old`. A CSI volume's
+ * `controllerExpandSecretRef` is ignored if `old` has none, because it may be added later.
+ */
 function sourceOf(spec: PersistentVolumeSpec, old: PersistentVolumeSpec): object {
   const source = Object.fromEntries(Object.entries(spec).filter(([name]) => Object.hasOwn(SOURCES, name)));
   if (spec.csi === undefined || top(old).at("csi").at("controllerExpandSecretRef").isSet) return source;

@@ -32,18 +32,18 @@ export class Place {
     this.errors = errors;
   }
 
-  /** A field. `shown` is its name in messages. */
+  /** Returns a cursor for the field `name`. `shown` is the field's name in error paths. */
   at(name: string, shown = name): Place {
     const inner = (this.value as Fields | undefined)?.[name] ?? undefined;
     return new Place(inner, this.path === "" ? shown : `${this.path}.${shown}`, this.errors);
   }
 
-  /** The same value, whose errors are reported at another path. */
+  /** Returns a cursor with the same value, whose errors are reported at `path`. */
   shownAt(path: string): Place {
     return new Place(this.value, path, this.errors);
   }
 
-  /** Another value, whose errors are reported at this path. */
+  /** Returns a cursor with another value, whose errors are reported at this cursor's path. */
   holding(value: unknown): Place {
     return new Place(value, this.path, this.errors);
   }
@@ -79,7 +79,7 @@ export class Place {
     return value === "" || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
   }
 
-  /** Those of these fields that are set. */
+  /** Returns the field names in `names` that are set in this value. */
   present(...names: readonly string[]): readonly string[] {
     return names.filter((name) => this.at(name).isSet);
   }
@@ -96,13 +96,16 @@ export class Place {
     this.errors.push(forbidden(this.path, detail));
   }
 
-  /** A text, list or map must not be empty. Returns whether it is not. */
+  /** Reports a Required error if the string, list or map is empty. Returns true if it is not empty. */
   require(detail = ""): boolean {
     if (this.isEmpty) this.missing(detail);
     return !this.isEmpty;
   }
 
-  /** Checks a text, even a missing one. Returns whether it is valid. */
+  /**
+   * Runs `check` on the string, which counts as "" if it is missing, and reports the messages. Returns whether the
+   * string is valid.
+   */
   check(check: NameCheck): boolean {
     const messages = check(this.text);
     invalidAll(this.errors, this.path, this.text, messages);
@@ -114,7 +117,7 @@ export class Place {
     return this.require(detail) && this.check(check);
   }
 
-  /** Checks a text if it is set. Only a pointer can be set to the empty text. */
+  /** Runs `check` on the string if it is set. Only a field that is a pointer in Go can be set to the empty string. */
   checkIfSet(check: NameCheck): void {
     if (this.isSet) this.check(check);
   }
@@ -123,7 +126,7 @@ export class Place {
     if (!this.isEmpty) this.check(check);
   }
 
-  /** A text that is set must be one of these. */
+  /** Reports an error if the string is set and is not in `supported`. */
   oneOf(supported: readonly string[]): void {
     if (this.isSet && !supported.includes(this.text)) this.unsupported(supported);
   }
@@ -136,7 +139,7 @@ export class Place {
     this.errors.push(notSupported(this.path, shown, supported));
   }
 
-  /** A number that is set must be in a range. */
+  /** Reports an error if the number is set and is outside the inclusive range. */
   between(least: number, most: number, detail = `must be between ${least} and ${most}, inclusive`): void {
     if (this.isSet && (this.number < least || this.number > most)) this.invalid(detail);
   }
@@ -145,7 +148,7 @@ export class Place {
     this.between(least, Number.POSITIVE_INFINITY, detail);
   }
 
-  /** A number must be there, and above zero. */
+  /** Reports an error if the number is missing or not greater than zero. */
   positive(detail = "must be greater than zero"): void {
     if (this.number <= 0) this.invalid(detail, this.number);
   }
@@ -167,24 +170,24 @@ export class Place {
     for (const item of this.items) (field === undefined ? item : item.at(field)).addTo(seen);
   }
 
-  /** Adds the value, or a key that stands for it, to those that must not come again. */
+  /** Adds `key`, by default this cursor's string, to `seen`, and reports a Duplicate error if it was already there. */
   addTo(seen: Set<string>, key = this.text, shown: unknown = key): void {
     if (seen.has(key)) this.errors.push(duplicate(this.path, shown));
     seen.add(key);
   }
 
-  /** An update cannot change the value. */
+  /** Reports an error if the value differs from `old`, because the field is immutable. */
   immutable(old: Place): void {
     if (!deepEqual(this.value, old.value)) this.invalid(IMMUTABLE, this.value ?? null);
   }
 }
 
-/** The cursor at the top of an object. */
+/** Returns a validation cursor for the root of an object. */
 export function top(object: object, errors: Errors = []): Place {
   return new Place(object, "", errors);
 }
 
-/** The check of an update that must leave these fields alone. A path has dots: `spec.controller`. */
+/** Creates an update check that rejects changes to the given fields. Paths are dotted, such as `spec.controller`. */
 export function immutableFields(...paths: readonly string[]): (object: object, old: object, errors: Errors) => void {
   const below = (start: Place, path: string) => path.split(".").reduce((place, name) => place.at(name), start);
   return (object, old, errors) => {

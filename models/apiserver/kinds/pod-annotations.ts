@@ -18,7 +18,10 @@ interface Profile {
   readonly localhostProfile?: string;
 }
 
-/** The field that says the same as an annotation for AppArmor or seccomp, or undefined. */
+/**
+ * Converts the value of an AppArmor or seccomp annotation to the equivalent profile field. Returns undefined if the
+ * value is not recognized.
+ */
 function profileOf(text: string): Profile | undefined {
   if (text.startsWith("localhost/")) return { type: "Localhost", localhostProfile: text.slice("localhost/".length) };
   if (text === "runtime/default" || text === "docker/default") return { type: "RuntimeDefault" };
@@ -49,7 +52,9 @@ export function validatePodAnnotations(annotations: Place, spec: Place): void {
   }
 }
 
-/** In a new pod or a template, an annotation and the field that has replaced it must agree. */
+/**
+ * Checks that the AppArmor and seccomp annotations of a new pod or a template agree with the fields that replaced them.
+ */
 export function validateProfilesAgree(annotations: Place, spec: Place): void {
   const agree = (key: string, field: Place, profile: unknown, what: string) => {
     const annotation = annotations.at(key);

@@ -19,7 +19,10 @@ import { isOfWholePod, ofAllContainers } from "./pod-totals.ts";
 const IMAGE =
   /^(?:[\w-]*[.:][\w.:-]*\/)?[a-z0-9]+(?:(?:[./]|__?|-+)[a-z0-9]+)*(?::(\w[\w.-]{0,127}))?(@[A-Za-z][\w+.-]*:[0-9a-fA-F]{32,})?$/;
 
-/** An image is always pulled if it has the tag `latest`, or neither a tag nor a digest (util/parsers ParseImageName). */
+/**
+ * Returns the default `imagePullPolicy` for an image: Always if it has the tag `latest`, or neither a tag nor a digest
+ * (util/parsers ParseImageName).
+ */
 export function pullPolicyFor(image: string): "Always" | "IfNotPresent" {
   // Most images have another tag.
   if (/:[\w.-]*\d$/.test(image) && !image.includes("@")) return "IfNotPresent";
@@ -30,7 +33,10 @@ export function pullPolicyFor(image: string): "Always" | "IfNotPresent" {
 const PROBE: Probe = { timeoutSeconds: 1, periodSeconds: 10, successThreshold: 1, failureThreshold: 3 };
 const PROBE_NUMBERS = ["timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold"] as const;
 
-/** A zero counts as missing (SetDefaults_Probe, SetDefaults_HTTPGetAction). */
+/**
+ * Applies the defaults of a probe. A number that is zero counts as missing (SetDefaults_Probe,
+ * SetDefaults_HTTPGetAction).
+ */
 function probeDefaults(probe: Probe): Probe {
   let said = probe;
   for (const name of PROBE_NUMBERS) {
@@ -59,7 +65,7 @@ interface FieldSource {
   readonly fieldRef?: { readonly apiVersion?: string };
 }
 
-/** A reference to a field is by default one of version v1 (SetDefaults_ObjectFieldSelector). */
+/** Defaults the `apiVersion` of a `fieldRef` to v1 (SetDefaults_ObjectFieldSelector). */
 function fieldSourceDefaults(source: FieldSource): FieldSource {
   return mapped(source, "fieldRef", (reference) => filled(reference, { apiVersion: "v1" }));
 }
@@ -68,7 +74,10 @@ function environmentDefaults(variable: Json): Json {
   return mapped(variable as { readonly valueFrom?: FieldSource }, "valueFrom", fieldSourceDefaults) as Json;
 }
 
-/** SetDefaults_Container. An image with the tag `latest` is always pulled. */
+/**
+ * Applies the defaults of a container, such as its image pull policy, which is Always for the tag `latest`
+ * (SetDefaults_Container).
+ */
 function containerDefaults(container: Container): Container {
   let result = filled(container, {
     imagePullPolicy: container.imagePullPolicy ?? pullPolicyFor(container.image ?? ""),
@@ -102,7 +111,10 @@ function projectionDefaults(projection: Projection): Projection {
   return mapped(complete, "downwardAPI", downwardDefaults);
 }
 
-/** A volume without a source is an empty directory (SetDefaults_Volume, and the defaults of each source). */
+/**
+ * Applies the defaults of a volume. A volume without a source becomes an `emptyDir` (SetDefaults_Volume, and the
+ * defaults of each source).
+ */
 function volumeDefaults(volume: Volume): Volume {
   const sources = Object.keys(volume).filter((key) => key !== "name");
   if (sources.length === 0) return { ...volume, emptyDir: {} };
@@ -135,7 +147,7 @@ function volumeDefaults(volume: Volume): Volume {
   ) as Volume;
 }
 
-/** A claim is by default for a file system (SetDefaults_PersistentVolumeClaimSpec). */
+/** Defaults the `volumeMode` of a claim to Filesystem (SetDefaults_PersistentVolumeClaimSpec). */
 export function claimSpecDefaults(spec: PersistentVolumeClaimSpec): PersistentVolumeClaimSpec {
   return spec.volumeMode === undefined ? { ...spec, volumeMode: "Filesystem" } : spec;
 }
@@ -162,7 +174,10 @@ export function podTemplateDefaults(template: PodTemplateSpec): PodTemplateSpec 
   return mapped(template, "spec", podSpecDefaults);
 }
 
-/** A container without requests requests its limits. This is for pods, not for templates (SetDefaults_Pod). */
+/**
+ * Defaults each missing request of a container to its limit. This applies to pods, but not to templates
+ * (SetDefaults_Pod).
+ */
 function requestsFromLimits(resources: ResourceRequirements): ResourceRequirements {
   if (resources.limits === undefined) return resources;
   const requests = filled(resources.requests ?? {}, resources.limits);
@@ -179,7 +194,7 @@ function hostPorts(container: Container): Container {
   );
 }
 
-/** The defaults of a pod that its template does not have (SetDefaults_Pod). */
+/** Applies the defaults of a pod's spec, including those that pod templates do not get (SetDefaults_Pod). */
 export function podDefaults(spec: PodSpec): PodSpec {
   let result = filled(podSpecDefaults(spec), { enableServiceLinks: true });
   for (const list of ["initContainers", "containers"] as const) {
@@ -190,8 +205,9 @@ export function podDefaults(spec: PodSpec): PodSpec {
 }
 
 /**
- * A pod with resources of its own gets the limits of its containers' huge pages. If it has any limit, it requests what
- * its containers request or else its own limit (defaults.go, defaultHugePagePodLimits, defaultPodRequests).
+ * Applies the defaults of pod-level resources, if the pod sets any. Huge page limits default to the containers' total.
+ * If the pod then has any limit, each request defaults to the containers' total request, or else to the pod's own limit
+ * (defaults.go, defaultHugePagePodLimits, defaultPodRequests).
  */
 function podLevelResources(resources: ResourceRequirements, spec: PodSpec): ResourceRequirements {
   const { requests = {}, limits = {} } = resources;

@@ -28,7 +28,9 @@ const searchDomain = matching(
   ["example.com"],
 );
 
-/** The limits are those of libc (validatePodDNSConfig). */
+/**
+ * Validates a pod's `dnsConfig`. The limits on nameservers and search domains are those of libc (validatePodDNSConfig).
+ */
 function validateDns(config: Place, isNeeded: boolean): void {
   if (!config.isSet) {
     if (isNeeded) config.missing("must provide `dnsConfig` when `dnsPolicy` is None");
@@ -49,7 +51,10 @@ function validateDns(config: Place, isNeeded: boolean): void {
   for (const option of config.at("options").items) option.at("name").shownAt(option.path).require("must not be empty");
 }
 
-/** validatePodHostName. */
+/**
+ * Validates a pod's `hostnameOverride`, which cannot be combined with `setHostnameAsFQDN` or `hostNetwork`
+ * (validatePodHostName).
+ */
 function validateHostname(spec: Place): void {
   const override = spec.at("hostnameOverride");
   if (!override.isSet) return;
@@ -59,7 +64,10 @@ function validateHostname(spec: Place): void {
   override.check(dnsSubdomain);
 }
 
-/** A claim of a pod is an existing one, or made from a template (validatePodResourceClaim). */
+/**
+ * Validates a pod's resource claims. Each names either an existing ResourceClaim or a template to create one from
+ * (validatePodResourceClaim).
+ */
 function validateClaims(claims: Place): void {
   const names = new Set<string>();
   for (const claim of claims.items) {
@@ -72,7 +80,10 @@ function validateClaims(claims: Place): void {
   }
 }
 
-/** A variable can come from a file of an empty directory only (validateFileKeyRefVolumes). */
+/**
+ * Checks that every environment variable with a `fileKeyRef` reads from an `emptyDir` volume of the pod
+ * (validateFileKeyRefVolumes).
+ */
 export function validateFileVariables(spec: Place): void {
   for (const variable of containersAt(spec).flatMap((container) => container.at("env").items)) {
     const source = variable.at("valueFrom").at("fileKeyRef");
@@ -84,7 +95,10 @@ export function validateFileVariables(spec: Place): void {
   }
 }
 
-/** The pod has at least what its containers have (validatePodResources). */
+/**
+ * Validates pod-level resources. The pod's requests must cover its containers' total requests, and no container's limit
+ * may exceed the pod's (validatePodResources).
+ */
 function validatePodResources(spec: Place): void {
   const resources = spec.at("resources");
   if (isOfWindows(spec.value as PodSpec)) {

@@ -14,7 +14,7 @@ import { validateVolumes } from "./volumes.ts";
 const RESTART_POLICIES = ["Always", "OnFailure", "Never"];
 const DNS_POLICIES = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
 
-/** How a pod spec differs by the kind of object that it belongs to. */
+/** Options for validating a pod spec that depend on the kind of object that contains it. */
 export interface PodSpecPlace {
   /** Names of further volumes: the claims of a StatefulSet. */
   readonly volumes?: readonly string[];
@@ -57,7 +57,7 @@ function containersOf({ containers = [], initContainers = [] }: PodSpec): readon
   return initContainers.length === 0 ? containers : [...initContainers, ...containers];
 }
 
-/** Most pods have none. */
+/** Whether a pod spec has any security settings that need validation. Most pods have none. */
 function hasSecuritySettings(spec: PodSpec): boolean {
   if ("os" in spec || "hostUsers" in spec || "shareProcessNamespace" in spec) return true;
   return (
@@ -84,7 +84,7 @@ function validateTimes(spec: PodSpec, field: string, errors: Errors): void {
     errors.push(invalid(`${field}.activeDeadlineSeconds`, deadline, "must be between 1 and 2147483647, inclusive"));
 }
 
-/** On the network of the host, the port of a container must be that of the host (validateHostNetwork). */
+/** Checks that `hostPort` equals `containerPort` in a pod that uses the host network (validateHostNetwork). */
 function validateHostNetwork(spec: PodSpec, field: string, errors: Errors): void {
   if (spec.hostNetwork !== true) return;
   (spec.containers ?? []).forEach((container, index) => {

@@ -1,4 +1,4 @@
-/** The status of a pod, if a client writes it (core/pod/strategy.go; core/validation, ValidatePodStatusUpdate). */
+/** The rules for a pod status that a client writes (core/pod/strategy.go; core/validation, ValidatePodStatusUpdate). */
 import type { Pod } from "../../machinery/kinds/index.ts";
 import type { Errors } from "./fields.ts";
 import { mapped, mappedList } from "./fill.ts";
@@ -52,7 +52,10 @@ export function validateSentPodStatus(pod: Pod, old: Pod, errors: Errors): void 
   }
 }
 
-/** validatePodIPs, validateHostIPs. */
+/**
+ * Validates a pod's `podIPs` or `hostIPs`, which may have at most one address per IP family (validatePodIPs,
+ * validateHostIPs).
+ */
 function validateAddresses(list: Place): void {
   const addresses = list.items.map((item) => item.at("ip").shownAt(item.path));
   for (const address of addresses) address.check(ipAddress);

@@ -35,7 +35,7 @@ function withSpec(pod: Pod, old: Pod, spec: PodSpec): Pod {
   return { ...old, metadata: withMetaForStatus(pod, old).metadata, spec };
 }
 
-/** The old value with these fields as the new one has or lacks them. */
+/** Returns `old` with the fields in `names` taken from `now`. Such a field is removed if `now` does not have it. */
 function taking<T extends object>(old: T, now: T, names: readonly string[]): T {
   const kept = Object.entries(old).filter(([name]) => !names.includes(name));
   return Object.fromEntries([...kept, ...Object.entries(now).filter(([name]) => names.includes(name))]) as T;
@@ -45,7 +45,10 @@ function ephemeralOf({ spec }: Pod): readonly Container[] {
   return (spec as { readonly ephemeralContainers?: readonly Container[] }).ephemeralContainers ?? [];
 }
 
-/** ValidatePodEphemeralContainersUpdate. */
+/**
+ * Checks that an update only adds ephemeral containers, and neither changes nor removes existing ones
+ * (ValidatePodEphemeralContainersUpdate).
+ */
 function validateOnlyAdded(pod: Pod, old: Pod, errors: Errors): void {
   for (const before of ephemeralOf(old)) {
     const now = ephemeralOf(pod).find(({ name }) => name === before.name);
@@ -65,7 +68,10 @@ function hasSameContainers(spec: PodSpec, old: PodSpec): boolean {
   return LISTS.every((list) => deepEqual(names(spec[list]), names(old[list])));
 }
 
-/** The old spec with the new resources. One with other containers stays as it is, and is refused (dropNonResizeUpdates). */
+/**
+ * Returns the old pod spec with the resources and resize policies of the new one. A new spec with different containers
+ * is returned unchanged, so that validation rejects it (dropNonResizeUpdates).
+ */
 function resized(spec: PodSpec, old: PodSpec): PodSpec {
   if (!hasSameContainers(spec, old)) return spec;
   const lists = LISTS.filter((list) => old[list] !== undefined).map((list) => [

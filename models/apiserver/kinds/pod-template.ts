@@ -44,7 +44,10 @@ export function validateSelectedTemplate(
   validatePodTemplate(template, field, errors, place);
 }
 
-/** Pods that run for ever must always restart (ValidatePodTemplateSpecForReplicaSet and similar functions). */
+/**
+ * Checks the template of a long-running workload: `restartPolicy` must be Always, and `activeDeadlineSeconds` must not
+ * be set (ValidatePodTemplateSpecForReplicaSet and similar functions).
+ */
 export function validateLastingTemplate(
   template: PodTemplateSpec | undefined,
   field: string,
@@ -58,7 +61,7 @@ export function validateLastingTemplate(
     errors.push(forbidden(`${field}.spec.activeDeadlineSeconds`, `activeDeadlineSeconds in ${kind} is not Supported`));
 }
 
-/** An update cannot change this field (core/validation ValidateImmutableField). */
+/** Reports an error if an immutable field differs from its old value (core/validation ValidateImmutableField). */
 export function validateImmutable(value: unknown, old: unknown, field: string, errors: Errors): void {
   if (value !== old && !deepEqual(value, old)) errors.push(invalid(field, value, IMMUTABLE));
 }

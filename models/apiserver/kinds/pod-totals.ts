@@ -2,12 +2,15 @@
 import type { Container, PodSpec, Quantity, ResourceList } from "../../machinery/kinds/index.ts";
 import { addResourceLists, compareQuantities } from "../../machinery/quantity.ts";
 
-/** Whether the pod as a whole can have this resource (component-helpers resource, IsSupportedPodLevelResource). */
+/** Whether a resource can be set at the pod level (component-helpers resource, IsSupportedPodLevelResource). */
 export function isOfWholePod(name: string): boolean {
   return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
 }
 
-/** What the containers of a pod need at most at one time (AggregateContainerRequests, AggregateContainerLimits). */
+/**
+ * Returns the peak total of the requests or limits of a pod's containers, including init containers and sidecars
+ * (AggregateContainerRequests, AggregateContainerLimits).
+ */
 export function ofAllContainers(
   { containers = [], initContainers = [] }: PodSpec,
   list: "requests" | "limits",

@@ -70,7 +70,10 @@ function validatePod({ metadata, spec = { containers: [] } }: Pod, errors: Error
   }
 }
 
-/** A token is that of the pod's account. In simulations without accounts, only clients are told so. */
+/**
+ * Checks that a pod with a projected service account token names a service account. Only pods that clients send are
+ * checked, because some simulations have no service accounts.
+ */
 function validateTokens(spec: Place): void {
   if (!spec.at("serviceAccountName").isEmpty) return;
   for (const volume of spec.at("volumes").items)
@@ -83,7 +86,10 @@ function withTimes(pod: Pod, now: string): Pod {
   return mappedAt(pod, "status.conditions.*", (condition) => ({ ...condition, lastTransitionTime: now }));
 }
 
-/** core/validation ValidatePodCreate. */
+/**
+ * Runs the checks that apply only to a new pod. For example, it must have no ephemeral containers, and no node while it
+ * has scheduling gates (core/validation ValidatePodCreate).
+ */
 function validateNewPod(pod: Pod, errors: Errors): void {
   const spec = new Place(pod.spec, "spec", errors);
   if (!spec.at("ephemeralContainers").isEmpty) spec.at("ephemeralContainers").forbid("cannot be set on create");
@@ -95,14 +101,17 @@ function validateNewPod(pod: Pod, errors: Errors): void {
   validateProfilesAgree(annotations, spec);
 }
 
-/** A negative grace period counts as 1 s. A template keeps it until a pod is made (Convert_v1_Pod_To_core_Pod). */
+/**
+ * Replaces a negative termination grace period by 1 s. A template keeps the negative value until a pod is created from
+ * it (Convert_v1_Pod_To_core_Pod).
+ */
 function withPositiveGrace(spec: PodSpec): PodSpec {
   return (spec.terminationGracePeriodSeconds ?? 0) < 0 ? { ...spec, terminationGracePeriodSeconds: 1 } : spec;
 }
 
 /**
- * A new pod is pending, and has the quality of service of its resources. A pod with scheduling gates has a condition
- * that says so (core/pod strategy PrepareForCreate).
+ * Sets the initial status of a new pod: the phase Pending, its QoS class and, if it has scheduling gates, a
+ * SchedulingGated condition (core/pod strategy PrepareForCreate).
  */
 function newPod(pod: Pod): Pod {
   const status = { phase: "Pending" as const, qosClass: qosClass(pod) };
@@ -117,8 +126,8 @@ function newPod(pod: Pod): Pod {
 }
 
 /**
- * The grace period that the client asks for, else that of the pod. It is 0 for a pod that has no node or has ended
- * (core/pod strategy CheckGracefulDelete).
+ * Returns the grace period for deleting a pod: the requested one, or else the pod's own. Returns 0 for a pod that has
+ * no node or has terminated (core/pod strategy CheckGracefulDelete).
  */
 function podGracePeriodSeconds(pod: Pod, requested: number | null): number {
   const wanted = requested ?? pod.spec.terminationGracePeriodSeconds ?? 30;
@@ -235,7 +244,10 @@ function validateNewTolerations(spec: PodSpec, old: PodSpec, errors: Errors): vo
     }
 }
 
-/** The spec with the old values of all fields that may change. */
+/**
+ * Returns the immutable part of a pod spec for comparison with `old`. The fields that an update may change are removed
+ * or reset to their old values.
+ */
 function immutablePart(spec: PodSpec, old: PodSpec): object {
   const { activeDeadlineSeconds: _, tolerations: __, schedulingGates: ___, ...rest } = spec;
   const images = (list: "containers" | "initContainers") =>

@@ -22,20 +22,23 @@ const headerName = matching("[-A-Za-z0-9]+", "a valid HTTP header must consist o
   "X-Header-Name",
 ]);
 
-/** A port is a number or the name of a port (ValidatePortNumOrName). */
+/** Validates a port, which is a number or a port name (ValidatePortNumOrName). */
 function validatePort(port: IntOrString | undefined, field: string, errors: Errors): void {
   if (typeof port === "string") invalidAll(errors, field, port, portName(port));
   else invalidAll(errors, field, port ?? 0, portNumber(port ?? 0));
 }
 
-/** A hook must be able to end within the grace period (validateSleepAction). */
+/** Checks that a sleep hook can finish within the pod's grace period (validateSleepAction). */
 function validateSleep(seconds: number, graceSeconds: number | undefined, field: string, errors: Errors): void {
   if (graceSeconds === undefined || (seconds >= 0 && seconds <= graceSeconds)) return;
   const why = `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`;
   errors.push(invalid(field, seconds, why));
 }
 
-/** A probe or a hook acts in exactly one way (validateHandler). */
+/**
+ * Checks that a probe or a hook specifies exactly one action, such as `exec` or `httpGet`, and validates that action
+ * (validateHandler).
+ */
 function validateHandler(handler: Handler, field: string, errors: Errors, graceSeconds?: number): void {
   const more = (name: string, told: number) => {
     if (told > 0) errors.push(forbidden(`${field}.${name}`, "may not specify more than 1 handler type"));
@@ -86,7 +89,10 @@ function validateProbe(probe: Probe, field: string, errors: Errors): void {
     );
 }
 
-/** Liveness and startup probes need exactly one success (validateLivenessProbe, validateStartupProbe). */
+/**
+ * Validates a liveness or startup probe, whose `successThreshold` must be 1 (validateLivenessProbe,
+ * validateStartupProbe).
+ */
 function validateRestartingProbe(probe: Probe | undefined, field: string, errors: Errors): void {
   if (probe === undefined) return;
   validateProbe(probe, field, errors);

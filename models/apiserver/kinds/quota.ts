@@ -20,7 +20,7 @@ import { Place } from "./place.ts";
 const COMPUTE: readonly string[] = [
   ...["pods", "cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"],
 ];
-/** The names that go with each scope (IsResourceQuotaScopeValidForResource). */
+/** The resource names that a quota with each scope can limit (IsResourceQuotaScopeValidForResource). */
 const SCOPES: Readonly<Record<string, readonly string[]>> = {
   Terminating: COMPUTE,
   NotTerminating: COMPUTE,
@@ -54,7 +54,10 @@ export const RESOURCE_QUOTA: KindRules<ResourceQuota> = {
   },
 };
 
-/** ValidateResourceQuotaResourceName, ValidateResourceQuantityValue. */
+/**
+ * Validates the resource names and quantities in a ResourceQuota (ValidateResourceQuotaResourceName,
+ * ValidateResourceQuantityValue).
+ */
 function validateAmounts(list: ResourceList | undefined, field: string, errors: Errors): void {
   for (const [name, quantity] of Object.entries(list ?? {})) {
     const at = `${field}[${name}]`;
@@ -65,7 +68,10 @@ function validateAmounts(list: ResourceList | undefined, field: string, errors: 
   }
 }
 
-/** Only scopes that are about a class have values (validateScopedResourceSelectorRequirement). */
+/**
+ * Validates the requirements of a quota's scope selector. Only the scopes that select by class, such as PriorityClass,
+ * can have values (validateScopedResourceSelectorRequirement).
+ */
 function validateScopeSelector(requirements: Place, names: readonly string[]): void {
   const scopes = requirements.items.map((requirement) => requirement.at("scopeName").text);
   for (const requirement of requirements.items) {
@@ -132,7 +138,10 @@ function withDefaults(item: LimitRangeItem): LimitRangeItem {
 }
 
 const TYPES: readonly string[] = ["Container", "Pod", "PersistentVolumeClaim"];
-/** Pairs of amounts of which the first must not be greater, and how the API names them. */
+/**
+ * Pairs of LimitRange fields of which the first must not exceed the second. Each pair is followed by the field at which
+ * the error is reported, and the two names in the error message.
+ */
 const ORDER = [
   ["min", "max", "min", "min value", "max value"],
   ["min", "defaultRequest", "defaultRequest", "min value", "default request value"],

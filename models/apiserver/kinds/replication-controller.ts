@@ -26,7 +26,10 @@ function isEmpty(labels: object | undefined): boolean {
   return Object.keys(labels ?? {}).length === 0;
 }
 
-/** The labels of the template are the default of the selector, and of the labels (SetDefaults_ReplicationController). */
+/**
+ * Applies the defaults of a ReplicationController. Its selector and its own labels default to the labels of its
+ * template (SetDefaults_ReplicationController).
+ */
 function defaults(given: ReplicationController): ReplicationController {
   const spec = mapped(filled(given.spec ?? {}, { replicas: 1 }), "template", podTemplateDefaults);
   const labels = (spec as Spec).template?.metadata?.labels;
@@ -35,7 +38,10 @@ function defaults(given: ReplicationController): ReplicationController {
   return isEmpty(given.metadata.labels) ? withMeta(controller, { labels }) : controller;
 }
 
-/** Unlike that of a ReplicaSet, the selector may change (core/validation ValidateReplicationControllerSpec). */
+/**
+ * Validates the spec of a ReplicationController. Unlike the selector of a ReplicaSet, its selector may change
+ * (core/validation ValidateReplicationControllerSpec).
+ */
 function validate(controller: ReplicationController, errors: Errors): void {
   const { minReadySeconds, selector = {}, replicas, template }: Spec = controller.spec ?? {};
   validateNotNegative(minReadySeconds, "spec.minReadySeconds", errors);

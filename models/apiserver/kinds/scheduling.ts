@@ -66,7 +66,7 @@ export function validateTolerations(tolerations: readonly Toleration[], field: s
   });
 }
 
-/** Weights are from 1 to 100 (validateAffinity). */
+/** Validates the affinity rules of a pod. The weights of preferred terms must be from 1 to 100 (validateAffinity). */
 function validateAffinity(affinity: Affinity, field: string, errors: Errors): void {
   const node = affinity.nodeAffinity;
   const needed = node?.requiredDuringSchedulingIgnoredDuringExecution;
@@ -119,7 +119,10 @@ export function validateNodeSelector(selector: NodeSelector, field: string, erro
   });
 }
 
-/** The operator decides how many values a requirement has (ValidateNodeSelectorRequirement). */
+/**
+ * Validates the requirements of a node selector term. The operator determines how many values a requirement must have
+ * (ValidateNodeSelectorRequirement).
+ */
 function validateNodeSelectorTerm(term: NodeSelectorTerm, field: string, errors: Errors): void {
   (term.matchExpressions ?? []).forEach(({ key, operator, values }, index) => {
     const at = `${field}.matchExpressions[${index}]`;
@@ -149,7 +152,10 @@ function validateNodeSelectorTerm(term: NodeSelectorTerm, field: string, errors:
   });
 }
 
-/** The only field is the name, and it has exactly one value (ValidateNodeFieldSelectorRequirement). */
+/**
+ * Validates a `matchFields` requirement of a node selector. The only supported field is the node's name, with exactly
+ * one value (ValidateNodeFieldSelectorRequirement).
+ */
 function validateNodeField({ key, operator, values }: NodeSelectorRequirement, field: string, errors: Errors): void {
   if (operator !== "In" && operator !== "NotIn")
     errors.push(invalid(`${field}.operator`, operator ?? "", "not a valid selector operator"));
@@ -164,7 +170,10 @@ function validateNodeField({ key, operator, values }: NodeSelectorRequirement, f
     });
 }
 
-/** No two constraints have the same topology key and action (validateTopologySpreadConstraints). */
+/**
+ * Validates topology spread constraints. No two may have the same `topologyKey` and `whenUnsatisfiable`
+ * (validateTopologySpreadConstraints).
+ */
 function validateSpread(constraints: readonly TopologySpreadConstraint[], field: string, errors: Errors): void {
   constraints.forEach((constraint, index) => {
     const at = `${field}[${index}]`;

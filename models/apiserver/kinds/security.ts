@@ -14,7 +14,10 @@ export function isOfWindows(spec: object): boolean {
   return top(spec).at("os").at("name").text === "windows";
 }
 
-/** ValidateSecurityContext. The cluster allows privileged containers, as those of kubeadm and envtest do. */
+/**
+ * Validates a container's security context (ValidateSecurityContext). The cluster allows privileged containers, as
+ * kubeadm and envtest clusters do.
+ */
 export function validateContainerSecurity(context: Place, hasHostUsers: boolean): void {
   validateShared(context);
   const mount = context.at("procMount");
@@ -26,7 +29,7 @@ export function validateContainerSecurity(context: Place, hasHostUsers: boolean)
   if (context.at("capabilities").at("add").texts.includes("CAP_SYS_ADMIN")) refuse("`capabilities.Add` CAP_SYS_ADMIN");
 }
 
-/** The fields that the contexts of pods and containers both have. */
+/** Validates the fields that the security contexts of pods and containers have in common. */
 function validateShared(context: Place): void {
   context.at("runAsUser").between(0, ID_MAX);
   context.at("runAsGroup").between(0, ID_MAX);
@@ -42,7 +45,10 @@ function validateShared(context: Place): void {
   windows.at("runAsUserName").checkIfSet(windowsUser);
 }
 
-/** Only a profile on the node has a name (validateSeccompProfileField, ValidateAppArmorProfileField). */
+/**
+ * Validates a seccomp or AppArmor profile. Only the type Localhost has a profile name (validateSeccompProfileField,
+ * ValidateAppArmorProfileField).
+ */
 function validateProfile(
   profile: Place,
   what: string,
@@ -62,7 +68,10 @@ function validateProfile(
 
 const NETBIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
 
-/** A user of Windows, perhaps after a domain and a backslash (validateWindowsSecurityContextOptions). */
+/**
+ * Returns the validation messages for a Windows `runAsUserName`: a user name with an optional prefix of a domain and a
+ * backslash (validateWindowsSecurityContextOptions).
+ */
 function windowsUser(text: string): readonly string[] {
   const parts = text.split("\\");
   if (text === "") return ["runAsUserName cannot be an empty string"];
@@ -80,7 +89,7 @@ function windowsUser(text: string): readonly string[] {
   return flaws.filter((flaw) => flaw !== false).map((flaw) => `runAsUserName's ${flaw}`);
 }
 
-/** validatePodSpecSecurityContext. */
+/** Validates the pod-level security context, including its group IDs and sysctls (validatePodSpecSecurityContext). */
 export function validatePodSecurity(spec: Place): void {
   const context = spec.at("securityContext");
   validateShared(context);
@@ -100,7 +109,10 @@ export function validatePodSecurity(spec: Place): void {
 const SYSCTL = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
 const OF_IPC = /^(kernel[./](sem$|shm|msg)|fs[./]mqueue[./])/;
 
-/** A pod cannot set the parameters of a namespace that it shares with its host (validateSysctls). */
+/**
+ * Validates a pod's sysctls. A pod cannot set sysctls of a network or IPC namespace that it shares with the host
+ * (validateSysctls).
+ */
 function validateSysctls(sysctls: Place, spec: Place): void {
   const seen = new Set<string>();
   const format = `must have at most 253 characters and match regex ${SYSCTL.source.replaceAll("[./]", "[\\./]")}`;
@@ -112,7 +124,10 @@ function validateSysctls(sysctls: Place, spec: Place): void {
   }
 }
 
-/** All containers are processes of a Windows host, or none is (validateWindowsHostProcessPod). */
+/**
+ * Checks that either all containers of a pod are Windows HostProcess containers, or none is
+ * (validateWindowsHostProcessPod).
+ */
 function validateHostProcess(spec: Place): void {
   const flagOf = (owner: Place) => owner.at("securityContext").at("windowsOptions").at("hostProcess");
   const ofPod = flagOf(spec).value;
@@ -128,7 +143,7 @@ function validateHostProcess(spec: Place): void {
     spec.at("hostNetwork").invalid("hostNetwork must be true if pod contains any hostProcess containers", false);
 }
 
-/** A pod with its own users shares nothing with its host (validateHostUsers). */
+/** Checks that a pod with `hostUsers: false` uses neither host namespaces nor volume devices (validateHostUsers). */
 function validateUserNamespace(spec: Place): void {
   const shared = [spec.at("hostNetwork"), spec.at("hostPID", "HostPID"), spec.at("hostIPC", "HostIPC")];
   const devices = containersAt(spec).map((container) => container.at("volumeDevices"));

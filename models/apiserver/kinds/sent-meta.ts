@@ -1,4 +1,7 @@
-/** The metadata in a client's update. Upstream checks more of it than the components of the cluster can get wrong. */
+/**
+ * Additional checks of the metadata in a client's update. Upstream applies them to every update, but the cluster's own
+ * components cannot violate them.
+ */
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { type Errors, invalidAll } from "./fields.ts";
 import type { NameCheck } from "./meta.ts";
@@ -17,7 +20,10 @@ const CHECKED_AS_NEW: ReadonlySet<string> = new Set(
   ].flatMap((line) => line.split(" ")),
 );
 
-/** For these kinds, `generateName` must still be the beginning of a valid name. */
+/**
+ * Checks that `generateName` is still a valid name prefix in an update, for the kinds whose updates are validated like
+ * new objects.
+ */
 export function validateKeptPrefix(
   { kind, metadata: { generateName } }: KubeObject,
   subresource: string,

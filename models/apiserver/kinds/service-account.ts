@@ -9,7 +9,7 @@ export interface ServiceAccount extends KubeObject {
   readonly automountServiceAccountToken?: boolean;
 }
 
-/** kubernetes pkg/registry/core/serviceaccount/strategy.go. */
+/** The rules for ServiceAccounts (kubernetes pkg/registry/core/serviceaccount/strategy.go). */
 export const SERVICE_ACCOUNT: KindRules<ServiceAccount> = {
   create: withSecretNames,
   update: withSecretNames,
@@ -20,7 +20,7 @@ export const SERVICE_ACCOUNT: KindRules<ServiceAccount> = {
   },
 };
 
-/** Only the names of the references to Secrets are kept. */
+/** Reduces each reference in a service account's `secrets` to its name. */
 function withSecretNames(account: ServiceAccount): ServiceAccount {
   if (account.secrets === undefined) return account;
   return { ...account, secrets: account.secrets.map(({ name }) => (name ? { name } : {})) };

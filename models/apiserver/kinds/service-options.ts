@@ -6,7 +6,10 @@ import { validateBalancer } from "./ingress.ts";
 import { ipAddress, qualifiedName } from "./names.ts";
 import { type Place, top } from "./place.ts";
 
-/** A headless service also has a family, and an address of a load balancer has a mode (initIPFamilies, SetDefaults_Service). */
+/**
+ * Applies the defaults for a service that a client has sent: the IP families, even for a headless service, and the
+ * `ipMode` of each load balancer address (initIPFamilies, SetDefaults_Service).
+ */
 export function withSentDefaults(service: Service): Service {
   const { type, clusterIP, selector } = service.spec;
   if (type === "ExternalName") {
@@ -61,7 +64,10 @@ export function validateSentService(service: Place, old: Service | null): void {
   spec.at("trafficDistribution").oneOf(["PreferClose", "PreferSameZone", "PreferSameNode"]);
 }
 
-/** The cluster has addresses of IPv4 only (ValidateServiceClusterIPsRelatedFields; service/storage, initIPFamilies). */
+/**
+ * Validates the cluster IPs and IP families of a service, for a cluster that has only IPv4 addresses
+ * (ValidateServiceClusterIPsRelatedFields; service/storage, initIPFamilies).
+ */
 function validateFamilies(spec: Place): void {
   const [address, addresses, families, policy] = [
     spec.at("clusterIP"),
@@ -87,7 +93,10 @@ function validateFamilies(spec: Place): void {
   for (const family of families.items) if (family.text === "IPv6") family.invalid("not configured on this cluster");
 }
 
-/** ValidateLoadBalancerStatus. */
+/**
+ * Validates `status.loadBalancer.ingress` of a service, which only the type LoadBalancer may set
+ * (ValidateLoadBalancerStatus).
+ */
 export function validateBalancers(service: Place): void {
   const balancers = service.at("status").at("loadBalancer").at("ingress");
   if (service.at("spec").at("type").text !== "LoadBalancer") {
@@ -102,7 +111,9 @@ export function validateBalancers(service: Place): void {
   }
 }
 
-/** pkg/api/service/warnings.go. */
+/**
+ * Returns the warnings about a service, for example about fields that its type ignores (pkg/api/service/warnings.go).
+ */
 export function serviceWarnings(service: Service): readonly string[] {
   const { type, clusterIP, sessionAffinity, externalName, trafficDistribution } = service.spec;
   const has = (name: string) => !top(service.spec).at(name).isEmpty;

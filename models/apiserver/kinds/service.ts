@@ -47,7 +47,10 @@ function serviceDefaults(spec: ServiceSpec): ServiceSpec {
   return mapped(result, "ports", (ports) => mappedList(ports, portDefaults));
 }
 
-/** pkg/api/service ExternallyAccessible. */
+/**
+ * Whether a service can be reached from outside the cluster: by a node port, a load balancer or external IPs
+ * (pkg/api/service ExternallyAccessible).
+ */
 function isExternallyAccessible({ type, externalIPs = [] }: Partial<ServiceSpec>): boolean {
   return type === "NodePort" || type === "LoadBalancer" || (type === "ClusterIP" && externalIPs.length > 0);
 }
@@ -124,7 +127,10 @@ function validateAffinityConfig(
     );
 }
 
-/** Spaces around a block are allowed, because an annotation also allows them. */
+/**
+ * Validates the `loadBalancerSourceRanges` of a service. Spaces around a CIDR are allowed, because the equivalent
+ * annotation also allows them.
+ */
 function validateSourceRanges(
   { loadBalancerSourceRanges: blocks = [] }: Partial<ServiceSpec>,
   type: string,

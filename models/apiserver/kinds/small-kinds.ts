@@ -54,7 +54,10 @@ function eventFields(event: Event): Readonly<Record<string, string>> {
   };
 }
 
-/** An event is in the namespace of its object. One with `eventTime` says who reports what (core/validation legacyValidateEvent). */
+/**
+ * Validates an Event. An event without `eventTime` must be in the namespace of its involved object. An event with
+ * `eventTime` must name its reporter, action and reason (core/validation legacyValidateEvent).
+ */
 function validateEvent(object: Event, errors: Errors): void {
   const event = top(object, errors);
   const isNewer = event.at("eventTime").isSet;
@@ -83,7 +86,10 @@ const FIXED_FIELDS = [
   "reportingInstance",
 ];
 
-/** In events.k8s.io/v1, a new event has only the newer fields, and only its series changes (ValidateEventCreate, …Update). */
+/**
+ * Validates an Event that was sent as events.k8s.io/v1. A new event must not set the deprecated fields, and an update
+ * can change only `series` (ValidateEventCreate, ValidateEventUpdate).
+ */
 function validateNewerEvent(event: Place, old: Event | null): void {
   const series = event.at("series");
   if (series.isSet && !deepEqual(series.value, top(old ?? {}).at("series").value)) {
@@ -109,7 +115,7 @@ export const POD_TEMPLATE: KindRules<KubeObject & { readonly template: PodTempla
   warnings: (object, old) => workloadWarnings(object, old, ["template"]),
 };
 
-/** node/validation ValidateRuntimeClass. */
+/** The rules for RuntimeClasses (node/validation ValidateRuntimeClass). */
 export const RUNTIME_CLASS: KindRules = {
   hasPlainFinalizers: true,
   createsOnUpdate: true,

@@ -4,7 +4,10 @@ import { OF_FILES, validateFieldSelector, validateResourceSelector } from "./env
 import { descendingPath, dnsLabel, dnsSubdomain, filePath, noBacksteps } from "./names.ts";
 import type { Place } from "./place.ts";
 
-/** Checks a source. `isPersistent`: it is that of a PersistentVolume, whose secrets name their namespace. */
+/**
+ * Validates a volume source. `isPersistent` is true for the source of a PersistentVolume, whose secret references
+ * include a namespace.
+ */
 export type SourceRule = (source: Place, isPersistent: boolean) => void;
 
 /** The rule for a source that needs nothing but these fields. */
@@ -32,7 +35,9 @@ const HOST_PATH_TYPES = [
   "Socket",
 ];
 
-/** The rules of the sources, in the order in which the API looks for the one that counts. */
+/**
+ * The validation rule for each volume source, in the order in which the real API server looks for the source to use.
+ */
 export const SOURCES: Readonly<Record<string, SourceRule>> = {
   emptyDir(source) {
     if (String(source.at("sizeLimit").text).startsWith("-"))
@@ -111,7 +116,10 @@ export const SOURCES: Readonly<Record<string, SourceRule>> = {
   image: (source) => source.at("pullPolicy").oneOf(["Always", "IfNotPresent", "Never"]),
 };
 
-/** Checks that there is exactly one source, and that source. Returns its name, or undefined. */
+/**
+ * Checks that a volume has exactly one source, and validates that source. Returns the source's field name, or undefined
+ * if there is none.
+ */
 export function validateSource(
   owner: Place,
   rules: Readonly<Record<string, SourceRule>>,
@@ -144,7 +152,10 @@ function validateFiles(source: Place, name: string): void {
   }
 }
 
-/** A file has one field of the pod, or one amount of a container (validateDownwardAPIVolumeFile). */
+/**
+ * Validates a file of a downward API volume, which exposes either one pod field or one container resource
+ * (validateDownwardAPIVolumeFile).
+ */
 function validateDownwardFile(file: Place): void {
   file.at("path").requireValid(filePath);
   const [field, resource] = [file.at("fieldRef"), file.at("resourceFieldRef")];
@@ -156,7 +167,10 @@ function validateDownwardFile(file: Place): void {
   validateMode(file.at("mode"));
 }
 
-/** The sources of a projected volume are of one kind each, and no two files have one path (validateProjectionSources). */
+/**
+ * Validates a projected volume. Each source must have a single type, and no two files may have the same path
+ * (validateProjectionSources).
+ */
 function validateProjected(volume: Place): void {
   validateMode(volume.at("defaultMode"));
   const paths = new Set<string>();

@@ -1,4 +1,4 @@
-/** What a server does for the policies and webhooks of a request. */
+/** Implements the services that the API server provides to admission policies and webhooks during a request. */
 import type { ReviewCall } from "../../machinery/api.ts";
 import { structType } from "../../machinery/apply/index.ts";
 import { uidFrom } from "../../machinery/hash.ts";
@@ -17,7 +17,10 @@ import type { Flight } from "../types.ts";
 import { contextOf } from "./chain.ts";
 import { converted } from "./versions.ts";
 
-/** A UID that stays the same each time a request begins again. `purpose` tells it from others of the request. */
+/**
+ * Returns a UID that stays the same when the processing of a request restarts. `purpose` distinguishes several UIDs of
+ * the same request.
+ */
 function uidOfFlight({ state }: ServerTurn, { id, deadline }: Flight, purpose: string): string {
   return uidFrom(`${state.config.id}@${state.bootedAt}/${id}@${deadline}/${purpose}`);
 }
@@ -83,7 +86,7 @@ export function hostOf(turn: ServerTurn, flight: Flight, { object, old }: Change
   };
 }
 
-/** The result of a patch in canonical form, or why Go could not read it. */
+/** Returns the result of a patch in canonical form, or an error message if Go could not decode it. */
 function decodedPatch(patched: Json, { apiVersion, kind }: KubeObject): KubeObject | string {
   if (
     !isObject(patched) ||
@@ -98,7 +101,10 @@ function decodedPatch(patched: Json, { apiVersion, kind }: KubeObject): KubeObje
   return unparsed[0] ?? withMeta(object, { name: object.metadata.name ?? "" });
 }
 
-/** For a server without CEL. It runs no policies, and calls a webhook unless `holds` says that a condition is false. */
+/**
+ * Creates the expression evaluator for a server without CEL. Such a server runs no policies, and calls a webhook unless
+ * `holds` reports that a match condition is false.
+ */
 function conditionsOnly(holds: ApiRules["holds"]): Pick<Expressions, "evaluator"> {
   return {
     evaluator:

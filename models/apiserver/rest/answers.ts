@@ -14,7 +14,7 @@ export function refusal(status: Status): Answer {
   return answer(statusResponse(status));
 }
 
-/** The answer to a client whose request needed a call of the store that failed, or whose outcome is unknown. */
+/** Returns the error status for a request whose store call has failed or has an unknown outcome. */
 export function storeFailure(outcome: CallOutcome): Status {
   const code = outcome?.kind === "error" ? outcome.code : null;
   switch (code) {
@@ -45,7 +45,10 @@ export function createdStatus(): ApiResponse {
   return statusResponse({ ...success(), code: 201 });
 }
 
-/** A failure without a reason, as the registry's InterpretUpdateError makes of an error that is not the API's own. */
+/**
+ * Returns a failure status without a `reason`, which is how the registry's InterpretUpdateError reports an error that
+ * is not an API error.
+ */
 export function plainFailure(code: number, message: string): Status {
   return failure("", code, message);
 }

@@ -50,7 +50,10 @@ function flawOf({ metadata, spec }: Pod): string | null {
   return null;
 }
 
-/** The pod on its node. Its nomination for a node is no longer needed (ClearingNominatedNodeNameAfterBinding). */
+/**
+ * Returns the pod bound to the binding's node. Its `nominatedNodeName` is cleared, because it is no longer needed
+ * (ClearingNominatedNodeNameAfterBinding).
+ */
 function bound(turn: ServerTurn, pod: Pod, binding: Binding): Pod {
   const { annotations, labels } = binding.metadata;
   const condition = { type: "PodScheduled", status: "True" as const };

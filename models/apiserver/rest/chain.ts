@@ -14,7 +14,10 @@ import type { Flight } from "../types.ts";
 import { warn } from "../warnings.ts";
 import { lookedUpObject } from "./lookups.ts";
 
-/** What admission sees: the caches, and the namespace that the store was asked for. */
+/**
+ * Returns the view of the cluster that admission plugins get: the server's caches, plus the namespace if it was read
+ * from the store for this request.
+ */
 export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
   return {
     user: delegatedUserOf(flight.request)?.username ?? flight.user,
@@ -42,7 +45,7 @@ function pluginsOf({ state, rules }: ServerTurn): readonly AdmissionPlugin[] {
     : defaultPluginsWithout(disableAdmissionPlugins, protectsAttributesClasses);
 }
 
-/** The object after all plugins have had the chance to change it (admission.MutationInterface). */
+/** Runs all mutating admission plugins, and returns the resulting object (admission.MutationInterface). */
 export function admit(turn: ServerTurn, flight: Flight, object: KubeObject, old: KubeObject | null): KubeObject {
   const context = contextOf(turn, flight);
   let admitted = object;
@@ -51,7 +54,7 @@ export function admit(turn: ServerTurn, flight: Flight, object: KubeObject, old:
   return admitted;
 }
 
-/** The first refusal by a plugin, or null (admission.ValidationInterface). */
+/** Runs the validating admission plugins, and returns the first rejection, or null (admission.ValidationInterface). */
 export function admissionRefusal(
   turn: ServerTurn,
   flight: Flight,

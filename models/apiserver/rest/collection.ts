@@ -36,7 +36,7 @@ export function collectionRead(turn: ServerTurn, flight: FlightDraft, response: 
   return deleteNext(turn, flight);
 }
 
-/** Deletes the next object of a collection, unless another object has its name by now. */
+/** Deletes the next object of a collection, unless it has been replaced by another object with the same name. */
 export function deleteNext(turn: ServerTurn, flight: FlightDraft): Next | null {
   const { resource, options } = flight.request as DeleteCollectionRequest;
   const [next, ...left] = flight.left;
@@ -51,7 +51,8 @@ export function deleteNext(turn: ServerTurn, flight: FlightDraft): Next | null {
 }
 
 /**
- * An object that is already gone, or was replaced, does not stop the deletion of its collection (registry/store.go).
+ * Handles the failed deletion of one object in a collection. If the object is already gone or was replaced, the
+ * deletion continues with the next one; any other error ends the request (registry/store.go).
  */
 export function oneNotDeleted(turn: ServerTurn, flight: FlightDraft, response: ApiResponse): Next | null {
   const reason = response.kind === "status" ? response.status.reason : "";

@@ -1,12 +1,15 @@
 import type { Revision } from "../../store/types.ts";
 
-/** Where a list continues: the revision that it shows (0: the latest), and the next key, relative to the range. */
+/**
+ * The content of a continue token: the revision of the list (0 for the latest), and the next key, relative to the
+ * listed key range.
+ */
 export interface Continue {
   readonly revision: Revision;
   readonly start: string;
 }
 
-/** In a token, this stands for the latest revision. */
+/** The revision in a continue token that means "the latest revision". */
 export const LATEST = -1;
 
 /** The token with which a client gets the rest of a list (apiserver storage/continue.go, where it is in base64). */

@@ -8,7 +8,10 @@ import { convertedBy } from "../kinds/custom/conversion.ts";
 import type { ServerTurn } from "../turn.ts";
 import { answerConverted, collectionConverted } from "./converted-answers.ts";
 
-/** The call of a webhook is over. False: it was not for an answer, a watch or a collection. */
+/**
+ * Handles the outcome of a conversion webhook call for a response, a watch or a collection deletion. Returns false if
+ * `id` is not such a call.
+ */
 export function conversionAnswered(turn: ServerTurn, id: RequestId, outcome: ReviewOutcome): boolean {
   const { conversions } = turn.state;
   const conversion = conversions === undefined ? undefined : mapGet(conversions, id);

@@ -68,8 +68,8 @@ export function answerConverted(turn: ServerTurn, conversion: Answering, objects
 }
 
 /**
- * The store has answered a call of a request. If that is to delete a collection, and its field selector needs another
- * version of the objects, they are converted first.
+ * Passes the store's response to the request that waits for it. If the request deletes a collection and its field
+ * selector needs the objects in another version, they are converted first.
  */
 export function storeAnswered(turn: ServerTurn, id: RequestId, response: CallOutcome): void {
   const flight = mapGet(turn.state.flights, id);

@@ -31,14 +31,23 @@ import { inNamespace, isStatus, malformedVersion, warningsOf } from "./update.ts
 import { toStorage } from "./versions.ts";
 import { attempt, beginWrite } from "./write.ts";
 
-/** registry/store.go, maxNameGenerationCreateAttempts. */
+/**
+ * The maximum number of names that the server tries for a create with `generateName` (registry/store.go,
+ * maxNameGenerationCreateAttempts).
+ */
 const NAME_TRIES_MAX = 8;
-/** apiserver storage/names/generate.go, maxGeneratedNameLength. */
+/**
+ * The maximum length of the `generateName` prefix in a generated name (apiserver storage/names/generate.go,
+ * maxGeneratedNameLength).
+ */
 const GENERATED_BASE_MAX = 58;
 
 type Creating = Extract<Stage, { readonly kind: "create" }>;
 
-/** A create of an object, or of a binding or an eviction of a pod (apiserver endpoints/handlers/create.go). */
+/**
+ * Starts a create request for an object, or for the binding or eviction of a pod (apiserver
+ * endpoints/handlers/create.go).
+ */
 export function startCreate(turn: ServerTurn, flight: FlightDraft, request: CreateRequest): Next | null {
   const { resource, subresource, namespace, name, object } = request;
   if (resource === "bindings") {
@@ -59,14 +68,17 @@ export function startCreate(turn: ServerTurn, flight: FlightDraft, request: Crea
   return beginWrite(turn, flight, "pods", requestKey(resourceNamed("pods"), namespace, name));
 }
 
-/** core/validation, ValidatePodBinding. */
+/**
+ * Returns an error message if the target of a Binding has no name or is not a Node, or null (core/validation,
+ * ValidatePodBinding).
+ */
 function targetFlaw({ target }: Partial<Binding>): string | null {
   if (target?.kind && target.kind !== "Node")
     return `target.kind: Unsupported value: ${JSON.stringify(target.kind)}: supported values: "Node", "<empty>"`;
   return target?.name ? null : "target.name: Required value";
 }
 
-/** An apply or an update has found no object of its name, and so creates one. */
+/** Turns an apply or an update into a create, because no object with that name exists. */
 export function createInstead(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next | null {
   const instead = flight.request as PatchRequest | UpdateRequest;
   const { resourceVersion } = object.metadata;
@@ -103,12 +115,18 @@ function createFlaw(request: CreateRequest): Status | null {
   return isSent(request) || !object.metadata.resourceVersion ? null : versionSet();
 }
 
-/** etcd3/store.go, ErrResourceVersionSetOnCreate. */
+/**
+ * Returns the error for a create whose object already has a `resourceVersion` (etcd3/store.go,
+ * ErrResourceVersionSetOnCreate).
+ */
 function versionSet(): Status {
   return plainFailure(500, "resourceVersion should not be set on objects to be created");
 }
 
-/** The store has answered with the namespace of a create. If there is none, admission refuses the request. */
+/**
+ * Continues a create after its namespace has been read from the store. If the namespace does not exist, admission
+ * rejects the request.
+ */
 export function namespaceRead(turn: ServerTurn, flight: FlightDraft, response: CallOutcome): Next | null {
   if (response === null || response.kind !== "range") return refusal(storeFailure(response));
   const [kv] = response.kvs;
@@ -116,7 +134,10 @@ export function namespaceRead(turn: ServerTurn, flight: FlightDraft, response: C
   return createNow(turn, flight);
 }
 
-/** registry/store.go, Create: defaults, admission, the kind's own preparation, validation, and then the write. */
+/**
+ * Processes a create: applies defaults, runs admission, prepares and validates the object by the rules of its kind, and
+ * then writes it (registry/store.go, Create).
+ */
 export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   const request = flight.request as CreateRequest;
   const { resource, namespace, object: given } = request;
@@ -160,7 +181,7 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
     : createCharged(turn, flight, stored.object);
 }
 
-/** A new object with its defaults and its managers. */
+/** Returns a new object with its defaults and its `managedFields`, or an error status if it cannot be decoded. */
 function completed(turn: ServerTurn, flight: FlightDraft, strategy: Strategy, object: KubeObject): KubeObject | Status {
   const request = flight.request as CreateRequest;
   if (isSent(request)) return decodedObject(turn, flight, strategy, withoutSystemFields(object), null);
@@ -168,7 +189,7 @@ function completed(turn: ServerTurn, flight: FlightDraft, strategy: Strategy, ob
   return request.instead === undefined ? managed(turn, flight, strategy, complete, null) : complete;
 }
 
-/** Charges the first of these quotas. */
+/** Charges a new object to the first quota in the given list of names. The remaining quotas are charged afterwards. */
 export function chargeNext(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -180,7 +201,10 @@ export function chargeNext(
   return attempt(turn, flight, { resource: QUOTAS, key, change: { kind: "quota", object, left } }, quota, true);
 }
 
-/** Creates an object for which all quotas of its namespace are charged. */
+/**
+ * Continues a create after all quotas have been charged for the object. A service first allocates its address and
+ * ports.
+ */
 export function createCharged(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next | null {
   const { resource, dryRun } = flight.request as CreateRequest;
   const needed = resource === "services" && !dryRun ? neededBy(object) : [];
@@ -217,7 +241,8 @@ function withGeneratedName(object: KubeObject, tries: number): KubeObject {
 }
 
 /**
- * Asks the store to create an object. `allocation`: what a service has taken, which is given back if the create fails.
+ * Asks the store to create an object. `allocation` holds the addresses and ports allocated for a service, which are
+ * released if the create fails.
  */
 export function tryCreate(
   turn: ServerTurn,
@@ -232,7 +257,10 @@ export function tryCreate(
   return askStore(turn, flight, { kind: "create", object, tries, allocation }, call);
 }
 
-/** A dry run is refused only if the store has the name (registry/dryrun.go, Create). */
+/**
+ * Completes a dry-run create, which is rejected only if the store already has an object with that name
+ * (registry/dryrun.go, Create).
+ */
 function tryDryCreate(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next | null {
   const { resource } = flight.request as CreateRequest;
   if (mapGet(turn.cacheOf(resource)!.objects, keyOf(object)) === undefined) return dryCreated(turn, flight, object);
@@ -240,7 +268,10 @@ function tryDryCreate(turn: ServerTurn, flight: FlightDraft, object: KubeObject)
   return askStore(turn, flight, { kind: "dryCreate", object }, getKey(storeKey(resource, keyOf(object))));
 }
 
-/** The store has answered whether it has the name of a dry run. Any error counts as a free name. */
+/**
+ * Handles the store's response to whether the name of a dry-run create is in use. After any store error, the name is
+ * treated as free.
+ */
 export function dryCreateAnswered(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -269,7 +300,7 @@ function createdResponse(turn: ServerTurn, flight: FlightDraft, object: KubeObje
     : { ...response, isNew: true };
 }
 
-/** The store has created the object, or already has one of that name. */
+/** Handles the store's response to a create: the object was created, its name is already in use, or the call failed. */
 export function createAnswered(
   turn: ServerTurn,
   flight: FlightDraft,

@@ -17,7 +17,10 @@ const SECOND_US = 1_000_000;
 const ORPHAN = "orphan";
 const FOREGROUND = "foregroundDeletion";
 
-/** What a deletion does to an object (registry/store.go, Delete). */
+/**
+ * Decides the effect of a delete request on an object: it is marked as deleted, it is removed, or the request is
+ * rejected (registry/store.go, Delete).
+ */
 export function deletionOf(
   turn: ServerTurn,
   flight: Flight,
@@ -41,7 +44,11 @@ export function deletionOf(
   return markedOrRemoved(turn, strategy, options, existing);
 }
 
-/** Requests of stored runs name no version, and remove a definition at once. The garbage collector made none of them. */
+/**
+ * Whether deleting a CustomResourceDefinition waits for its objects to be removed. Requests in previously recorded runs
+ * have no API version, and still remove the definition at once. The garbage collector made none of those requests, so
+ * its deletions always wait.
+ */
 function awaitsCleanup({ request, user }: Flight): boolean {
   return request.apiVersion !== undefined || user === "system:kube-controller-manager";
 }
@@ -95,7 +102,7 @@ type Grace =
   | { readonly kind: "none" }
   /** The object is already being deleted, and this request does not make that faster. */
   | { readonly kind: "pending" }
-  /** `meta`: the metadata that says when the grace period ends. */
+  /** The deletion starts or shortens a grace period. `meta` holds the metadata that says when the period ends. */
   | { readonly kind: "graceful"; readonly meta: Partial<ObjectMeta> };
 
 /** The grace period of a deletion. A later request can only shorten it (rest/delete.go, BeforeDelete). */
@@ -138,9 +145,9 @@ function markedAsDeleting(turn: ServerTurn, existing: KubeObject): KubeObject {
 }
 
 /**
- * The finalizers that an object has once it is deleted. They say what the garbage collector does with its dependents:
- * what the options ask for, else what the object's finalizers ask for, else the default of its kind (registry/store.go,
- * deletionFinalizersForGarbageCollection).
+ * Returns the finalizers that an object has once it is deleted, which tell the garbage collector how to treat its
+ * dependents. The propagation policy comes from the delete options, or else from the object's existing finalizers, or
+ * else from the default of its kind (registry/store.go, deletionFinalizersForGarbageCollection).
  */
 function finalizersOf(
   turn: ServerTurn,
@@ -190,8 +197,8 @@ function namespaceDeletion(turn: ServerTurn, strategy: Strategy, options: Delete
 }
 
 /**
- * Removes an object once that is decided, unless another object has its name by now. Finalizers that were added since
- * the decision do not hold it.
+ * Removes an object whose removal has already been decided, unless it has been replaced by another object with the same
+ * name. Finalizers that were added after the decision do not prevent the removal.
  */
 export function removalOf(
   turn: ServerTurn,

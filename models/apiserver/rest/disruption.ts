@@ -1,4 +1,7 @@
-/** What an eviction writes: the budget of the pod, and the pod itself (registry/core/pod/storage/eviction.go). */
+/**
+ * The writes of an eviction: the update of the pod's PodDisruptionBudget, and of the pod itself
+ * (registry/core/pod/storage/eviction.go).
+ */
 import type { CreateRequest, Status } from "../../machinery/api.ts";
 import { findCondition, withCondition } from "../../machinery/conditions.ts";
 import type { DeleteOptions, KubeObject, Pod, PodDisruptionBudget } from "../../machinery/kinds/index.ts";
@@ -11,9 +14,12 @@ import { refusal } from "./answers.ts";
 import { preconditionFailure } from "./deletion.ts";
 import type { Outcome } from "./outcome.ts";
 
-/** eviction.go, EvictionsRetry. The real server waits 500 ms before each try. */
+/**
+ * The maximum number of attempts for an eviction that meets conflicts (eviction.go, EvictionsRetry). The real server
+ * waits 500 ms before each try.
+ */
 export const TRIES_MAX = 20;
-/** eviction.go, MaxDisruptedPodSize. */
+/** The limit on the number of entries in a budget's `disruptedPods` (eviction.go, MaxDisruptedPodSize). */
 const DISRUPTED_PODS_MAX = 2000;
 const BUDGETS = "poddisruptionbudgets";
 const CANNOT = "Cannot evict pod as it would violate the pod's disruption budget.";
@@ -56,7 +62,10 @@ export function checkAndDecrement(turn: ServerTurn, flight: Flight, pod: string,
   return { kind: "put", object, thenRemove: false };
 }
 
-/** Why a budget allows no disruption. After its controller has failed to update it, its counts are of no use. */
+/**
+ * Returns the message that explains why a budget allows no disruption. If the budget's controller has failed to sync
+ * it, the message reports that failure, because the counts are then unreliable.
+ */
 function whyRefused(budget: string, { conditions, currentHealthy, desiredHealthy }: BudgetStatus): string {
   const condition = findCondition(conditions, "DisruptionAllowed");
   const message = condition?.status === "False" ? (condition.message ?? "") : "";

@@ -3,8 +3,9 @@ import { needsHealthCheck } from "../allocation/index.ts";
 import type { ServerTurn } from "../turn.ts";
 
 /**
- * A dry run takes no address and no port. A service gets the address of its range, and ports behind theirs, which no
- * service can have (service/ipallocator, dryRunAllocator; service/portallocator/operation.go).
+ * Fills placeholder values into a service for a dry run, which allocates nothing. The service gets the network address
+ * of the IP range, and node ports beyond the end of the port range, which no real service can have
+ * (service/ipallocator, dryRunAllocator; service/portallocator/operation.go).
  */
 export function withDryAllocation(turn: ServerTurn, object: KubeObject): KubeObject {
   if (object.kind !== "Service" || object.apiVersion !== "v1") return object;

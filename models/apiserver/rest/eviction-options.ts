@@ -23,7 +23,10 @@ export function evictionFlaw(request: CreateRequest): Status | null {
   return plainFailure(500, `Non-matching dry-run options in request and content: [All] and [${inBody}]`);
 }
 
-/** The options can ask for a dry run too, as those of `kubectl drain --dry-run=server` do. */
+/**
+ * Whether an eviction is a dry run, either by the request or by the `deleteOptions` in its body, which `kubectl drain
+ * --dry-run=server` uses.
+ */
 export function isDryEviction(request: CreateRequest): boolean {
   return request.dryRun || dryRunIn(request).length > 0;
 }

@@ -54,7 +54,10 @@ function optionsOf({ request }: Flight): DeleteOptions {
   return ((request as CreateRequest).object as Eviction).deleteOptions ?? {};
 }
 
-/** The store has answered with the pod. If its eviction disrupts nothing, it is deleted whatever its budget says. */
+/**
+ * Continues an eviction after the pod has been read from the store. If evicting the pod disrupts nothing, it is deleted
+ * regardless of its budget.
+ */
 export function evictionPodRead(turn: ServerTurn, flight: FlightDraft, response: CallOutcome): Next | null {
   if (response === null || response.kind !== "range") return refusal(storeFailure(response));
   const { name, namespace } = flight.request as CreateRequest;
@@ -76,14 +79,20 @@ export function evictionPodRead(turn: ServerTurn, flight: FlightDraft, response:
   return askStore(turn, flight, { kind: "evictBudgets", pod }, budgets);
 }
 
-/** Budgets do not protect pods that have ended, have not started, or are being deleted (eviction.go, canIgnorePDB). */
+/**
+ * Whether a pod can be evicted without checking disruption budgets, because it has terminated, is still pending, or is
+ * already being deleted (eviction.go, canIgnorePDB).
+ */
 function canIgnoreBudgets({ metadata, status }: Pod): boolean {
   const phase = status?.phase;
   if (phase === "Succeeded" || phase === "Failed" || phase === "Pending") return true;
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** The store has answered with the budgets of the pod's namespace (eviction.go, getPodDisruptionBudgets). */
+/**
+ * Continues an eviction after the disruption budgets of the pod's namespace have been read from the store (eviction.go,
+ * getPodDisruptionBudgets).
+ */
 export function evictionBudgetsRead(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -115,14 +124,17 @@ export function evictionBudgetsRead(
   return attempt(turn, flight, { resource: BUDGETS, key: keyOf(budget), change }, budget, false);
 }
 
-/** A pod that is not ready may go if its budget always allows that, or has enough healthy pods without it. */
+/**
+ * Whether a budget allows evicting a pod that is not ready: its policy is AlwaysAllow, or it has enough healthy pods
+ * without that pod.
+ */
 function allowsUnhealthy({ spec, status }: PodDisruptionBudget): boolean {
   if (spec.unhealthyPodEvictionPolicy === "AlwaysAllow") return true;
   const desired = status?.desiredHealthy ?? 0;
   return desired > 0 && (status?.currentHealthy ?? 0) >= desired;
 }
 
-/** The budget has allowed the eviction. */
+/** Continues an eviction that the disruption budget has allowed, by marking the pod as evicted. */
 export function budgetTaken(turn: ServerTurn, flight: FlightDraft): Next | null {
   turn.note(note.evictedWithinBudget);
   return markPod(turn, flight, flight.live as Pod);
@@ -136,7 +148,10 @@ function markPod(turn: ServerTurn, flight: FlightDraft, pod: Pod): Next | null {
   return beginWrite(turn, flight, PODS, keyOf(pod), { kind: "evicted", options: deleteOptions(flight, pod) });
 }
 
-/** If no budget was asked, the pod must still be at the version for which none was needed. */
+/**
+ * Returns the options for deleting an evicted pod, with a precondition on its UID. If the pod was exempt from its
+ * budget, they also require the resource version at which that was decided.
+ */
 function deleteOptions(flight: Flight, { metadata }: Pod): DeleteOptions {
   const options = optionsOf(flight);
   const { resourceVersion } = metadata;
@@ -146,7 +161,10 @@ function deleteOptions(flight: Flight, { metadata }: Pod): DeleteOptions {
   return { ...options, preconditions: { ...asked, uid, ...(isGuarded ? { resourceVersion } : {}) } };
 }
 
-/** Deletes the pod that is marked as evicted. A precondition on its version now names the version with the mark. */
+/**
+ * Deletes a pod that has been marked as evicted. A `resourceVersion` precondition is updated to the version of the
+ * marked pod.
+ */
 export function deletePod(turn: ServerTurn, flight: FlightDraft, pod: KubeObject, options: DeleteOptions): Next | null {
   const { resourceVersion } = pod.metadata;
   const preconditions =
@@ -158,9 +176,9 @@ export function deletePod(turn: ServerTurn, flight: FlightDraft, pod: KubeObject
 }
 
 /**
- * The pod could not be marked or deleted. If it has changed since the server decided that no budget is needed, the
- * server decides again. But if it was exempt from its budget because it was not ready, the client has to ask again
- * (eviction.go, Create).
+ * Handles a failure to mark or delete an evicted pod. If the pod has changed since the server decided that it needs no
+ * budget, the server decides again. But if the pod was exempt from its budget because it was not ready, the client has
+ * to retry (eviction.go, Create).
  */
 export function podNotDeleted(turn: ServerTurn, flight: FlightDraft, response: ApiResponse): Next | null {
   const isOurs = optionsOf(flight).preconditions?.resourceVersion === undefined;

@@ -29,7 +29,8 @@ export function filterRefusal(turn: ServerTurn, user: UserName, request: ApiRequ
 }
 
 /**
- * Whether the server handles as many requests as it may; reads and writes are counted apart (filters/maxinflight.go).
+ * Whether the server has reached its limit of requests in flight. Reads and writes have separate limits
+ * (filters/maxinflight.go).
  */
 function isFull({ state }: ServerTurn, isWrite: boolean): boolean {
   const { config, flights, writesInFlight } = state;

@@ -1,7 +1,7 @@
 /**
- * Requests from their arrival to their answer. A request is a flight: it waits in a stage, mostly for the store. The
- * rules for each stage are in the other files of this folder. They return what the request does next, or null while it
- * waits.
+ * Drives API requests from arrival to response. A request in progress is a `Flight`, which waits in a stage, usually
+ * for the store. The handlers for each stage are in the other files of this folder. They return the request's next
+ * step, or null while it waits.
  */
 import { mapGet, type ProcessId, type RequestId, unreachable } from "../../kernel/index.ts";
 import type { ApiClientMessage, ApiRequest, ApiResponse, ResourceName, UserName } from "../../machinery/api.ts";
@@ -44,7 +44,7 @@ type Call = Extract<ApiClientMessage, { readonly kind: "apiCall" }>;
 type Reviewed = Extract<ApiClientMessage, { readonly kind: "apiReviewed" }>;
 type Watch = Extract<ApiClientMessage, { readonly kind: "apiWatch" }>;
 
-/** A client sends a request. */
+/** Handles a request from a client: rejects it if a filter does, and otherwise starts processing it. */
 export function apiCall(turn: ServerTurn, client: ProcessId, { id, user, request }: Call): void {
   if (mapGet(turn.state.flights, id) !== undefined) return;
   const refused = filterRefusal(turn, user, request);
@@ -105,7 +105,9 @@ function begin(turn: ServerTurn, flight: FlightDraft): Next | null {
   }
 }
 
-/** The store has answered the call that a request waits for; null: the outcome of the call is unknown. */
+/**
+ * Continues a request with the store's response to its call. `response` is null if the outcome of the call is unknown.
+ */
 export function flightAnswered(turn: ServerTurn, id: RequestId, response: CallOutcome): void {
   const flight = turn.flight(id);
   if (flight !== undefined) proceed(turn, flight, answered(turn, flight, response));
@@ -151,7 +153,7 @@ function answered(turn: ServerTurn, flight: FlightDraft, response: CallOutcome):
   }
 }
 
-/** The call of an admission webhook is over. */
+/** Continues the request that waits for a webhook, now that the call has an outcome. */
 export function reviewReceived(turn: ServerTurn, { flight: id, id: review, outcome }: Reviewed): void {
   const waiting = reviewAnswered(turn, id, review, outcome);
   if (waiting === null) return;
@@ -200,7 +202,10 @@ function nextPart(
   }
 }
 
-/** An object is deleted: that was the whole request, or the next object of a collection follows. */
+/**
+ * Continues a request after one object has been deleted: answers the client, or goes on to the next object of a
+ * collection.
+ */
 function afterDeletion(turn: ServerTurn, flight: FlightDraft, object: KubeObject | null, isGone: boolean): Next | null {
   const { request } = flight;
   switch (request.verb) {
@@ -216,8 +221,8 @@ function afterDeletion(turn: ServerTurn, flight: FlightDraft, object: KubeObject
 }
 
 /**
- * The objects of a custom resource go with its definition (apiextensions-apiserver controller/finalizer). The real server removes them
- * first, and the definition afterwards.
+ * Deletes all objects of a custom resource whose CustomResourceDefinition was removed (apiextensions-apiserver
+ * controller/finalizer). The real server removes the objects first, and the definition afterwards.
  */
 function deleteDefined(turn: ServerTurn, definition: string): void {
   if (turn.cacheOf(definition) === undefined) return;
@@ -232,8 +237,7 @@ function answerOfDeletion(resource: ResourceName, object: KubeObject | null, isG
 }
 
 /**
- * Answers requests that have taken too long with 504. What they have asked the store to do may still happen
- * (filters/timeout.go).
+ * Answers requests that have timed out with 504. Their pending store calls may still take effect (filters/timeout.go).
  */
 export function flightsDue(turn: ServerTurn, late: readonly Flight[]): void {
   for (const flight of late) {
@@ -243,7 +247,7 @@ export function flightsDue(turn: ServerTurn, late: readonly Flight[]): void {
   }
 }
 
-/** A client opens a watch. */
+/** Handles a client's request to open a watch, which must first be authorized. */
 export function apiWatch(turn: ServerTurn, client: ProcessId, { watchId, user, request }: Watch): void {
   const unauthorised = turn.rules.authorize(user, request);
   if (unauthorised !== null) {

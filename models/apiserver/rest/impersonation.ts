@@ -8,8 +8,8 @@ import type { Flight } from "../types.ts";
 import { contextOf } from "./chain.ts";
 
 /**
- * Why RBAC forbids a request of `kubectl --as`, by the roles in the caches, or null (apiserver
- * endpoints/filters/authorization.go). The HTTP layer authorises its own clients.
+ * Returns a Forbidden status if the RBAC roles in the caches deny an impersonated request (`kubectl --as`), or null
+ * (apiserver endpoints/filters/authorization.go). The HTTP layer authorizes its own clients.
  */
 export function impersonationRefusal(turn: ServerTurn, flight: Flight): Status | null {
   const { request } = flight;

@@ -1,4 +1,7 @@
-/** Admission refuses a pod only if the store, too, lacks the account or the runtime class that the pod names. */
+/**
+ * Reads the service account and the RuntimeClass of a new pod from the store if the caches lack them, so that admission
+ * does not reject the pod because of a stale cache.
+ */
 import { mapGet } from "../../kernel/index.ts";
 import type { ApiRequest, ResourceName } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
@@ -15,7 +18,10 @@ interface Referring {
   readonly spec?: { readonly serviceAccountName?: unknown; readonly runtimeClassName?: unknown };
 }
 
-/** Asks the store for the objects that a new pod names and that the caches lack. False: there are none. */
+/**
+ * Asks the store for the objects that a new pod refers to and that the caches lack. Returns false if there is nothing
+ * to look up.
+ */
 export function lookUp(turn: ServerTurn, flight: FlightDraft): boolean {
   const { request } = flight;
   if (request.resource !== "pods" || turn.state.config.disableAdmissionPlugins === undefined) return false;
@@ -40,7 +46,7 @@ function newPodOf(request: ApiRequest): Referring | null {
   return request.verb === "patch" && request.type === "apply" ? (request.patch as Referring | null) : null;
 }
 
-/** Keeps the objects that the store has found. False: it has not answered. */
+/** Saves the objects that the store has found in the flight. Returns false if the store call has failed. */
 export function lookedUp(turn: ServerTurn, flight: FlightDraft, response: CallOutcome): boolean {
   if (response === null || response.kind !== "txn") return false;
   flight.listed = response.responses.flatMap((one) =>
@@ -49,7 +55,7 @@ export function lookedUp(turn: ServerTurn, flight: FlightDraft, response: CallOu
   return true;
 }
 
-/** The object that the store had when it was asked for a request, or null. */
+/** Returns an object that was looked up in the store for the admission of this request, or null. */
 export function lookedUpObject({ request, listed }: Flight, resource: ResourceName, name: string): KubeObject | null {
   if (request.verb === "deletecollection") return null;
   const isWanted = (one: KubeObject) =>

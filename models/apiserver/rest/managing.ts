@@ -1,4 +1,7 @@
-/** Who manages the fields of an object, and server-side apply (apiserver endpoints/handlers/patch.go, applyPatcher). */
+/**
+ * Tracks the field managers of an object, and implements server-side apply (apiserver endpoints/handlers/patch.go,
+ * applyPatcher).
+ */
 
 import type { PatchRequest, Status, Subresource } from "../../machinery/api.ts";
 import {
@@ -42,7 +45,10 @@ function emptyOf({ apiVersion, kind }: KubeObject): () => Json {
   return () => zeroObject(apiVersion, kind) as unknown as Json;
 }
 
-/** Clients from outside say who they are. Components of the cluster have their names. */
+/**
+ * Returns the field manager name for a request. External clients send a `fieldManager`; for cluster components, the
+ * name is derived from the user.
+ */
 function managerOf({ user, request }: Flight): string {
   const given = "fieldManager" in request ? request.fieldManager : undefined;
   if (given !== undefined) return given;
@@ -51,8 +57,8 @@ function managerOf({ user, request }: Flight): string {
 }
 
 /**
- * The object with its managers after this request. Objects that components of the cluster have created have none until somebody
- * applies them (internal/skipnonapplied.go, with a probability of 0).
+ * Returns the object with its `managedFields` updated for this request. Objects that cluster components have created
+ * have no managed fields until somebody applies them (internal/skipnonapplied.go, with a probability of 0).
  */
 export function managed(
   turn: ServerTurn,
@@ -73,14 +79,20 @@ function withoutManagers({ metadata: { managedFields: _, ...metadata }, ...conte
   return { ...content, metadata };
 }
 
-/** Whether a client takes all managers away, by an empty list or one empty entry (internal/fieldmanager.go, isResetManagedFields). */
+/**
+ * Whether a client clears `managedFields`, by sending an empty list or a single empty entry (internal/fieldmanager.go,
+ * isResetManagedFields).
+ */
 function isReset({ metadata: { managedFields } }: KubeObject): boolean {
   if (managedFields === undefined) return false;
   const [first] = managedFields;
   return first === undefined || (managedFields.length === 1 && Object.keys(first as object).length === 0);
 }
 
-/** The object after an apply, or why it is refused. `existing` null: there is none yet. */
+/**
+ * Returns the object after a server-side apply, or the status that rejects the apply. `existing` is null if the object
+ * does not exist yet.
+ */
 export function appliedTo(
   turn: ServerTurn,
   flight: Flight,
@@ -102,7 +114,10 @@ export function appliedTo(
   return conflictStatus(result.conflicts);
 }
 
-/** managedfields internal/conflict.go, NewConflictError. */
+/**
+ * Returns the Conflict status for a server-side apply that would change fields owned by other managers (managedfields
+ * internal/conflict.go, NewConflictError).
+ */
 function conflictStatus(conflicts: readonly Conflict[]): Status {
   const causes = conflicts.map((conflict) => ({
     reason: "FieldManagerConflict",

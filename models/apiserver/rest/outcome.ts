@@ -2,7 +2,7 @@ import type { ApiResponse } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import type { Asking } from "../admission/dynamic/types.ts";
 
-/** What a request does to an object, given the object as it is. */
+/** The effect of a request on an object, decided from the object's current state. */
 export type Outcome =
   /** The object is written. `thenRemove`: another write then removes it. */
   | { readonly kind: "put"; readonly object: KubeObject; readonly thenRemove: boolean }

@@ -26,7 +26,10 @@ export function quotasFor(turn: ServerTurn, flight: Flight, object: KubeObject):
     .map(({ metadata: { name } }) => name);
 }
 
-/** The quota with the object in its status, or why it has no room for it. A quota that was deleted limits nothing. */
+/**
+ * Returns the write that adds the object's usage to the quota's status, or a rejection if that would exceed the quota.
+ * A quota that was deleted limits nothing.
+ */
 export function chargedQuota({ request }: Flight, object: KubeObject, existing: KubeObject | null): Outcome {
   const charge = existing === null ? null : chargeOf(existing as ResourceQuota, request.resource, object, null);
   if (existing === null || charge === null) return answer(objectResponse(existing ?? object));

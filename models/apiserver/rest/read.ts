@@ -21,7 +21,10 @@ import { scaleOf } from "./scale.ts";
 /** The most objects that are read from the store at a time for a list with a selector (etcd3/store.go, maxLimit). */
 const PAGE_MAX = 10_000;
 
-/** etcd3/errors.go, inconsistentContinue. The real answer also contains the token that it speaks of. */
+/**
+ * The error message for a continue token that has expired (etcd3/errors.go, inconsistentContinue). The real response
+ * also contains the new token that the message mentions.
+ */
 const INCONSISTENT_CONTINUE =
   "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.";
 
@@ -83,7 +86,7 @@ function readPage(turn: ServerTurn, flight: FlightDraft, request: ListRequest, s
   return askStore(turn, flight, stage, readRange({ key: stage.from, rangeEnd }, stage.revision, stage.pageObjects));
 }
 
-/** The store has answered with the object of a get. */
+/** Answers a get request with the store's response. */
 export function getAnswered(turn: ServerTurn, flight: Flight, response: CallOutcome): Next {
   if (response === null || response.kind !== "range") return refusal(storeFailure(response));
   // etcd3/store.go, Get: validateMinimumResourceVersion.

@@ -1,6 +1,7 @@
 /**
- * Runs admission policies and asks admission webhooks while a request is in progress. A rule that needs an answer which
- * is not there yet ends with what to ask. When it has come, the rule begins again, and finds it.
+ * Runs admission policies and calls admission webhooks during a request. When a handler needs a webhook response that
+ * has not arrived, it returns the call to make. Once the response arrives, the handler runs again from the start and
+ * finds it.
  */
 import { mapGet } from "../../kernel/index.ts";
 import type { ReviewOutcome } from "../../machinery/api.ts";
@@ -36,7 +37,7 @@ import { scaled, scaleOf } from "./scale.ts";
 
 export type { Asking };
 
-/** What the policies and webhooks of a phase say to a change. */
+/** The result of running the policies and webhooks of one admission phase on a change. */
 export type Reviewed = { readonly kind: "passed"; readonly object: KubeObject | null } | Halt;
 
 export function reviewed(
@@ -67,8 +68,9 @@ export function reviewed(
 }
 
 /**
- * Both phases at once, for a change that is not validated between them: a deletion, an eviction or a binding. Without
- * the default plugins, only validating webhooks are asked, and only about the deletion of one object.
+ * Runs mutating and validating admission back to back, for a change that has no validation between the phases: a
+ * deletion, an eviction or a binding. Without the default plugins, only validating webhooks are called, and only for
+ * the deletion of a single object.
  */
 export function reviewedAtOnce(
   turn: ServerTurn,
@@ -85,14 +87,20 @@ export function reviewedAtOnce(
   return changed.kind === "passed" ? reviewed(turn, flight, "validating", operation, changed.object, old) : changed;
 }
 
-/** Why the deletion of an object does not go on for now, or null. An eviction has been reviewed as such. */
+/**
+ * Runs admission policies and webhooks for a deletion. Returns a rejection or a pending webhook call, or null if the
+ * deletion can continue. The deletion within an eviction is skipped, because the eviction itself has been reviewed.
+ */
 export function deletionHalt(turn: ServerTurn, flight: Flight, existing: KubeObject | null): ObjectOutcome | null {
   if (existing === null || flight.request.verb === "create") return null;
   const said = reviewedAtOnce(turn, flight, null, existing);
   return said.kind === "passed" ? null : said.kind === "ask" ? said : refusal(said.status);
 }
 
-/** Whether a plugin is enabled, and has objects to go by. Without anybody who calls them, webhooks are only stored. */
+/**
+ * Whether the policies or webhooks of a phase run: their plugin is enabled, and at least one is registered. If the
+ * cluster has no process that calls webhooks, their configurations are only stored.
+ */
 function runs(turn: ServerTurn, phase: Phase, part: "policies" | "webhooks"): boolean {
   const { webhooks, checksWebhookServices = false, disableAdmissionPlugins: disabled } = turn.state.config;
   const isPossible =
@@ -123,7 +131,10 @@ function validated(turn: ServerTurn, host: Host, change: Change): Outcome<KubeOb
   return outcome.kind === "passed" ? passed(change.object) : outcome;
 }
 
-/** Policies run before webhooks. If either changes the object, the built-in plugins see it again, and a second round follows. */
+/**
+ * Runs the mutating policies and then the mutating webhooks. If either changes the object, the built-in plugins run
+ * again, followed by a second round.
+ */
 function mutated(turn: ServerTurn, flight: Flight, host: Host, change: Change): Outcome<KubeObject | null> {
   const reinvocation = new Reinvocation();
   const round = (object: KubeObject | null): Outcome<KubeObject | null> => {
@@ -142,7 +153,7 @@ function mutated(turn: ServerTurn, flight: Flight, host: Host, change: Change): 
   return round(admitted);
 }
 
-/** Asks a webhook. `after` is where the request goes on. */
+/** Calls a webhook, and makes the request wait for the response. `after` says where the request continues. */
 export function askWebhook(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -157,7 +168,10 @@ export function askWebhook(
   return null;
 }
 
-/** The request that waits for this answer of a webhook, with the answer; null: nobody waits for it any more. */
+/**
+ * Records a webhook's response, and returns the request that waits for it and where that request continues. Returns
+ * null if no request waits for it any more.
+ */
 export function reviewAnswered(
   turn: ServerTurn,
   flightId: string,

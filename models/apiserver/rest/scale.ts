@@ -50,7 +50,10 @@ function ofWorkload(workload: Scalable): Pick<Scale, "spec" | "status"> {
   return { spec: { replicas: spec.replicas ?? 0 }, status: { replicas: status?.replicas ?? 0, selector } };
 }
 
-/** apiextensions-apiserver registry/customresource/etcd.go, scaleFromCustomResource. */
+/**
+ * Returns the spec and status of the Scale for a custom resource, read from the fields at `paths`
+ * (apiextensions-apiserver registry/customresource/etcd.go, scaleFromCustomResource).
+ */
 function ofCustom(object: KubeObject, paths: ScalePaths): Pick<Scale, "spec" | "status"> {
   const numberAt = (path: string) => Number(valueAt(object, path) ?? 0);
   const selector = paths.labelSelectorPath === undefined ? undefined : valueAt(object, paths.labelSelectorPath);
@@ -63,7 +66,7 @@ function ofCustom(object: KubeObject, paths: ScalePaths): Pick<Scale, "spec" | "
   };
 }
 
-/** The workload with the replicas and the version that a scale names (scaleUpdatedObjectInfo). */
+/** Returns the workload with the replica count and the `resourceVersion` of a Scale (scaleUpdatedObjectInfo). */
 export function scaled(object: KubeObject, scale: Scale, paths: ScalePaths | null = null): KubeObject {
   const workload = object as Scalable;
   const { resourceVersion } = scale.metadata;

@@ -1,6 +1,6 @@
 /**
- * Objects that clients send over http. The server decodes them as Go does, and tells its client about them. Components
- * of the cluster send objects that need none of this.
+ * Handles objects that clients send over HTTP. The server decodes them as Go does, and returns errors and warnings
+ * about them. Objects from the cluster's own components need none of this.
  */
 
 import { copyWith } from "../../kernel/index.ts";
@@ -27,10 +27,10 @@ export function isSent(request: ApiRequest): boolean {
 }
 
 /**
- * The object of a request, or the result of its patch, as the server goes on with it: canonical, with its defaults and
- * its managers.
+ * Decodes the object of a client's request, or the result of its patch, and returns it in canonical form with its
+ * defaults and `managedFields`. Returns an error status if decoding fails.
  *
- * @param old the stored object and its encoded form; null: there is none
+ * @param old the stored object and its encoded form, or null if there is none
  */
 export function decodedObject(
   turn: ServerTurn,
@@ -73,7 +73,10 @@ export function decodedObject(
   });
 }
 
-/** The paths of the fields that the schema of a custom resource lacks. Undefined: the object has no schema. */
+/**
+ * Returns the paths of an object's fields that the schema of its custom resource does not declare, or undefined if the
+ * object has no such schema.
+ */
 function undeclaredFields(turn: ServerTurn, request: ApiRequest, object: KubeObject): readonly string[] | undefined {
   const definition = turn.definitionOf(request.resource) as Definition | undefined;
   const schema = definition && versionOf(definition, request.apiVersion)?.schema?.openAPIV3Schema;
@@ -106,10 +109,10 @@ export function wrongName(given: string | undefined, name: string): Status {
 }
 
 /**
- * The metadata of a client's update. What it says about a deletion stays, so that validation refuses it, and it can take
- * `generateName` away (rest/update.go, BeforeUpdate).
+ * Applies the metadata of a client's update. The client's deletion fields are kept, so that validation can reject them,
+ * and the client can remove `generateName` (rest/update.go, BeforeUpdate).
  *
- * @param kept the object with all metadata that a component could not change
+ * @param kept the object with all metadata restored that a component could not change
  */
 export function withSentMeta(kept: KubeObject, { metadata: sent }: KubeObject): KubeObject {
   const { selfLink: _, generateName: __, ...metadata } = kept.metadata as ObjectMeta & { readonly selfLink?: string };
@@ -138,7 +141,9 @@ export function getsRemoved(request: ApiRequest, { apiVersion, kind }: KubeObjec
   return request.verb === "delete" && request.dryRun !== undefined && isBuiltIn && RETURNED.includes(kind);
 }
 
-/** Completes a prepared object, if a client has sent it. */
+/**
+ * Applies the strategy's `stamp` rule, which adds values such as timestamps, if a client has sent the object over HTTP.
+ */
 export function stamped(
   turn: ServerTurn,
   { request }: Flight,
@@ -151,9 +156,10 @@ export function stamped(
 }
 
 /**
- * The errors of an object, with those that only a client can make. A client whose object has none gets its warnings.
+ * Returns `errors` plus the validation errors that apply only to objects that clients send. If the object is valid,
+ * adds its warnings to the request.
  *
- * @param written the object before it became canonical
+ * @param written the object before it was converted to canonical form
  */
 export function withSentErrors(
   flight: Flight,
@@ -175,13 +181,16 @@ export function withSentErrors(
   return all;
 }
 
-/** The largest request of etcd, and the largest message of its client (--max-request-bytes; clientv3, MaxCallSendMsgSize). */
+/**
+ * The maximum size of an etcd request, and the maximum size of a message that its client sends (--max-request-bytes;
+ * clientv3, MaxCallSendMsgSize).
+ */
 const STORED_BYTES_MAX = 1.5 * 1024 * 1024;
 const SENT_BYTES_MAX = 2 * 1024 * 1024;
 
 /**
- * Why the store would refuse a client's object, or null. Its size is that of its JSON, which is more than that of
- * protobuf; so ConfigMaps and Secrets, whose own limit is lower, are left out.
+ * Returns an error status if a client's object is too large for the store, or null. The size is measured as JSON, which
+ * is larger than protobuf, so ConfigMaps and Secrets are exempt; they have a lower limit of their own.
  */
 export function sizeRefusal(turn: ServerTurn, { request }: Flight, object: KubeObject): Status | null {
   if (!isSent(request) || request.resource === "configmaps" || request.resource === "secrets") return null;

@@ -1,6 +1,6 @@
 /**
- * Takes addresses and ports for a service before it is written, and gives back what it does not need (kubernetes
- * pkg/registry/core/service/storage/alloc.go, storage.go).
+ * Allocates addresses and ports for a service before it is written, and releases those that it does not need
+ * (kubernetes pkg/registry/core/service/storage/alloc.go, storage.go).
  */
 import { mapEntries } from "../../kernel/index.ts";
 import type { KubeObject, Service } from "../../machinery/kinds/index.ts";
@@ -29,17 +29,22 @@ type Writing = Extract<Stage, { readonly kind: "write" }>;
 
 const NOTHING: readonly RangeChange[] = [];
 
-/** What a new service must take before it is created (alloc.go, allocateCreate). */
+/**
+ * Returns the address and port allocations that a new service needs before it is created (alloc.go, allocateCreate).
+ */
 export function neededBy(service: KubeObject): readonly RangeChange[] {
   return planOfCreate(service as Service).before;
 }
 
-/** What an update of a service takes before the write, and gives back after it (alloc.go, allocateUpdate). */
+/**
+ * Returns the addresses and ports that an update of a service allocates before the write, and releases after it
+ * (alloc.go, allocateUpdate).
+ */
 export function planOf(service: KubeObject, existing: KubeObject): ReturnType<typeof planOfUpdate> {
   return planOfUpdate(service as Service, existing as Service);
 }
 
-/** Takes addresses and ports, one range after the other. Then the service is written. */
+/** Allocates addresses and ports, one range after the other, and then writes the service. */
 export function take(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -94,8 +99,8 @@ function nextStep(turn: ServerTurn, job: JobStep[0], response: CallOutcome): Job
 }
 
 /**
- * What a service no longer needs now that it is written or removed (alloc.go, ReleaseDeferred; storage.go,
- * afterDelete).
+ * Returns the changes that release the addresses and ports which a service no longer needs after it was updated or
+ * removed (alloc.go, ReleaseDeferred; storage.go, afterDelete).
  */
 export function releasedBy(turn: ServerTurn, { write, object, old, allocation }: Writing): readonly RangeChange[] {
   if (write.resource !== "services") return NOTHING;
@@ -105,8 +110,8 @@ export function releasedBy(turn: ServerTurn, { write, object, old, allocation }:
 }
 
 /**
- * Gives addresses and ports back, one range after the other. Then the request continues with `next`. `released`: the
- * service used them until now; else they were taken for a write that did not happen.
+ * Releases addresses and ports, one range after the other, and then continues the request with `next`. `released` is
+ * true if the service used them until now, and false if they were allocated for a write that did not happen.
  */
 export function giveBack(
   turn: ServerTurn,
@@ -149,7 +154,9 @@ function continueGiving(
   }
 }
 
-/** A write was refused, and has certainly not happened. What was taken for it is given back. */
+/**
+ * Releases the addresses and ports that were allocated for a write that was rejected and has certainly not happened.
+ */
 export function revert(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -163,8 +170,8 @@ export function revert(
 }
 
 /**
- * A write has failed, and the request with it. What was taken for the write is given back only if the write has
- * certainly not happened.
+ * Ends a request whose write has failed. The addresses and ports allocated for the write are released only if the write
+ * has certainly not happened.
  */
 export function failed(
   turn: ServerTurn,

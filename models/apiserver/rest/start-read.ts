@@ -16,7 +16,10 @@ import { refusal, storeFailure } from "./answers.ts";
 import { decodeContinue } from "./continue.ts";
 import { readFromStore, versionOf } from "./read.ts";
 
-/** A get without a version is answered from the store, others from the cache (cacher.go, Get). */
+/**
+ * Starts a get request. A get without a `resourceVersion` is answered from the store, and any other from the cache
+ * (cacher.go, Get).
+ */
 export function startGet(turn: ServerTurn, flight: FlightDraft, request: GetRequest): Next | null {
   const version = versionOf(request.resourceVersion);
   if (version === null) return refusal(badRequest(`Invalid value: "${request.resourceVersion}": resourceVersion`));
@@ -26,9 +29,9 @@ export function startGet(turn: ServerTurn, flight: FlightDraft, request: GetRequ
 }
 
 /**
- * A list with a limit, a continue token or an exact version is answered from the store. For the latest list, the store
- * is asked only for its revision, and the cache answers when it has reached that (cacher.go, GetList,
- * shouldDelegateList; ConsistentListFromCache).
+ * Starts a list request. A list with a limit, a continue token or an exact version is answered from the store. For a
+ * list of the latest state, the server reads only the store's revision, and answers from the cache once it has reached
+ * that revision (cacher.go, GetList, shouldDelegateList; ConsistentListFromCache).
  */
 export function startList(turn: ServerTurn, flight: FlightDraft, request: ListRequest): Next | null {
   const { resource, resourceVersion, resourceVersionMatch, limit } = request;
@@ -60,7 +63,10 @@ function listFlaw(turn: ServerTurn, request: ListRequest, version: number | null
   return null;
 }
 
-/** The store has answered with its current revision. */
+/**
+ * Continues a consistent list after the store has reported its current revision, by waiting for the cache to reach that
+ * revision.
+ */
 export function revisionAnswered(turn: ServerTurn, flight: FlightDraft, response: CallOutcome): Next | null {
   if (response === null || response.kind !== "range") return refusal(storeFailure(response));
   if (turn.reflector.phase !== "ready") return readFromStore(turn, flight);

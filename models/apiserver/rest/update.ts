@@ -40,7 +40,7 @@ import {
 
 type Updating = UpdateRequest | PatchRequest;
 
-/** What an update or a patch does to an object (registry/store.go, Update). */
+/** Decides the effect of an update or a patch on the stored object (registry/store.go, Update). */
 export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, existing: KubeObject | null): Outcome {
   const { resource, name } = request;
   const wanted = isUidChecked(turn, request, existing) ? uidOf(request) : null;
@@ -101,7 +101,7 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   return { kind: "put", object: isPartial ? strategy.defaults(object) : object, thenRemove: false };
 }
 
-/** The object of a component, with its defaults and its managers. */
+/** Returns an object that a cluster component has sent, with its defaults and its `managedFields`. */
 function completed(
   turn: ServerTurn,
   flight: Flight,
@@ -113,7 +113,10 @@ function completed(
   return isApply(flight.request as Updating) ? complete : managed(turn, flight, strategy, complete, old);
 }
 
-/** An apply creates an object that does not exist. For some kinds, a client's update does so too. */
+/**
+ * Decides the outcome of an update or a patch whose object does not exist. An apply creates the object, and so does a
+ * client's update for some kinds. Any other request gets NotFound.
+ */
 function withoutObject(turn: ServerTurn, flight: Flight, request: Updating): Outcome {
   if (isApply(request) && request.subresource !== "scale") return appliedAnew(turn, flight, request);
   const { resource, name, namespace, subresource } = request;
@@ -128,12 +131,18 @@ function withoutObject(turn: ServerTurn, flight: Flight, request: Updating): Out
 
 type ApplyRequest = PatchRequest & { readonly type: "apply" };
 
-/** Whether the request is a server-side apply to an object. A component's apply to a scale is merged. */
+/**
+ * Whether the request is a server-side apply. An apply that a cluster component sends to the `scale` subresource is not
+ * one; it is merged instead.
+ */
 function isApply(request: Updating): request is ApplyRequest {
   return request.verb === "patch" && request.type === "apply" && (request.subresource !== "scale" || isSent(request));
 }
 
-/** An apply to a scale is one to the replicas of its object (managedfields, ScaleHandler). */
+/**
+ * Rewrites an apply to the `scale` subresource as an apply to the replicas field of the whole object (managedfields,
+ * ScaleHandler).
+ */
 function aboutWhole(request: ApplyRequest, { apiVersion, kind }: KubeObject, { scale }: Strategy): ApplyRequest {
   if (request.subresource !== "scale") return request;
   const given = request.patch as unknown as Scale;
@@ -146,7 +155,10 @@ export function isStatus(value: KubeObject | Status): value is Status {
   return value.kind === "Status";
 }
 
-/** An apply creates the object if there is none, unless it is one of a subresource. */
+/**
+ * Decides the outcome of an apply whose object does not exist: the object is created, unless the apply targets a
+ * subresource.
+ */
 function appliedAnew(turn: ServerTurn, flight: Flight, request: ApplyRequest): Outcome {
   const config = request.patch as unknown as KubeObject;
   const object = appliedTo(turn, flight, turn.strategyFor(request.resource, config), request, null);
@@ -162,8 +174,8 @@ function appliedAnew(turn: ServerTurn, flight: Flight, request: ApplyRequest): O
 }
 
 /**
- * An update checks the UID even if it would create the object (etcd3/store.go, GuaranteedUpdate). In a client's patch,
- * another UID is an invalid change.
+ * Whether the UID in a request is checked as a precondition. An update checks it even if it would create the object
+ * (etcd3/store.go, GuaranteedUpdate). In a client's patch, a different UID is rejected as an invalid change instead.
  */
 function isUidChecked(turn: ServerTurn, request: Updating, existing: KubeObject | null): boolean {
   if (request.verb === "patch") return existing !== null && (!isSent(request) || request.subresource === "scale");
@@ -182,7 +194,10 @@ function uidOf(request: Updating): string | null {
 /** The answer to a patch that cannot be applied (endpoints/handlers/patch.go, applyJSPatch). */
 const UNPROCESSABLE = "the server rejected our request due to an error in our request";
 
-/** The whole object that the client asks for. Undefined: its patch cannot be applied. */
+/**
+ * Returns the complete object that an update or a patch asks for, or an error status. Returns undefined if the patch
+ * cannot be applied.
+ */
 function askedFor(request: Updating, existing: KubeObject, { scale, type }: Strategy): KubeObject | Status | undefined {
   const isScale = request.subresource === "scale";
   const asked =
@@ -201,7 +216,10 @@ function askedFor(request: Updating, existing: KubeObject, { scale, type }: Stra
   return { ...versioned, spec: { ...(existing as Namespace).spec, finalizers } } as Namespace;
 }
 
-/** An object may leave out its namespace, and loses one if its kind has none (EnsureObjectNamespaceMatchesRequestNamespace). */
+/**
+ * Gives an object the request's namespace if it has none, or removes its namespace if its kind is cluster-scoped
+ * (EnsureObjectNamespaceMatchesRequestNamespace).
+ */
 export function inNamespace(object: KubeObject, namespace: string | undefined): KubeObject {
   if (namespace !== undefined) return object.metadata.namespace ? object : withMeta(object, { namespace });
   if (object.metadata.namespace === undefined) return object;
@@ -214,7 +232,10 @@ function withoutVersionOf(object: KubeObject): KubeObject {
   return { ...object, metadata };
 }
 
-/** Applies a patch to the object as it is (apiserver endpoints/handlers/patch.go). Undefined: it does not give an object. */
+/**
+ * Applies a patch to the current object (apiserver endpoints/handlers/patch.go). Returns undefined if the result is not
+ * an object.
+ */
 function patched({ type, patch }: PatchRequest, existing: KubeObject, fields: FieldType): KubeObject | undefined {
   const asked = APPLY[type](existing as unknown as Json, patch, fields) as unknown as KubeObject | undefined;
   if (typeof asked !== "object" || asked === null || Array.isArray(asked)) return undefined;
@@ -238,8 +259,8 @@ const APPLY: Readonly<Record<PatchRequest["type"], Apply>> = {
 };
 
 /**
- * Why the object does not fit the URL, or null: a request cannot rename or move it (endpoints/handlers/rest.go,
- * checkName).
+ * Returns a BadRequest status if the object's name or namespace differs from the URL, or null. A request cannot rename
+ * or move an object (endpoints/handlers/rest.go, checkName).
  */
 function nameFlaw({ name, namespace, resource }: Updating, { metadata }: KubeObject): Status | null {
   if (metadata.name !== name) return wrongName(metadata.name, name);
@@ -251,8 +272,9 @@ function nameFlaw({ name, namespace, resource }: Updating, { metadata }: KubeObj
 }
 
 /**
- * Why the version in the object does not allow the write, or null. It must be the stored one. Some kinds, every
- * patch and every scale may leave it out (registry/store.go, Update; customresource/etcd.go, scaleUpdatedObjectInfo).
+ * Returns an error status if the object's `resourceVersion` does not allow the write, or null. It must equal the stored
+ * version, but may be omitted for some kinds, in every patch and in every Scale (registry/store.go, Update;
+ * customresource/etcd.go, scaleUpdatedObjectInfo).
  */
 function versionConflictOf(
   turn: ServerTurn,
@@ -279,7 +301,10 @@ export function malformedVersion(version: string): Status {
   return failure("", 500, `strconv.ParseUint: parsing ${JSON.stringify(version)}: invalid syntax`);
 }
 
-/** An update changes no status, and an update of the status nothing else (rest/update.go, BeforeUpdate). */
+/**
+ * Restores the fields that the request cannot change. An ordinary update cannot change the status, and a status update
+ * cannot change the spec (rest/update.go, BeforeUpdate).
+ */
 function prepared(request: Updating, strategy: Strategy, object: KubeObject, old: KubeObject): KubeObject {
   const { subresource } = request;
   const kept = isSent(request) ? withSentMeta(withKeptMeta(object, old), object) : withKeptMeta(object, old);
@@ -348,8 +373,8 @@ export function answerOfUpdate(turn: ServerTurn, flight: Flight, object: KubeObj
 }
 
 /**
- * A warning for each field that the API does not know. The field is kept. Components of the system send no such fields,
- * and over http they are dropped.
+ * Returns a warning for each unknown field in an object; the field itself is kept. Requests from system components are
+ * skipped, because they contain no such fields, and so are HTTP requests, whose unknown fields are dropped.
  */
 export function warningsOf(turn: ServerTurn, { user, request }: Flight, object: KubeObject): readonly string[] {
   if (user.startsWith("system:") || isSent(request) || ("subresource" in request && request.subresource !== ""))

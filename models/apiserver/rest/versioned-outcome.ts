@@ -9,7 +9,7 @@ import { toRequested, toStorage } from "./versions.ts";
 
 type Rule = (turn: ServerTurn, flight: Flight, existing: KubeObject | null) => Outcome;
 
-/** What a rule does to a stored object, which it sees in the version of the request. */
+/** Runs `rule` on the stored object after converting it to the request's API version, and returns the outcome. */
 export function versionedOutcome(turn: ServerTurn, flight: Flight, existing: KubeObject | null, rule: Rule): Outcome {
   if (flight.request.apiVersion === undefined || existing === null) return rule(turn, flight, existing);
   const seen = toRequested(turn, flight, existing);

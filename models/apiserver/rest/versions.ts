@@ -27,7 +27,10 @@ type Converted =
   /** The webhook has to be asked first. */
   | { readonly kind: "ask"; readonly ask: Asking };
 
-/** An object of the request's resource in a version. One without a definition stays as it is. */
+/**
+ * Converts an object of the request's resource to `apiVersion`. If the resource has no CustomResourceDefinition, the
+ * object is returned unchanged.
+ */
 export function converted(turn: ServerTurn, flight: Flight, object: KubeObject, apiVersion: string): Converted {
   const definition = turn.definitionOf(flight.request.resource);
   const objects = definition === undefined ? [object] : convertedAtOnce(definition, [object], apiVersion);
@@ -52,14 +55,14 @@ export function converted(turn: ServerTurn, flight: Flight, object: KubeObject, 
     : { kind: "converted", object: result[0]! };
 }
 
-/** A stored object as the request sees it. */
+/** Converts a stored object to the request's API version. */
 export function toRequested(turn: ServerTurn, flight: Flight, object: KubeObject): Converted {
   const definition = definitionFor(turn, flight.request);
   if (definition === undefined) return { kind: "converted", object };
   return converted(turn, flight, fromStorage(definition, object), flight.request.apiVersion!);
 }
 
-/** The object of a request as it is stored. */
+/** Converts the object of a request to the storage version. */
 export function toStorage(turn: ServerTurn, flight: Flight, object: KubeObject): Converted {
   const { request } = flight;
   const definition = definitionFor(turn, request);

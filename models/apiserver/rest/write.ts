@@ -1,7 +1,7 @@
 /**
- * Writes one object for a request (etcd3/store.go, GuaranteedUpdate). A rule decides what to write from the object in
- * the cache or in the store. The store carries the write out if the object is still at that version; else the rule
- * decides again.
+ * Writes one object for a request, with optimistic concurrency (etcd3/store.go, GuaranteedUpdate). The server decides
+ * what to write from the object in the cache or in the store. The store performs the write only if the object is still
+ * at that version; otherwise the server decides again.
  */
 
 import { assert, mapGet, unreachable } from "../../kernel/index.ts";
@@ -35,8 +35,8 @@ type Writing = Extract<Stage, { readonly kind: "write" }>;
 const FOR_REQUEST: Change = Object.freeze({ kind: "request" });
 
 /**
- * Begins a write with the object in the cache, or reads the object from the store if the cache does not have it.
- * No write would show a dry run that the cache is old, so it always reads the store (registry/dryrun.go).
+ * Begins a write from the cached object, or reads the object from the store if the cache does not have it. A dry run
+ * always reads the store, because it performs no write that could reveal a stale cache (registry/dryrun.go).
  */
 export function beginWrite(
   turn: ServerTurn,
@@ -55,7 +55,7 @@ function readFirst(turn: ServerTurn, flight: FlightDraft, write: ObjectWrite): n
   return askStore(turn, flight, { kind: "read", write }, getKey(storeKey(write.resource, write.key)));
 }
 
-/** The store has answered with the object that is to be written. */
+/** Continues a write after the current object has been read from the store. */
 export function readAnswered(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -68,8 +68,8 @@ export function readAnswered(
 }
 
 /**
- * Decides what to write, given the object as it is, and asks the store to write it. The cache may be old, so an object
- * from the cache is no reason to refuse the request or to write nothing: then the store is read first.
+ * Decides what to write, given the current object, and asks the store to write it. The cache may be stale, so if a
+ * cached object leads to a rejection or to no write, the server reads the store and decides again.
  */
 export function attempt(
   turn: ServerTurn,
@@ -138,7 +138,10 @@ function askToWrite(
   return askStore(turn, flight, stage, writeIfAt(key, revision, turn.encode(object)));
 }
 
-/** Before a service is written, it takes the addresses and ports that it lacks, judged by the service in the store. */
+/**
+ * Allocates the addresses and ports that an updated service needs before it is written. The need is determined against
+ * the service in the store, not the cached one.
+ */
 function updateService(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -176,12 +179,15 @@ export function retryService(
   return attempt(turn, flight, { resource: "services", key, change: FOR_REQUEST }, existing, false);
 }
 
-/** registry/store.go: an update that changes nothing is not written, and the object keeps its version. */
+/**
+ * Whether an update leaves the object unchanged. Such an update is not written, and the object keeps its resource
+ * version (registry/store.go).
+ */
 function changesNothing(object: KubeObject, existing: KubeObject): boolean {
   return sameFields(object, existing, "metadata") && sameFields(object.metadata, existing.metadata, "resourceVersion");
 }
 
-/** {@link deepEqual}, without one field. */
+/** Compares two objects like {@link deepEqual}, but ignores the field `except`. */
 function sameFields(one: object, two: object, except: string): boolean {
   let more = 0;
   for (const key in one) {
@@ -247,7 +253,10 @@ function answerOfPut(turn: ServerTurn, flight: Flight, change: Change, object: K
   return answerOfUpdate(turn, flight, object);
 }
 
-/** The store has carried out a write, or found the object at another version. */
+/**
+ * Handles the store's response to a conditional write: the write succeeded, the object was at another version, or the
+ * call failed.
+ */
 export function writeAnswered(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -278,9 +287,9 @@ function isDeletion({ request }: Flight, change: Change): boolean {
 }
 
 /**
- * What to do with an object that somebody has changed since the decision to write it. An object that was to be removed
- * is removed as it is: the real server checks the preconditions again (etcd3/store.go, conditionalDelete), but not the
- * finalizers (kubernetes#77988).
+ * Returns the change to retry after a write has met a conflict. An object that was about to be removed is removed as it
+ * now is: the real server checks the preconditions again (etcd3/store.go, conditionalDelete), but not the finalizers
+ * (kubernetes#77988).
  */
 function afterConflict(flight: Flight, { write, object, old }: Writing, existing: KubeObject | null): Change {
   const { change } = write;
@@ -291,7 +300,10 @@ function afterConflict(flight: Flight, { write, object, old }: Writing, existing
   return isAnother ? change : { kind: "remove", uid };
 }
 
-/** A write is done. A service first gives back the addresses and ports that it no longer needs. */
+/**
+ * Continues a request after a successful write. For a service, the addresses and ports that it no longer needs are
+ * released first.
+ */
 function written(turn: ServerTurn, flight: FlightDraft, stage: Writing, object: KubeObject): Next | null {
   const next = afterWrite(turn, flight, stage, object);
   const released = releasedBy(turn, stage);
@@ -320,7 +332,10 @@ function afterWrite(turn: ServerTurn, flight: Flight, stage: Writing, object: Ku
   }
 }
 
-/** Nothing is written: the change was refused, or the object is already as it should be. */
+/**
+ * Returns the next step of a request whose change needs no write, because it was rejected or the object is already in
+ * the desired state.
+ */
 function withoutWrite(change: Change, response: ApiResponse): Next {
   switch (change.kind) {
     case "request":

@@ -4,12 +4,14 @@ import { note } from "../notes.ts";
 import type { FlightDraft, ServerTurn } from "../turn.ts";
 import type { Stage, StoreCall } from "../types.ts";
 
-/** The store's answer to a call. Null: no answer came in time, so the call may or may not have happened. */
+/**
+ * The store's response to a call, or null if none arrived in time, so that the call may or may not have taken effect.
+ */
 export type CallOutcome = StoreResponse | null;
 
 /**
- * Asks the store for a request. The request waits in `stage` for the answer; hence the result null, for nothing else to
- * do.
+ * Sends a store call on behalf of an API request, which then waits in `stage` for the response. Always returns null,
+ * which means that the request has no next step for now.
  */
 export function askStore(turn: ServerTurn, flight: FlightDraft, stage: Stage, request: StoreRequest): null {
   flight.stage = stage;
@@ -42,9 +44,9 @@ function send(turn: ServerTurn, kind: StoreCall["kind"], owner: string, request:
 }
 
 /**
- * A member answers a call. Returns the call if its owner must hear of the answer. Null: nobody waits for the answer, or
- * the call is made again, because it has certainly not happened or may safely happen twice (clientv3,
- * retry_interceptor.go).
+ * Handles a store member's response to a call, and returns the call if its owner must be told. Returns null if nobody
+ * waits for the response, or if the call is retried because it has certainly not taken effect or is safe to repeat
+ * (clientv3, retry_interceptor.go).
  */
 export function callAnswered(turn: ServerTurn, id: string, response: StoreResponse): StoreCall | null {
   const call = mapGet(turn.state.calls, id);
@@ -55,8 +57,8 @@ export function callAnswered(turn: ServerTurn, id: string, response: StoreRespon
 }
 
 /**
- * The member does not run, so the call has not happened, and is made to another member. Returns the call if it was
- * refused too often; else null.
+ * Handles a refused connection: the store member is not running, so the call has had no effect, and is retried at
+ * another member. Returns the call if it was refused too often, and null otherwise.
  */
 export function callRefused(turn: ServerTurn, id: string): StoreCall | null {
   const call = mapGet(turn.state.calls, id);
@@ -70,8 +72,8 @@ export function callRefused(turn: ServerTurn, id: string): StoreCall | null {
 export const NO_CONNECTION: ErrorResponse = Object.freeze({ kind: "error", code: "noConnection", leaderHint: null });
 
 /**
- * A member has ended. Its reads are made again at another member. Its other calls may have happened, and are returned
- * (clientv3, retry_interceptor.go: "Unavailable").
+ * Handles the connection reset when a store member stops. Pending reads are retried at another member. Returns the
+ * other pending calls, whose outcome is unknown (clientv3, retry_interceptor.go: "Unavailable").
  */
 export function callsReset(turn: ServerTurn, member: ProcessId): readonly StoreCall[] {
   const broken: StoreCall[] = [];
@@ -83,7 +85,7 @@ export function callsReset(turn: ServerTurn, member: ProcessId): readonly StoreC
   return withoutOutcome(turn, broken);
 }
 
-/** Makes reads again, and returns the other calls, whose outcome is unknown. */
+/** Retries the reads among calls that got no response, and returns the other calls, whose outcome is unknown. */
 function withoutOutcome(turn: ServerTurn, calls: readonly StoreCall[]): readonly StoreCall[] {
   const lost: StoreCall[] = [];
   for (const call of calls) {
@@ -110,8 +112,8 @@ function isRepeatable(request: StoreRequest, code: ErrorCode): boolean {
 }
 
 /**
- * Makes a call again after a backoff, at the leader that the error names or at the next member. False: it was refused
- * too often.
+ * Retries a call after a backoff, at the leader that the error names or else at the next member. Returns false if the
+ * call was refused too often.
  */
 function repeat(turn: ServerTurn, call: StoreCall, error: ErrorResponse | null): boolean {
   const { config } = turn.state;
@@ -136,7 +138,10 @@ function repeat(turn: ServerTurn, call: StoreCall, error: ErrorResponse | null):
   return true;
 }
 
-/** Switches to another member, unless the server has already left this one. */
+/**
+ * Fails over from the store member `from` to the hinted member or the next one, unless the server has already switched
+ * away from `from`.
+ */
 export function moveOn(turn: ServerTurn, from: ProcessId, hint: ProcessId | null): void {
   const { stores } = turn.state.config;
   if (stores[turn.state.endpoint] !== from) return;
@@ -144,9 +149,7 @@ export function moveOn(turn: ServerTurn, from: ProcessId, hint: ProcessId | null
   turn.state.endpoint = hinted >= 0 ? hinted : (turn.state.endpoint + 1) % stores.length;
 }
 
-/**
- * Makes the calls whose backoff is over. Returns those that got no answer in time, so that their outcome is unknown.
- */
+/** Sends the calls whose backoff is over. Returns the calls that have timed out, whose outcome is unknown. */
 export function callsDue(turn: ServerTurn): readonly StoreCall[] {
   const unanswered: StoreCall[] = [];
   const due: StoreCall[] = [];
@@ -161,7 +164,7 @@ export function callsDue(turn: ServerTurn): readonly StoreCall[] {
   return withoutOutcome(turn, unanswered);
 }
 
-/** When the next call is due. */
+/** Returns the earliest time at which a store call must be retried or times out. */
 export function nextCallDue(turn: ServerTurn): Micros {
   let next = Number.MAX_SAFE_INTEGER;
   mapEach(turn.state.calls, "", null, (call) => {

@@ -25,7 +25,7 @@ export function compactWhenDue(turn: ServerTurn): void {
   callStore(turn, "compactor", "", request);
 }
 
-/** The store has answered the compactor. After an error, it tries again in the next interval. */
+/** Handles the store's response to the compactor. After an error, the compactor tries again in the next interval. */
 export function compactorAnswered(turn: ServerTurn, response: CallOutcome): void {
   if (response === null) return;
   if (response.kind === "compact") {

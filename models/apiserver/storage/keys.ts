@@ -8,7 +8,7 @@ function prefixOf(resource: ResourceInfo): Key {
   return `/registry/${resource.storage}/`;
 }
 
-/** The key in the store of the object with this key in the cache: `namespace/name`, or `name`. */
+/** Converts a cache key (`namespace/name` or `name`) to the object's key in the store. */
 export function storeKey(resource: ResourceName, key: string): Key {
   return prefixOf(resourceNamed(resource)) + key;
 }
@@ -19,8 +19,8 @@ export const REGISTRY: KeyRange = { key: "/registry/", rangeEnd: "/registry0" };
 const RANGES = "/registry/ranges/";
 
 /**
- * Whether a cache has the object: the ranges of addresses and ports are not a resource
- * (registry/core/rest/storage_core.go).
+ * Whether a store key belongs to an object that the watch caches hold. The allocation ranges of addresses and ports do
+ * not, because they are not a resource (registry/core/rest/storage_core.go).
  */
 export function isOfCache(key: Key): boolean {
   return !key.startsWith(RANGES);
@@ -28,7 +28,7 @@ export function isOfCache(key: Key): boolean {
 
 const BY_STORAGE: ReadonlyMap<string, ResourceName> = new Map(RESOURCES.map(({ storage, name }) => [storage, name]));
 
-/** The resource of an object and its key in the cache, by its key in the store. */
+/** Splits a store key into the object's resource and its cache key. */
 export function placeOf(key: Key): readonly [resource: ResourceName, key: string] {
   const rest = key.slice(REGISTRY.key.length);
   const first = rest.indexOf("/");

@@ -19,7 +19,8 @@ import { rangeOf } from "./keys.ts";
 import { getKey, readRange, valueInstead, writeIfAt } from "./requests.ts";
 
 /**
- * The wait after a first repair that failed. The real server exits and is started again (pkg/controlplane/instance.go).
+ * The delay before a repair loop retries if its first run has failed. The real server exits and is restarted instead
+ * (pkg/controlplane/instance.go).
  */
 const FIRST_RETRY_US: Micros = 1_000_000;
 
@@ -32,14 +33,14 @@ export function repairsDue(turn: ServerTurn): void {
       carryOut(turn, ...startRepair(repair, turn.now, turn.state.config.repairIntervalUs));
 }
 
-/** When the next loop starts. */
+/** Returns the time at which the next repair loop is due to start. */
 export function nextRepairDue(turn: ServerTurn): Micros {
   let next = Number.MAX_SAFE_INTEGER;
   for (const { stage, dueAt } of turn.state.repairs) if (stage.kind === "idle") next = Math.min(next, dueAt);
   return next;
 }
 
-/** The store has answered a loop. */
+/** Passes the store's response to the repair loop of the range `name`. */
 export function repairAnswered(turn: ServerTurn, name: string, response: CallOutcome): void {
   const repair = turn.state.repairs.find((one) => one.name === name)!;
   if (repair.stage.kind !== "listing") {
@@ -53,7 +54,7 @@ export function repairAnswered(turn: ServerTurn, name: string, response: CallOut
   carryOut(turn, ...servicesListed(repair, rangesOf(turn.state.config)[repair.name], services));
 }
 
-/** The store's answer, as the job or the loop of a range understands it. */
+/** Converts a store response to the `Answer` that an allocation job or a repair loop expects. */
 export function answerOf(response: CallOutcome): Answer {
   if (response === null || (response.kind !== "range" && response.kind !== "txn"))
     return { kind: "failed", unknown: true };

@@ -9,12 +9,15 @@ import type {
   TxnRequest,
 } from "../../store/types.ts";
 
-/** The latest version of one key. */
+/** Builds a request that reads the latest value of one key. */
 export function getKey(key: Key): RangeRequest {
   return readRange({ key, rangeEnd: "" }, 0, 0);
 }
 
-/** The keys of a range at a revision; 0: the current one. `limit` 0: all of them. */
+/**
+ * Builds a request that reads a range of keys. A `revision` of 0 means the current revision, and a `limit` of 0 means
+ * no limit.
+ */
 export function readRange({ key, rangeEnd }: KeyRange, revision: Revision, limit: number): RangeRequest {
   return {
     kind: "range",
@@ -71,7 +74,10 @@ export function deleteIfAt(key: Key, revision: Revision): TxnRequest {
   };
 }
 
-/** What a conditional write has read because its condition did not hold; undefined: the key does not exist. */
+/**
+ * Returns the key-value pair that a conditional write has read because its condition failed, or undefined if the key
+ * does not exist.
+ */
 export function valueInstead({ responses }: Extract<StoreResponse, { readonly kind: "txn" }>): KeyValue | undefined {
   const [read] = responses;
   return read?.kind === "range" ? read.kvs[0] : undefined;

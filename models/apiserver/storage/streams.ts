@@ -32,9 +32,9 @@ export function openStream(turn: ServerTurn): void {
 }
 
 /**
- * A member sends a response on a watch. Returns whether it counts. It does not if the server has closed the watch, or
- * if responses before it are missing: then the server opens another watch, which continues after the last change that
- * it has seen.
+ * Checks a store member's response on the server's watch, and returns whether it should be processed. It is ignored if
+ * the server has closed that watch, or if earlier responses are missing. After such a gap, the server opens a new watch
+ * from the last change that it has seen.
  */
 export function streamResponse(turn: ServerTurn, from: ProcessId, response: WatchResponse): boolean {
   const { stream } = turn.reflector;
@@ -60,7 +60,9 @@ export function streamResponse(turn: ServerTurn, from: ProcessId, response: Watc
   return true;
 }
 
-/** The member has closed the watch, or did not open it. After a backoff, another member is asked. */
+/**
+ * Handles a store watch that the member has closed or did not open. After a backoff, the server tries another member.
+ */
 export function streamClosed(turn: ServerTurn): void {
   const { watchId, endpoint, sequence, failures: before } = turn.reflector.stream!;
   turn.note(note.streamClosed);
@@ -71,14 +73,20 @@ export function streamClosed(turn: ServerTurn): void {
   turn.wakeBy(wakeAt);
 }
 
-/** A member does not run, or has ended, and so has its watch; `watchId` null: whatever the id of the watch. */
+/**
+ * Closes the store watch if it is at `member`, which is not running or has stopped. If `watchId` is not null, the watch
+ * must also have that id.
+ */
 export function streamBroken(turn: ServerTurn, member: ProcessId, watchId: string | null): void {
   const { stream } = turn.reflector;
   if (stream === null || stream.phase === "waiting" || stream.endpoint !== member) return;
   if (watchId === null || watchId === stream.watchId) streamClosed(turn);
 }
 
-/** Acts if the watch was silent for too long, its member did not answer, or the backoff is over. */
+/**
+ * Handles the timer of the store watch: probes a watch that has been silent for too long, closes one whose member did
+ * not answer, or opens a new one after the backoff.
+ */
 export function streamDue(turn: ServerTurn): void {
   const { stream } = turn.reflector;
   if (stream === null || stream.wakeAt > turn.now) return;

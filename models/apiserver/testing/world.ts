@@ -30,7 +30,7 @@ export interface Seen {
   /** Messages that came in the wrong order or after the end. */
   readonly flaws: string[];
   next: number;
-  /** The status with which it ended; undefined while it is open. */
+  /** The status with which the watch ended: null if it ended without an error, and undefined while it is open. */
   end?: Status | null;
 }
 
@@ -75,7 +75,10 @@ export class ServerWorld {
     return this.#processes.get(id)!.state as ApiServerState;
   }
 
-  /** Everything that a server was given, for the test of the machine's contract. */
+  /**
+   * Returns a server's configuration and every input that it has received, for the test of the state machine's
+   * contract.
+   */
   lifeOf(id: ProcessId): { readonly config: ApiServerConfig; readonly inputs: readonly Input<ApiServerTypes>[] } {
     const { config, inputs } = this.#processes.get(id)!;
     return { config: config as ApiServerConfig, inputs: inputs as Input<ApiServerTypes>[] };
@@ -114,7 +117,10 @@ export class ServerWorld {
     this.now = end;
   }
 
-  /** Runs `action` while a request to server `a` waits for the store, after a number of its calls were answered. */
+  /**
+   * Sends a request to server `a`, lets the first `calls` of its store calls through, and runs `action` while the next
+   * one is held back. Returns the request's id.
+   */
   meanwhile(request: ApiRequest, calls: number, action: () => void): string {
     let passed = 0;
     this.hold = ({ from, to, message }) => from === "a" && to === "m1" && message.kind === "call" && passed++ >= calls;

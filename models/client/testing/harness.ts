@@ -18,7 +18,9 @@ export function testConfig(id: string, over: Partial<ClientConfig> = {}): Client
   };
 }
 
-/** What the tests see of each step. */
+/**
+ * A callback through which a test sees each step of the client: the state before and after, the effects and the input.
+ */
 export type Observer = (
   before: ClientState | null,
   after: ClientState,
@@ -27,13 +29,13 @@ export type Observer = (
 ) => void;
 
 /**
- * One client whose messages and timers a test controls. It exists for the tests of this model; campaigns run in
+ * A single client whose messages and timers are controlled by a test. Only this model's tests use it; campaigns run in
  * the simulator.
  */
 export class TestClient {
   now: Micros;
   state: ClientState;
-  /** When each timer that is set may fire first. */
+  /** The earliest time at which each pending timer may fire, by timer name. */
   readonly timers = new Map<string, Micros>();
   readonly #observe: Observer;
 
@@ -53,7 +55,7 @@ export class TestClient {
     this.take({ kind: "receive", from, message, ...this.#clock() });
   }
 
-  /** Has a timer fire, and moves time on to when it may. */
+  /** Fires a timer, after advancing the clock to the earliest time at which it may fire. */
   fire(name: string): void {
     const earliest = this.timers.get(name);
     assert(earliest !== undefined, `${name} is not set`);

@@ -2,7 +2,7 @@ import { type Effect, unreachable } from "../../kernel/index.ts";
 import type { Compare, KeyRange, StoreRequest, StoreResponse, TxnOp, WatchCreate } from "../../store/types.ts";
 import type { ClientResponse, ClientState, ClientTypes, OpenWatch, Session } from "../types.ts";
 
-/** One line for an effect. Streams and calls go by the end of their ids. */
+/** Renders an effect as one line. The ids of streams and calls are shortened to their last part. */
 export function renderEffect(effect: Effect<ClientTypes>): string {
   switch (effect.kind) {
     case "send":
@@ -104,7 +104,7 @@ function renderAnswer(answer: StoreResponse): string {
   return answer.kind === "error" ? answer.code : `${answer.kind} at ${answer.revision}`;
 }
 
-/** A client in some lines: its sessions, its watches. Times are in milliseconds from the boot. */
+/** Renders a client's sessions and watches as lines of text. Times are in milliseconds since the boot. */
 export function renderState(state: ClientState): readonly string[] {
   const ms = (us: number): string => `${(us - state.bootedAt) / 1000} ms`;
   const session = ({ work, attempt, queue, endpoint, lease }: Session, at: number): string => {

@@ -7,11 +7,13 @@ import { TestClient, testConfig } from "./harness.ts";
 import { renderEffect, renderState } from "./render.ts";
 
 /**
- * Runs a transcript: {@link renderTranscript}.
+ * Runs a transcript test against a client: see {@link renderTranscript}.
  *
- * Commands: `client [option=value]`; `do SESSION KIND …` (see `requestOf`); `answer SESSION …` the call of a session,
- * `renewed SESSION …` its keep-alive, `late N …` call N of the client (see `responseOf`); `push WATCH …` and `stream N …`
- * on the stream that a watch has open, and on stream N (see `pushOf`); `refuse MEMBER N` call or stream N, `reset MEMBER` its connections; `fire TIMER`, `wait 100` (ms), `state`.
+ * Commands: `client [option=value]` boots the client. `do SESSION KIND …` submits a request (see `requestOf`). `answer
+ * SESSION …` answers a session's call, `renewed SESSION …` its keep-alive, and `late N …` the client's N-th call (see
+ * `responseOf`). `push WATCH …` sends a response on a watch's open stream, and `stream N …` on stream N (see `pushOf`).
+ * `refuse MEMBER N` refuses call or stream N, and `reset MEMBER` resets a member's connections. There are also `fire
+ * TIMER`, `wait 100` (ms) and `state`.
  */
 export function runTranscript(text: string): string {
   return renderTranscript(text, new Transcript());
@@ -86,14 +88,15 @@ function optionsOf(words: readonly string[]): Partial<ClientConfig> {
   );
 }
 
-/** The value of `name=value` among words, or what stands for it. */
+/** Returns the value of the word `name=value`, or `otherwise` if there is no such word. */
 function option(words: readonly string[], name: string, otherwise: string): string {
   return words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1) ?? otherwise;
 }
 
 /**
- * `put K V [at=M]`, `get K`, `increment K`, `transfer A B N`, `add SET E`, `read SET`, `enqueue Q V`, `dequeue Q`,
- * `lock N [ttl=] [hold=] [proclaim=]`, `leaseHold K… [ttl=] [keep=]`, `watch K [since=] [for=]`, `compactTo N`; in ms.
+ * Parses a client request from a transcript: `put K V [at=M]`, `get K`, `increment K`, `transfer A B N`, `add SET E`,
+ * `read SET`, `enqueue Q V`, `dequeue Q`, `lock N [ttl=] [hold=] [proclaim=]`, `leaseHold K… [ttl=] [keep=]`, `watch K
+ * [since=] [for=]` or `compactTo N`. Durations are in ms.
  */
 function requestOf(session: number, [kind, ...words]: readonly string[]): ClientRequest {
   const [first = "", second = "", third = ""] = words;
@@ -138,8 +141,9 @@ function requestOf(session: number, [kind, ...words]: readonly string[]): Client
 }
 
 /**
- * `CODE [hint=M]`, or `KIND REVISION …`: of a range its keys, as `key=value@create/mod`; of a transaction `yes` or `no`,
- * and the keys of its ranges, with `|` between these; of a lease its id and what is left of it in ms.
+ * Parses a store response from a transcript: `CODE [hint=M]` for an error, otherwise `KIND REVISION …`. A range
+ * continues with its keys, as `key=value@create/mod`. A transaction continues with `yes` or `no` and the keys of its
+ * ranges, with `|` between the ranges. A lease response continues with the lease's id and its remaining TTL in ms.
  */
 function responseOf([kind, ...words]: readonly string[]): StoreResponse {
   const [at = "", second = "", third = ""] = words;
@@ -180,7 +184,10 @@ function keyValue(key: string, value: string, createRevision: number, modRevisio
   return { key, value, createRevision, modRevision, version: 1, lease: 0 };
 }
 
-/** `SEQUENCE REVISION [created] [canceled] [compact=N] [fragment] [key@mod…]`. */
+/**
+ * Parses a watch response from a transcript: `SEQUENCE REVISION [created] [canceled] [compact=N] [fragment]
+ * [key@mod…]`.
+ */
 function pushOf(watchId: string, [sequence, revision, ...words]: readonly string[]): WatchResponse {
   const events = words
     .filter((word) => word.includes("@"))

@@ -17,7 +17,10 @@ import type {
 import type { ClientConfig, ClientRequest, ClientResponse, ClientTypes } from "../index.ts";
 import { TestClient, testConfig } from "./harness.ts";
 
-/** What the walk needs of a store. The test hands it in, because a model imports only types from another. */
+/**
+ * The store operations that the random walk needs. The test passes in an implementation, because a model may import
+ * only types from another model.
+ */
 export interface WalkStore {
   readonly revision: Revision;
   readonly compactRevision: Revision;
@@ -28,7 +31,7 @@ export interface WalkStore {
   txn(request: TxnRequest): StoreResponse;
 }
 
-/** What a client was given between a boot and the next crash, or the end. */
+/** The configuration and inputs that a client received from one boot until its next crash or the end of the walk. */
 export interface Life {
   readonly config: ClientConfig;
   readonly bootedAt: Micros;
@@ -39,11 +42,13 @@ export interface Life {
 export interface WalkResult {
   readonly lives: readonly Life[];
   readonly asked: ReadonlyMap<string, ClientRequest>;
-  /** Requests of a client that crashed have none. */
+  /**
+   * The response to each request, by request id. Requests that were pending when their client crashed have no entry.
+   */
   readonly answered: ReadonlyMap<string, ClientResponse>;
   readonly abandoned: ReadonlySet<string>;
   readonly notes: ReadonlySet<string>;
-  /** All events that a watch has handed on, by the id of its request. */
+  /** All events that each watch has delivered, by the id of the watch's request. */
   readonly seen: ReadonlyMap<string, readonly StoreEvent[]>;
   /** The compacted revisions that a watch had to skip. */
   readonly skipped: ReadonlyMap<string, ReadonlySet<Revision>>;
@@ -73,9 +78,9 @@ const TROUBLE_US = 30_000_000;
 const END_US = 90_000_000;
 
 /**
- * A random walk through what clients of one linearizable store can meet: lost and late messages, refusals, commands that
- * happen without an answer, or later, or never, broken streams, compactions, crashes, drifting clocks. After a time the
- * faults end, and all work has to end, too.
+ * Runs a randomized test of several clients against one linearizable store. The faults are: lost and delayed messages,
+ * refused calls, commands that are applied without a response, late or never, broken streams, compactions, crashes and
+ * clock drift. After a while the faults stop, and all work must then finish.
  */
 export function walk(seed: number, store: WalkStore, check: (run: Walk) => void): WalkResult {
   const run = new Walk(seed, store, check);
@@ -98,7 +103,10 @@ export class Walk {
   readonly #skipped = new Map<string, Set<Revision>>();
   readonly #expiresAt = new Map<LeaseId, Micros>();
   readonly #streams: Record<string, Stream[]> = { a: [], b: [], c: [] };
-  /** By link: when its last message arrives. The next one arrives later, because connections keep the order. */
+  /**
+   * The arrival time of the last message on each link. The next message must arrive later, because connections preserve
+   * order.
+   */
   readonly #arrivals = new Map<string, Micros>();
   #happenings: Happening[] = [];
   #orders = 0;
@@ -201,7 +209,10 @@ export class Walk {
     this.#boot(at);
   }
 
-  /** Gives a client an input, at the client's own time. */
+  /**
+   * Sets the client at index `at` to its own local time, delivers an input to it through `give`, and runs the test's
+   * check.
+   */
   #give(at: number, give: (client: TestClient) => void): void {
     const client = this.clients[at]!;
     client.now = this.clock(at);
@@ -334,7 +345,10 @@ export class Walk {
     }
   }
 
-  /** A member may forget its streams, and may tell its clients so; leases expire; watchers get events. */
+  /**
+   * The periodic step of the simulated members: leases expire, watchers get their events, and a member may drop its
+   * streams, with or without telling its clients.
+   */
   #tick(): void {
     for (const [id, expiresAt] of this.#expiresAt) {
       if (this.now < expiresAt) continue;

@@ -24,40 +24,56 @@ import { note } from "./notes.ts";
 
 export { NOTE_NAMES as ATTACH_DETACH_NOTES } from "./notes.ts";
 
-/** The value in brackets is that of the real controller. */
+/** The settings of the attach/detach controller. Values in brackets are those of the real controller. */
 export interface AttachDetachConfig {
-  /** How long it waits for a node that is not ready to unmount a volume [ReconcilerMaxWaitForUnmountDuration, 6 min]. */
+  /**
+   * How long the controller waits for a node that is not ready to unmount a volume, before it detaches the volume by
+   * force [ReconcilerMaxWaitForUnmountDuration, 6 min].
+   */
   readonly unmountUs: Micros;
   /** How long the driver takes to attach a disk, and to detach it. */
   readonly attachUs: Micros;
   readonly detachUs: Micros;
   /** The CSI drivers whose CSIDriver has `attachRequired: false`. */
   readonly attachlessDrivers?: readonly string[];
-  /** For recordings of release 366bd7d: it detaches a volume without asking the API for its node. */
+  /**
+   * If true, the controller detaches a volume based on its cache alone, without reading the node from the API. Needed
+   * to replay recordings of release 366bd7d.
+   */
   readonly trustsCache?: boolean;
 }
 
-/** What an attachment waits for: its driver, or that a node unmounts a volume that it does not need any more. */
+/**
+ * The event that a VolumeAttachment is waiting for, and since when: its driver attaching or detaching it, or its node
+ * unmounting a volume that is no longer needed there.
+ */
 interface Wait {
-  /** `unmounted`: its node is gone, and did not have the volume mounted at the end. */
+  /**
+   * The current phase of the attachment. `unmounted` means that its node was deleted, and the node's last status did
+   * not list the volume as in use.
+   */
   readonly phase: "attaching" | "unmounting" | "unmounted" | "detaching";
   readonly since: Micros;
 }
 
-/** By name of the attachment. A new leader begins anew. */
+/** The pending wait of each VolumeAttachment, keyed by its name. A new leader starts with an empty map. */
 type State = OrderedMap<Wait>;
 type Turn = ControllerTurn<State, AttachDetachConfig>;
 
-/** The name of the node that it reads, or of the attachment that it creates; null: it changes an attachment. */
+/**
+ * The request that a sync is waiting for: the name of the node being read, the name of the VolumeAttachment being
+ * created, or null for a change to an existing attachment.
+ */
 type Task = string | { readonly created: string } | null;
 
 /**
- * How long it waits for its cache to show an attachment that it has created. The real controller waits two minutes
- * before it tries again, but that includes the work of the driver (csi_attacher.go, waitForVolumeAttachmentWithLister).
+ * How long the controller waits for its cache to show a VolumeAttachment that it has created. The real controller waits
+ * two minutes before it retries, but that includes the work of the driver (csi_attacher.go,
+ * waitForVolumeAttachmentWithLister).
  */
 const RECHECK_US: Micros = 500_000;
 
-/** Keys are the names of volumes. */
+/** The attach/detach controller. The keys in its work queue are the names of PersistentVolumes. */
 export const attachDetach: Controller<State, Task, AttachDetachConfig> = {
   name: "persistentvolume-attach-detach",
   // By default, every node can use every volume at once.
@@ -114,7 +130,10 @@ function observe(turn: Turn, { resource, type, key, object, old }: InformerEvent
   }
 }
 
-/** The last status of a deleted node says what it has mounted (attach_detach_controller.go, nodeDelete). */
+/**
+ * Records whether a deleted node had unmounted an attachment's volume, according to the node's last status
+ * (attach_detach_controller.go, nodeDelete).
+ */
 function noteLastStatus(turn: Turn, { metadata, spec }: VolumeAttachment, deleted: Node | null): void {
   const volume = turn.view<PersistentVolume>("persistentvolumes").get("", spec.source.persistentVolumeName);
   const key = lastStatusKey(metadata.name);
@@ -139,9 +158,9 @@ function volumesOf(turn: Turn, { metadata, spec }: Pod): readonly string[] {
 }
 
 /**
- * Detaches the volume from nodes that do not need it, and attaches it to one that does. One request at a time.
+ * Detaches the volume from nodes that do not need it, and attaches it to a node that does. Makes one request at a time.
  *
- * @param unmountedAt a node that has unmounted it, as the API has just confirmed
+ * @param unmountedAt a node that the API has just confirmed to have unmounted the volume, or null
  */
 function sync(turn: Turn, name: string, unmountedAt: string | null): Outcome<Task> {
   const volume = turn.view<PersistentVolume>("persistentvolumes").get("", name);
@@ -183,7 +202,10 @@ function seemsUnmounted(turn: Turn, volume: PersistentVolume | null, nodeName: s
   return node !== null && !isOutOfService(node) && !isInUse(node, volume);
 }
 
-/** The cache alone is not trusted with that (operation_generator.go, verifyVolumeIsSafeToDetach). */
+/**
+ * Handles the live read of a node before a volume is detached from it, and retries later if the node still uses the
+ * volume. The cache alone is not trusted for this (operation_generator.go, verifyVolumeIsSafeToDetach).
+ */
 function nodeRead(turn: Turn, name: string, nodeName: string, response: ApiResponse | null): Outcome<Task> {
   const node = objectOf<Node>(response);
   if (node === null && !isNotFound(response)) return retry(errorOf(response));
@@ -191,7 +213,10 @@ function nodeRead(turn: Turn, name: string, nodeName: string, response: ApiRespo
   return node !== null && isInUse(node, volume) ? retry("the volume is still in use") : sync(turn, name, nodeName);
 }
 
-/** What happens to an attachment: the driver attaches the disk, detaches it, or is told to detach it. Null: nothing yet. */
+/**
+ * Returns the next request for a VolumeAttachment: mark it attached, delete it to start detaching, or remove its
+ * finalizer once the driver has detached it. Returns null if there is nothing to do yet.
+ */
 function nextRequest(
   turn: Turn,
   volume: PersistentVolume | null,
@@ -218,7 +243,10 @@ function nextRequest(
   return patchRequest(ATTACHMENTS, "", metadata.name, { status: { attached: true } }, options);
 }
 
-/** Whether a phase has lasted for this time. If not, the volume is worked on again when it has. */
+/**
+ * Whether an attachment has been in `phase` for at least `us`. If not, requeues its volume for the time when it will
+ * have been.
+ */
 function hasLasted(
   turn: Turn,
   { metadata: { name }, spec }: VolumeAttachment,
@@ -256,7 +284,7 @@ function hasEnded(pod: Pod): boolean {
   return pod.metadata.deletionTimestamp !== undefined && !statuses.some(isRunning);
 }
 
-/** The sources besides CSI that are attached. Those of clouds are handed on to their CSI drivers. */
+/** The volume sources besides CSI that need attaching. Those of cloud providers are migrated to their CSI drivers. */
 const ATTACHED_SOURCES = [
   "iscsi",
   "fc",
@@ -267,14 +295,20 @@ const ATTACHED_SOURCES = [
   "vsphereVolume",
 ];
 
-/** Who attaches a volume (pkg/volume/csi/csi_plugin.go, CanAttach). */
+/**
+ * Returns the name of the driver that attaches a volume, or `NO_ATTACHER` if the volume needs no attaching
+ * (pkg/volume/csi/csi_plugin.go, CanAttach).
+ */
 function attacherOf({ config }: Turn, { spec }: PersistentVolume): string {
   const { driver } = (spec as { readonly csi?: { readonly driver?: string } }).csi ?? {};
   if (driver !== undefined) return config.attachlessDrivers?.includes(driver) ? NO_ATTACHER : driver;
   return ATTACHED_SOURCES.find((source) => source in spec) ?? NO_ATTACHER;
 }
 
-/** Several nodes may use it at once (volume/util, IsMultiAttachAllowed). Only drivers attach volumes to one node. */
+/**
+ * Whether several nodes may use the volume at once (volume/util, IsMultiAttachAllowed). Only volumes that a driver
+ * attaches can be limited to one node.
+ */
 function isShared(turn: Turn, volume: PersistentVolume): boolean {
   if (attacherOf(turn, volume) === NO_ATTACHER) return true;
   const { spec } = volume;
@@ -282,8 +316,9 @@ function isShared(turn: Turn, volume: PersistentVolume): boolean {
 }
 
 /**
- * A volume leaves a node that says that it has unmounted it. From a node that is not ready, it is detached by force after six
- * minutes, or at once if somebody has said with a taint that the node is out of service (reconcile).
+ * Whether a volume may be detached from its node (reconcile). Normally the node must first report that it has unmounted
+ * the volume. A node that is not ready is force-detached after six minutes, or immediately if it has the out-of-service
+ * taint.
  */
 function mayDetach(turn: Turn, volume: PersistentVolume | null, attachment: VolumeAttachment): boolean {
   const node = turn.view<Node>("nodes").get("", attachment.spec.nodeName);
@@ -315,7 +350,10 @@ function isReady({ status }: Node): boolean {
   return isConditionTrue(status?.conditions, "Ready");
 }
 
-/** Whether a change of a node may release a volume. */
+/**
+ * Whether an update of a node may allow a volume to be detached: its readiness, its out-of-service taint or its volumes
+ * in use changed.
+ */
 function mayRelease(old: Node, node: Node): boolean {
   if (isReady(old) !== isReady(node) || isOutOfService(old) !== isOutOfService(node)) return true;
   return !deepEqual(old.status?.volumesInUse ?? [], node.status?.volumesInUse ?? []);

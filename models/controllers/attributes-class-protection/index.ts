@@ -11,7 +11,7 @@ import { errorOf, retry } from "../shared/answers.ts";
 const USERS = ["persistentvolumes", "persistentvolumeclaims"];
 
 /**
- * Keeps a VolumeAttributesClass from going while a volume or a claim names it (kubernetes
+ * Blocks the deletion of a VolumeAttributesClass while a volume or a claim refers to it (kubernetes
  * pkg/controller/volume/vacprotection).
  */
 export const attributesClassProtection: Controller<null, null, typeof NO_SETTINGS> = {
@@ -35,7 +35,10 @@ export const attributesClassProtection: Controller<null, null, typeof NO_SETTING
   },
 };
 
-/** Null: the class has the finalizers that it should have. */
+/**
+ * Returns the VolumeAttributesClass with its protection finalizer added or removed as needed, or null if its finalizers
+ * are already correct.
+ */
 function withDueFinalizers(turn: Pick<ControllerTurn, "view">, found: KubeObject): KubeObject | null {
   const { name, finalizers = [] } = found.metadata;
   if (!hasFinalizer(found, PROTECTION))

@@ -10,7 +10,10 @@ import { note } from "./notes.ts";
 
 export { NOTE_NAMES as CLUSTER_ROLE_AGGREGATION_NOTES } from "./notes.ts";
 
-/** Its one key. A change of any role may change all that aggregate. */
+/**
+ * The controller's only queue key. One key is enough, because a change to any ClusterRole may affect all aggregated
+ * roles.
+ */
 const ALL = "roles";
 
 /**
@@ -33,7 +36,11 @@ export const clusterRoleAggregation: Controller<null, readonly string[], typeof 
 
 type Sync = typeof clusterRoleAggregation.sync;
 
-/** @param written the roles that this sync has written. The cache may not show that yet */
+/**
+ * Updates the next aggregated ClusterRole whose rules are out of date.
+ *
+ * @param written the roles that this sync has already written, which the cache may not show yet
+ */
 function aggregateNext(turn: Parameters<Sync>[0], written: readonly string[]): ReturnType<Sync> {
   const roles = turn.view<Role>(CLUSTER_ROLES).list();
   for (const role of roles) {

@@ -5,15 +5,21 @@ import { timeOf, wallOf } from "../../machinery/time.ts";
 import { nextAfter, type Schedule } from "./schedule.ts";
 
 export interface Due {
-  /** The last missed time, or null. */
+  /** The most recent scheduled time that has passed without a run, or null if there is none. */
   readonly at: Micros | null;
   readonly missed: "none" | "few" | "many";
 }
 
-/** More missed runs than this are reported, because a clock may be wrong. Only the last one is run in any case. */
+/**
+ * The number of missed runs above which the controller reports them, because a clock may be wrong. In any case, only
+ * the most recent missed run is started.
+ */
 const MANY = 100;
 
-/** Runs count from the last one, or from the creation, but not from before startingDeadlineSeconds. */
+/**
+ * Returns the time from which missed runs are counted: the CronJob's last schedule time or else its creation, but no
+ * more than startingDeadlineSeconds ago.
+ */
 export function earliestTime(cronJob: CronJob, wall: Micros): Micros {
   const { lastScheduleTime } = cronJob.status ?? {};
   const created = wallOf(cronJob.metadata.creationTimestamp ?? timeOf(wall));
@@ -39,12 +45,18 @@ export function mostRecent(cronJob: CronJob, schedule: Schedule, wall: Micros): 
   return { at: last, missed: count > MANY ? "many" : "few" };
 }
 
-/** The last missed time, even if its starting deadline has passed; null if there is none. */
+/**
+ * Returns the most recent scheduled time that has passed without a run, even if its starting deadline has expired.
+ * Returns null if there is none.
+ */
 export function lastDue(cronJob: CronJob, schedule: Schedule, wall: Micros): Micros | null {
   return mostRecent(withoutDeadline(cronJob), schedule, wall).at;
 }
 
-/** The next time of the schedule. An interval counts from the last run, not from now (nextScheduleTimeDuration). */
+/**
+ * Returns the CronJob's next scheduled time. An `@every` interval counts from the last run, not from now
+ * (nextScheduleTimeDuration).
+ */
 export function nextRun(cronJob: CronJob, schedule: Schedule, wall: Micros): Micros | null {
   return nextAfter(schedule, lastDue(cronJob, schedule, wall) ?? earliestTime(withoutDeadline(cronJob), wall));
 }

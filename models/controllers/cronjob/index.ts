@@ -84,7 +84,10 @@ function trimNext(turn: CronJobTurn, cron: CronJob, left: readonly Job[]): CronJ
   return { kind: "call", request: removal(job), task: { step: "history", cronJob: cron, left } };
 }
 
-/** Deletes in the background, so that the pods are deleted, too (deleteJob). */
+/**
+ * Returns the request that deletes a Job. It uses background propagation, so that the Job's pods are deleted too
+ * (deleteJob).
+ */
 function removal({ metadata }: Job) {
   const { namespace = "", name, uid } = metadata;
   const preconditions = uid === undefined ? {} : { preconditions: { uid } };
@@ -117,7 +120,10 @@ function followActive(turn: CronJobTurn, next: CronJob): CronJobOutcome {
   return activeNext(turn, next, unseen);
 }
 
-/** Asks the API for an active Job that the cache does not have. It may be deleted, or too new. */
+/**
+ * Reads from the API the next active Job that is missing from the cache, because the Job may either be deleted or be
+ * too new for the cache. Writes the status once none is left.
+ */
 function activeNext(turn: CronJobTurn, cron: CronJob, left: readonly ActiveJob[]): CronJobOutcome {
   const [job] = left;
   if (job === undefined) return writeStatus(turn, cron);
@@ -203,10 +209,13 @@ function replaceNext(turn: CronJobTurn, cron: CronJob, left: readonly Job[], at:
   return { kind: "call", request: removal(job), task: { step: "replace", cronJob: cron, left, at } };
 }
 
-/** Unix minutes: 2026-01-01T00:00:00Z is 29,453,760. */
+/** The epoch of the simulated wall clock, 2026-01-01T00:00:00Z, in minutes since the Unix epoch: 29,453,760. */
 const EPOCH_MINUTES = 29_453_760;
 
-/** The same run always gets the same name, so that it is created once (getJobName). */
+/**
+ * Returns the name of the Job for a scheduled time. The name is deterministic, so that each run is created only once
+ * (getJobName).
+ */
 export function jobName(cron: CronJob, at: number): string {
   return `${cron.metadata.name}-${EPOCH_MINUTES + Math.floor(at / 60_000_000)}`;
 }
@@ -245,8 +254,9 @@ function created(
 }
 
 /**
- * Another controller may have created the Job ("If the job is created by other actor, assume it has updated the cronjob
- * status accordingly"), or this one did so before a crash.
+ * Handles the read of a Job whose name was already taken. Either another controller created it ("If the job is created
+ * by other actor, assume it has updated the cronjob status accordingly"), or this one did before a crash, and now
+ * records it as scheduled.
  */
 function existing(
   turn: CronJobTurn,

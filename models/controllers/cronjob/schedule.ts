@@ -33,7 +33,10 @@ export function nextAfter(schedule: Schedule, wall: Micros): Micros | null {
   return null;
 }
 
-/** If both kinds of days are given, one match is enough (dayMatches). */
+/**
+ * Whether a day matches the schedule. If both the day of the month and the day of the week are restricted, matching
+ * either is enough (dayMatches).
+ */
 function dayMatches({ days, weekdays, anyDay, anyWeekday }: Schedule, day: number, weekday: number): boolean {
   const isDay = days.includes(day);
   const isWeekday = weekdays.includes(weekday);

@@ -1,7 +1,7 @@
 import type { CronJob, Job } from "../../machinery/kinds/index.ts";
 import type { ControllerTurn, NO_SETTINGS, Outcome } from "../controller.ts";
 
-/** What a sync waits for. */
+/** The request that a CronJob sync is waiting for, with the data needed to continue. */
 export type CronJobTask =
   /** Deletes Jobs beyond the history limits. */
   | { readonly step: "history"; readonly cronJob: CronJob; readonly left: readonly Job[] }
@@ -11,7 +11,7 @@ export type CronJobTask =
   /** Deletes active Jobs to replace them by the next one. */
   | { readonly step: "replace"; readonly cronJob: CronJob; readonly left: readonly Job[]; readonly at: number }
   | { readonly step: "create"; readonly cronJob: CronJob; readonly at: number }
-  /** Reads the Job whose name is taken. */
+  /** Reads the existing Job after a create failed because the name was taken. */
   | { readonly step: "existing"; readonly cronJob: CronJob; readonly at: number; readonly name: string }
   | { readonly step: "scheduled"; readonly cronJob: CronJob };
 

@@ -1,6 +1,6 @@
 /**
- * Deletes the objects of a custom resource whose definition is gone (apiextensions-apiserver pkg/controller/finalizer/crd_finalizer.go).
- * The real controller does so before the definition goes.
+ * Deletes the objects of a custom resource after its CustomResourceDefinition is gone (apiextensions-apiserver
+ * pkg/controller/finalizer/crd_finalizer.go). The real controller deletes them before the definition is removed.
  */
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { deleteCollectionRequest } from "../../machinery/client/requests.ts";

@@ -22,9 +22,9 @@ import { tolerates } from "../taint-eviction/tolerations.ts";
 
 /** Whether a node fits a DaemonSet. */
 export interface Fitness {
-  /** Whether a missing pod is created there. */
+  /** Whether a daemon pod should be created on the node if it has none. */
   readonly shouldRun: boolean;
-  /** Whether an existing pod stays there. */
+  /** Whether an existing daemon pod may keep running on the node. */
   readonly shouldContinue: boolean;
 }
 
@@ -90,8 +90,8 @@ export function fitnessOf(node: Node, { spec }: DaemonSet): Fitness {
 }
 
 /**
- * Limits a pod to one node by its affinity, so that the scheduler binds it there (daemonset_util.go,
- * ReplaceDaemonSetPodNodeNameNodeAffinity).
+ * Returns the affinity with a required node affinity for exactly one node, so that the scheduler binds the pod there
+ * (daemonset_util.go, ReplaceDaemonSetPodNodeNameNodeAffinity).
  */
 export function pinnedTo(affinity: Affinity | undefined, node: string): Affinity {
   const term: NodeSelectorTerm = { matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] };
@@ -104,7 +104,10 @@ export function pinnedTo(affinity: Affinity | undefined, node: string): Affinity
   };
 }
 
-/** The node to which a pod is bound or limited, or an empty name (daemonset_util.go, GetTargetNodeName). */
+/**
+ * Returns the node that a pod is bound to, or pinned to by its node affinity. Returns an empty string if there is none
+ * (daemonset_util.go, GetTargetNodeName).
+ */
 export function targetNodeOf({ spec }: Pod): string {
   if (spec.nodeName !== undefined && spec.nodeName !== "") return spec.nodeName;
   return pinnedNode(spec.affinity);

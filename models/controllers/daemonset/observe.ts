@@ -70,7 +70,10 @@ function nodeChanged(turn: DaemonSetTurn, { type, old, object }: InformerEvent):
   }
 }
 
-/** Heartbeats do not matter to daemon pods (shouldIgnoreNodeUpdate). */
+/**
+ * Whether two versions of a node have the same labels and taints. Other changes, such as heartbeats, do not affect
+ * daemon pods (shouldIgnoreNodeUpdate).
+ */
 function isSameForDaemons(one: Node, two: Node): boolean {
   return deepEqual(one.metadata.labels, two.metadata.labels) && deepEqual(one.spec?.taints, two.spec?.taints);
 }

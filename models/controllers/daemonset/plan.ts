@@ -8,12 +8,12 @@ import { fitnessOf, targetNodeOf } from "./nodes.ts";
 import { note } from "./notes.ts";
 import type { DaemonSetTurn, NodePlan, Sight } from "./types.ts";
 
-/** The pods of a DaemonSet by the node to which they are bound or limited. */
+/** The pods of a DaemonSet, grouped by the node that they are bound to or pinned to by node affinity. */
 export type PodsOnNodes = ReadonlyMap<string, readonly Pod[]>;
 
 /**
- * Pods that are not bound yet count for the node to which they are limited. Those that have ended and are
- * being deleted do not count (daemon_controller.go, getNodesToDaemonPods).
+ * Groups daemon pods by node. A pod that is not bound yet counts for the node that its affinity pins it to. Omits pods
+ * that are both terminal and being deleted (daemon_controller.go, getNodesToDaemonPods).
  */
 export function podsOnNodes(pods: readonly Pod[]): PodsOnNodes {
   const found = new Map<string, Pod[]>();
@@ -27,7 +27,10 @@ export function podsOnNodes(pods: readonly Pod[]): PodsOnNodes {
   return found;
 }
 
-/** Sorts by creation. Among equal ones, pods that are bound to a node come first (podByCreationTimestampAndPhase). */
+/**
+ * Orders daemon pods: those bound to a node first, then by creation time, then by name
+ * (podByCreationTimestampAndPhase).
+ */
 export function compareByAge(one: Pod, two: Pod): number {
   const isBound = (pod: Pod): boolean => (pod.spec.nodeName ?? "") !== "";
   if (isBound(one) !== isBound(two)) return isBound(one) ? -1 : 1;
@@ -109,7 +112,10 @@ function replaceFailed(turn: DaemonSetTurn, { set }: Sight, node: Node, pod: Pod
   doomed.push(pod);
 }
 
-/** During a surge, a node keeps two pods only while the old one is ready and the new one is not available yet. */
+/**
+ * Adds a node's surplus pods during a surge update to `doomed`. A node keeps two pods only while the old one is ready
+ * and the new one is not available yet.
+ */
 function pruneSurge(turn: DaemonSetTurn, { set, hash }: Sight, running: readonly Pod[], doomed: Pod[]): void {
   const newest = running.find((pod) => isUpdated(pod, hash));
   const oldest = running.find((pod) => !isUpdated(pod, hash));
@@ -145,7 +151,10 @@ function unavailableOf(set: DaemonSet, wanted: number): number {
   return scaledValue(set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1, wanted, true);
 }
 
-/** The old and the new pod of a node; null if there are several of one kind (findUpdatedPodsOnNode). */
+/**
+ * Returns a node's pod of the old revision and its pod of the new revision. Returns null if it has more than one of
+ * either (findUpdatedPodsOnNode).
+ */
 function pairOf(
   pods: readonly Pod[],
   hash: string,
@@ -191,7 +200,8 @@ export function planUpdate(turn: DaemonSetTurn, sight: Sight, nodes: readonly No
 }
 
 /**
- * Replaces unavailable pods at once; they count as unavailable. Replaces available ones while maxUnavailable allows it.
+ * Plans a rolling update without surge. Deletes old pods that are unavailable immediately, and counts them as
+ * unavailable. Deletes available old pods as far as maxUnavailable allows.
  */
 function replaceInPlace(
   turn: DaemonSetTurn,
@@ -219,8 +229,9 @@ function replaceInPlace(
 }
 
 /**
- * Creates the new pod next to the old one, which is deleted when the new one is available. If a node should not have a
- * pod any more, an available one stays until enough others are available.
+ * Plans a rolling update with surge. Creates the new pod next to the old one, and deletes the old one once the new one
+ * is available. On a node that should no longer run a daemon pod, an available pod stays until enough others are
+ * available.
  */
 function replaceBySurge(
   turn: DaemonSetTurn,

@@ -18,8 +18,8 @@ type RevisionTask = Extract<DaemonSetTask, { readonly kind: "revision" }>;
 export type WithRevision = (turn: DaemonSetTurn, sight: Sight) => DaemonSetOutcome;
 
 /**
- * Finds or creates the revision of the template, and gives it the highest number. If there are several, the latest one
- * stays (kubernetes pkg/controller/daemon/update.go, constructHistory).
+ * Finds or creates the ControllerRevision for the DaemonSet's current template, and gives it the highest revision
+ * number. If several match, keeps the latest (kubernetes pkg/controller/daemon/update.go, constructHistory).
  */
 export function findRevision(
   turn: DaemonSetTurn,
@@ -125,8 +125,8 @@ function read(task: RevisionTask, step: RevisionTask["step"], resource: string, 
 }
 
 /**
- * The name is taken. The existing revision may be the wanted one ("Check if we already created it"); otherwise the hash
- * has collided.
+ * Handles the read of a ControllerRevision whose name was already taken. It may be the desired revision ("Check if we
+ * already created it"); otherwise the template hash has collided.
  */
 function existing(
   turn: DaemonSetTurn,
@@ -141,7 +141,10 @@ function existing(
   return deduplicate(turn, { ...task, revision: found }, then);
 }
 
-/** Counts the collision on the live DaemonSet, unless somebody else has counted it (update.go, snapshot). */
+/**
+ * Increments collisionCount in the status of the live DaemonSet, unless another writer has already changed it
+ * (update.go, snapshot).
+ */
 function countCollision(turn: DaemonSetTurn, task: RevisionTask, response: ApiResponse | null): DaemonSetOutcome {
   const live = objectOf<DaemonSet>(response);
   if (live === null) return retry(errorOf(response));

@@ -6,7 +6,8 @@ import { compareByAge, isAvailable, isUpdated, podsOnNodes } from "./plan.ts";
 import type { Sight } from "./types.ts";
 
 /**
- * The oldest pod of each node counts (kubernetes pkg/controller/daemon/daemon_controller.go, updateDaemonSetStatus).
+ * Computes the status of a DaemonSet. Only the oldest pod on each node is counted (kubernetes
+ * pkg/controller/daemon/daemon_controller.go, updateDaemonSetStatus).
  */
 export function statusOf(
   { set, pods, hash }: Sight,
@@ -49,7 +50,10 @@ export function statusOf(
   };
 }
 
-/** Whether the status has not changed, and is not written (daemon_controller.go, storeDaemonSetStatus). */
+/**
+ * Whether the new status equals the stored one, so that no write is needed (daemon_controller.go,
+ * storeDaemonSetStatus).
+ */
 export function isSteady({ status: old, metadata }: DaemonSet, status: DaemonSetStatus): boolean {
   const numbers = [
     "desiredNumberScheduled",

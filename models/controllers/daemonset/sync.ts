@@ -32,7 +32,7 @@ type Task<K extends DaemonSetTask["kind"]> = Extract<DaemonSetTask, { readonly k
 /** "SlowStartInitialBatchSize is the size of the initial batch when batching pod creates" (controller_utils.go). */
 const SLOW_START_INITIAL_BATCH = 1;
 
-/** Works on a DaemonSet (kubernetes pkg/controller/daemon/daemon_controller.go, syncDaemonSet). */
+/** Reconciles one DaemonSet (kubernetes pkg/controller/daemon/daemon_controller.go, syncDaemonSet). */
 export function sync(turn: DaemonSetTurn, key: string): DaemonSetOutcome {
   const stale = awaitOwnWrites(turn, key);
   if (stale !== null) {
@@ -106,7 +106,10 @@ function claimPods(
   return findRevision(turn, set, claim.owned, revisions, withRevision);
 }
 
-/** If expectations are unmet, only the status is written, with the old observedGeneration. */
+/**
+ * Continues a sync once the current revision is known, by creating and deleting pods. If expectations are unmet, only
+ * writes the status, with the old observedGeneration.
+ */
 function withRevision(turn: DaemonSetTurn, sight: Sight): DaemonSetOutcome {
   if (!expectationsMet(turn, keyOf(sight.set))) return writeStatus(turn, sight, "", false);
   return syncNodes(turn, sight, "manage", planNodes(turn, lookAgain(turn, sight), nodesOf(turn)));
@@ -217,8 +220,8 @@ function deleted(
 }
 
 /**
- * Continues with a rolling update, unless what was just done is still expected ("Process rolling updates if we're
- * ready", updateDaemonSet).
+ * Continues the sync with a rolling update, unless the expectations for the pods just created or deleted are still
+ * unmet ("Process rolling updates if we're ready", updateDaemonSet).
  */
 function update(turn: DaemonSetTurn, sight: Sight): DaemonSetOutcome {
   if (!isRollingUpdate(sight.set) || !expectationsMet(turn, keyOf(sight.set))) return truncate(turn, sight);
@@ -244,7 +247,10 @@ function lookAgain(turn: DaemonSetTurn, sight: Sight): Sight {
 
 // ---- History and status
 
-/** Deletes the oldest revisions beyond the history limit that no pod has (update.go, cleanupHistory). */
+/**
+ * Deletes the oldest revisions beyond the history limit, except those that a pod still uses (update.go,
+ * cleanupHistory).
+ */
 function truncate(turn: DaemonSetTurn, sight: Sight): DaemonSetOutcome {
   const { set, old, pods } = lookAgain(turn, sight);
   const excess = old.length - (set.spec.revisionHistoryLimit ?? 10);
@@ -298,8 +304,9 @@ function statusTold(turn: DaemonSetTurn, task: Task<"status">, response: ApiResp
 }
 
 /**
- * "Resync the DaemonSet after MinReadySeconds as a last line of defense to guard against clock-skew." That is part of
- * updateDaemonSetStatus, so it also happens after an error.
+ * Ends a sync, and requeues the DaemonSet if some pods are ready but not yet available: "Resync the DaemonSet after
+ * MinReadySeconds as a last line of defense to guard against clock-skew." Upstream does this in updateDaemonSetStatus,
+ * so it also happens after an error.
  */
 function finish(turn: DaemonSetTurn, set: DaemonSet, error: string, isAwaited: boolean): DaemonSetOutcome {
   const us = isAwaited ? (set.spec.minReadySeconds ?? 0) * 1_000_000 : 0;

@@ -6,11 +6,14 @@ import type { ControllerTurn, Outcome } from "../controller.ts";
 import type { Claim } from "../shared/claim.ts";
 import type { StatusWrite } from "../shared/status-write.ts";
 
-/** Durations are in microseconds. The values in brackets are the real ones. */
+/**
+ * The settings of the DaemonSet controller. Durations are in microseconds. Values in brackets are those of the real
+ * controller.
+ */
 export interface DaemonSetConfig {
   /** Unmet expectations are forgotten after this time [5 min]. */
   readonly expectationsTimeoutUs: Micros;
-  /** The largest number of pods that one sync creates, and that it deletes [250]. */
+  /** The maximum number of pods that one sync creates, and the maximum that it deletes [250]. */
   readonly burstReplicas: number;
   /** How long a failed pod stays on a node before it is replaced [1 s doubling to 15 min]. */
   readonly failedPodsBackoffUs: Micros;
@@ -18,7 +21,8 @@ export interface DaemonSetConfig {
 }
 
 /**
- * How long failed pods of a DaemonSet stay on a node, and when the last one was deleted, by the local monotonic clock.
+ * The backoff for replacing a DaemonSet's failed pods on one node. `us` is the current delay, and `at` is when the last
+ * failed pod was deleted, by the local monotonic clock.
  */
 export interface Backoff {
   readonly at: Micros;
@@ -28,7 +32,7 @@ export interface Backoff {
 export interface DaemonSetState {
   readonly expectations: Expectations;
   readonly writes: Writes;
-  /** By the UID and generation of the set, and the node. */
+  /** The backoffs for replacing failed pods, keyed by the DaemonSet's UID, its generation and the node name. */
   readonly backoffs: OrderedMap<Backoff>;
 }
 
@@ -38,7 +42,10 @@ export interface NodePlan {
   readonly doomed: readonly Pod[];
 }
 
-/** What a sync is based on, once its revision is known. */
+/**
+ * The objects that a DaemonSet sync works from once the current revision is known: the set, the revision's hash, the
+ * old revisions and the pods.
+ */
 export interface Sight {
   readonly set: DaemonSet;
   readonly hash: string;
@@ -62,7 +69,7 @@ export type DaemonSetTask =
       readonly step: "create" | "read" | "renumber" | "readSet" | "countCollision" | "relabel" | "deduplicate";
       readonly set: DaemonSet;
       readonly pods: readonly Pod[];
-      /** The wanted revision, or the current one. */
+      /** The revision that the sync is about to create, or the existing revision for the current template. */
       readonly revision: ControllerRevision;
       readonly old: readonly ControllerRevision[];
       /** Duplicates of the revision, which will be deleted, and the pods that have their hash. */
@@ -73,7 +80,7 @@ export type DaemonSetTask =
       readonly kind: "create";
       readonly sight: Sight;
       readonly phase: Phase;
-      /** Including the one that is being created. */
+      /** The nodes that still need a pod, including the node whose pod is being created now. */
       readonly nodes: readonly string[];
       readonly doomed: readonly Pod[];
       readonly batch: number;

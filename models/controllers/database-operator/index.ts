@@ -131,13 +131,16 @@ function grown(claim: Claim, storage: string): Claim {
   return { ...claim, spec: { ...claim.spec, resources: { ...resources, requests } } };
 }
 
-/** Names the UID, so that no later object of the same name is deleted. */
+/** Returns a delete request with a UID precondition, so that it cannot delete a later object with the same name. */
 function deletion(resource: InstanceResource, { metadata }: KubeObject): ApiRequest {
   const preconditions = { uid: metadata.uid ?? "" };
   return deleteRequest(resource, metadata.namespace ?? "", metadata.name, { preconditions });
 }
 
-/** Asks the API whether the database needs the claim, because the cache may be old (cassandra-operator#402). */
+/**
+ * Reads the live Database to confirm that a claim is no longer needed before deleting it, because the cache may be
+ * stale (cassandra-operator#402).
+ */
 function confirm({ metadata }: Database, { claim, ordinal }: { claim: Claim; ordinal: number }): DatabaseOutcome {
   const request = getRequest(DATABASES, metadata.namespace ?? "", metadata.name);
   return { kind: "call", request, task: { step: "confirm", claim, ordinal } };
@@ -179,8 +182,8 @@ function answered(turn: DatabaseTurn, key: string, task: DatabaseTask, response:
 }
 
 /**
- * Restarts an instance after its claim has grown. If the operator stops before this, the next one notices that the
- * instance is behind its claim (cluster-operator#782).
+ * Restarts an instance after its claim was resized. If the operator crashes before this, its successor notices that the
+ * pod was started with the old size (cluster-operator#782).
  */
 function restart(turn: DatabaseTurn, key: string, ordinal: number): DatabaseOutcome {
   const database = turn.view<Database>(DATABASES).byKey(key);

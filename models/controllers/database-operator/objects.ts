@@ -2,7 +2,7 @@ import type { Pod } from "../../machinery/kinds/index.ts";
 import { annotationOf, controllerReference, labelOf } from "../../machinery/meta.ts";
 import type { Claim, Database } from "./types.ts";
 
-/** Keeps the database until the operator has deleted its claims. */
+/** The finalizer that blocks the deletion of a Database until the operator has deleted its claims. */
 export const FINALIZER = "example.com/claims";
 /** A label of pods and claims that names their database. */
 export const DATABASE_LABEL = "example.com/database";
@@ -34,7 +34,10 @@ export function startedWith(pod: Pod): string {
   return annotationOf(pod, STORAGE) ?? "";
 }
 
-/** Claims have no owner. They stay until the operator deletes them. */
+/**
+ * Returns the PersistentVolumeClaim for one instance of a database. Claims have no owner reference, so they stay until
+ * the operator deletes them.
+ */
 export function newClaim(database: Database, ordinal: number): Claim {
   return {
     apiVersion: "v1",

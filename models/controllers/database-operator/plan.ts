@@ -25,7 +25,10 @@ export type Action =
 const WAIT: Step = { kind: "wait" };
 const NONE: Step = { kind: "none" };
 
-/** Depends only on the existing objects, so that another operator can continue at any point. */
+/**
+ * Decides the operator's next step for a database. The decision depends only on the existing objects, so that a
+ * restarted operator can continue from any point.
+ */
 export function nextStep(database: Database, instances: Instances): Step {
   if (isDeleting(database)) return tearDown(database, instances);
   if (!hasFinalizer(database, FINALIZER)) return { kind: "addFinalizer" };
@@ -71,8 +74,9 @@ function missing({ spec }: Database, { pods, claims }: Instances): Step | null {
 }
 
 /**
- * Updates one instance at a time, while all others are ready. A claim grows, and then its instance restarts. An
- * instance also restarts if it is behind its claim, or has another image.
+ * Returns the next step for updating outdated instances, one at a time and only while all others are ready. A claim
+ * that is too small is resized, and then its instance restarts. An instance also restarts if it was started with an
+ * earlier claim size, or has a different image.
  */
 function behind({ spec }: Database, { pods, claims }: Instances): Step | null {
   const some = [...claims.entries()].filter(([ordinal]) => ordinal < spec.replicas);

@@ -18,7 +18,7 @@ export interface Database extends KubeObject {
 export interface DatabaseStatus {
   readonly observedGeneration: number;
   readonly readyReplicas: number;
-  /** The size with which all instances run, or empty if they differ. */
+  /** The storage size that all instances are running with, or an empty string if they differ. */
   readonly storage: string;
 }
 
@@ -26,13 +26,13 @@ export type Claim = PersistentVolumeClaim;
 
 export type InstanceResource = "pods" | "persistentvolumeclaims";
 
-/** What a sync waits for. */
+/** The request that a Database sync is waiting for, with the data needed to continue. */
 export type DatabaseTask =
   | { readonly step: "write" }
   | { readonly step: "create"; readonly resource: InstanceResource; readonly key: string }
   /** A claim has grown, and its instance restarts next. */
   | { readonly step: "grown"; readonly ordinal: number }
-  /** A claim will be deleted, unless the live database needs it. */
+  /** Reads the live Database before deleting a claim, to confirm that the claim is no longer needed. */
   | { readonly step: "confirm"; readonly claim: Claim; readonly ordinal: number }
   /** The cache shows no claims, and the API is asked to confirm that. */
   | { readonly step: "confirmEmpty"; readonly database: Database };

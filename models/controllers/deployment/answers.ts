@@ -10,7 +10,9 @@ import { note } from "./notes.ts";
 import { compareByCreation } from "./replicas.ts";
 import type { DeploymentStep, DeploymentTurn, Work } from "./types.ts";
 
-/** Continues the work after the answer to the request of its first step. Null means that the sync has failed. */
+/**
+ * Continues a Deployment sync with the response to the request of `work.steps[0]`. Returns null if the sync has failed.
+ */
 export function answerStep(turn: DeploymentTurn, work: Work, response: ApiResponse | null): Work | null {
   const [step, ...rest] = work.steps;
   const next: Work = { ...work, steps: rest };
@@ -28,8 +30,8 @@ export function answerStep(turn: DeploymentTurn, work: Work, response: ApiRespon
       return { ...next, steps: [{ kind: "fail", error: step!.error }] };
     case "revision":
       if (hasFailed(response)) return null;
-      // This write was part of finding out whether the Deployment was scaled (isScalingEvent). The rest of the sync
-      // starts from the version that was read, writes the set again, and meets a conflict.
+      // Upstream makes this write while checking whether the Deployment was scaled (isScalingEvent). The rest of the
+      // sync still uses the ReplicaSet as it was read, so it writes the set again and gets a conflict.
       if (step!.isFirst && work.deployment.spec.paused !== true)
         return { ...next, steps: [{ kind: "revision", isFirst: false }, ...rest] };
       return withSet(next, response);
@@ -53,8 +55,9 @@ export function answerStep(turn: DeploymentTurn, work: Work, response: ApiRespon
 }
 
 /**
- * Leaves the other old sets as they are, and continues as if nothing was to be scaled. The sync succeeds, so it is not
- * tried again (rolling.go, reconcileOldReplicaSets: `if err != nil { return false, nil }`).
+ * Handles a failed scale-down of an old ReplicaSet: skips the other old sets, and continues as if nothing needed
+ * scaling. The sync still succeeds, so it is not retried (rolling.go, reconcileOldReplicaSets: `if err != nil { return
+ * false, nil }`).
  */
 function scaleDownFailed(turn: DeploymentTurn, work: Work): Work {
   turn.note(note.scaleDownFailed);
@@ -63,8 +66,8 @@ function scaleDownFailed(turn: DeploymentTurn, work: Work): Work {
 }
 
 /**
- * The written object under the version that was read. The next write of this sync meets a conflict, and the sync is
- * tried again.
+ * Stores the written Deployment in the sync's work, but keeps the resourceVersion that was originally read. The next
+ * write in this sync therefore gets a conflict, and the sync is retried.
  */
 function withDeployment(work: Work, response: ApiResponse | null): Work {
   const { resourceVersion } = work.deployment.metadata;
@@ -99,8 +102,8 @@ function answerCreate(turn: DeploymentTurn, work: Work, response: ApiResponse | 
 }
 
 /**
- * The name is taken. The existing set may be the wanted one, which the cache does not show yet. Otherwise the hash has
- * collided, and another name is needed.
+ * Handles AlreadyExists from creating the new ReplicaSet. The existing set may be the desired one, which the cache did
+ * not show earlier. Otherwise the template hash has collided, and another name is needed.
  */
 function setExists(turn: DeploymentTurn, work: Work, name: string, error: string): Work | null {
   const { deployment } = work;

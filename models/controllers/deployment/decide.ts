@@ -35,8 +35,8 @@ export function decide(turn: DeploymentTurn, work: Work): Work {
 }
 
 /**
- * Whether an active ReplicaSet was scaled for another size of the Deployment (deployment_controller.go,
- * isScalingEvent).
+ * Whether the Deployment was scaled, that is, whether the desired-replicas annotation of an active ReplicaSet differs
+ * from the Deployment's replicas (deployment_controller.go, isScalingEvent).
  */
 function isScalingEvent({ deployment, sets }: Work): boolean {
   const wanted = wantedOf(deployment);
@@ -62,7 +62,10 @@ function scaleSteps(turn: DeploymentTurn, { deployment, sets }: Work): readonly 
   return proportionalScales(deployment, activeSets(sets)).map(scaleStep);
 }
 
-/** One round of a rolling update: scales the new set up, or else old ones down (rolling.go, rolloutRolling). */
+/**
+ * Plans one round of a rolling update: scales the new ReplicaSet up or, if it needs no scaling, scales the old ones
+ * down (rolling.go, rolloutRolling).
+ */
 export function roll(turn: DeploymentTurn, work: Work): Work {
   const { deployment, sets } = work;
   const newSet = findNewSet(deployment, sets)!;
@@ -83,7 +86,8 @@ export function roll(turn: DeploymentTurn, work: Work): Work {
 }
 
 /**
- * Creates the new pods when all old ones are gone (kubernetes pkg/controller/deployment/recreate.go, rolloutRecreate).
+ * Plans one round of the Recreate strategy: scales the old ReplicaSets to zero, and creates new pods only once all old
+ * pods are gone (kubernetes pkg/controller/deployment/recreate.go, rolloutRecreate).
  */
 export function recreate(turn: DeploymentTurn, work: Work): Work {
   const { deployment, sets } = work;

@@ -28,7 +28,9 @@ const OWN_ANNOTATIONS: readonly string[] = [
   "deprecated.deployment.rollback.to",
 ];
 
-/** "maxRevHistoryLengthInChars" (deployment/sync.go). */
+/**
+ * The maximum length of a ReplicaSet's revision history annotation (deployment/sync.go, maxRevHistoryLengthInChars).
+ */
 const HISTORY_CHARS_MAX = 2000;
 
 /** Compares templates without the label that has their hash (deployment_util.go, EqualIgnoreHash). */
@@ -54,7 +56,10 @@ export function oldSets(sets: readonly ReplicaSet[], newSet: ReplicaSet | null):
   return sets.filter(({ metadata }) => metadata.uid !== newSet?.metadata.uid);
 }
 
-/** Revisions have 64 bits, and an adopted set may have any. */
+/**
+ * Parses a revision annotation, or returns 0 if it is missing or invalid. Uses a bigint because revisions have 64 bits,
+ * and an adopted ReplicaSet may have any value.
+ */
 function parseRevision(text: string | undefined): bigint {
   return text !== undefined && /^\d+$/.test(text) ? BigInt(text) : 0n;
 }
@@ -67,7 +72,7 @@ export function exactNextRevisionOf(old: readonly ReplicaSet[]): bigint {
   return old.map(exactRevisionOf).reduce((most, one) => (one > most ? one : most), 0n) + 1n;
 }
 
-/** For comparisons. Above 2^53 it is rounded. */
+/** Returns the revision of a ReplicaSet as a number, for comparisons. Values above 2^53 are rounded. */
 export function revisionOf(set: ReplicaSet): number {
   return Number(exactRevisionOf(set));
 }
@@ -77,9 +82,9 @@ export function nextRevisionOf(old: readonly ReplicaSet[]): number {
 }
 
 /**
- * The annotations of the new ReplicaSet: those of the Deployment, its revision, and its earlier revisions if the
- * Deployment has returned to it (deployment_util.go, SetNewReplicaSetAnnotations). Returns the same object if nothing
- * changes.
+ * Returns the annotations of the new ReplicaSet: those copied from the Deployment, its revision, and its earlier
+ * revisions if the Deployment was rolled back to it (deployment_util.go, SetNewReplicaSetAnnotations). Returns the same
+ * object if nothing changes.
  */
 export function newSetAnnotations(
   deployment: Deployment,

@@ -43,7 +43,10 @@ function setChanged(turn: DeploymentTurn, { type, old, object }: InformerEvent):
     enqueueMatching(turn, DEPLOYMENTS.resource, object);
 }
 
-/** A Deployment with the strategy Recreate continues when its last pod is gone (deletePod). */
+/**
+ * Enqueues a Deployment with the Recreate strategy when its last pod is deleted, so that its rollout can continue
+ * (deletePod).
+ */
 function podDeleted(turn: DeploymentTurn, pod: Pod): void {
   const controller = controllerOf(pod);
   if (controller === null || controller.kind !== "ReplicaSet") return;

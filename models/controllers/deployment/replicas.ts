@@ -23,8 +23,9 @@ export function isRollingUpdate({ spec }: Deployment): boolean {
 }
 
 /**
- * maxSurge rounds up, maxUnavailable rounds down. If both are 0, one pod may be unavailable, because the update could
- * not proceed otherwise (kubernetes pkg/controller/deployment/util/deployment_util.go, ResolveFenceposts).
+ * Resolves maxSurge and maxUnavailable to numbers of pods. maxSurge rounds up, and maxUnavailable rounds down. If both
+ * are 0, one pod may be unavailable, because the update could not proceed otherwise (kubernetes
+ * pkg/controller/deployment/util/deployment_util.go, ResolveFenceposts).
  */
 export function resolveFenceposts(
   maxSurge: IntOrString,
@@ -46,7 +47,10 @@ export function maxSurgeOf(deployment: Deployment): number {
   return fenceposts(deployment)[0];
 }
 
-/** At most the number of replicas (deployment_util.go, MaxUnavailable). */
+/**
+ * Returns the number of pods that may be unavailable during a rolling update, capped at the Deployment's replicas
+ * (deployment_util.go, MaxUnavailable).
+ */
 export function maxUnavailableOf(deployment: Deployment): number {
   const wanted = wantedOf(deployment);
   if (!isRollingUpdate(deployment) || wanted === 0) return 0;
@@ -57,7 +61,7 @@ export function replicaCount(sets: readonly ReplicaSet[]): number {
   return sets.reduce((sum, set) => sum + sizeOf(set), 0);
 }
 
-/** The sum of the replicas in their statuses. */
+/** Returns the sum of `status.replicas` over the ReplicaSets. */
 export function actualCount(sets: readonly ReplicaSet[]): number {
   return sets.reduce((sum, { status }) => sum + (status?.replicas ?? 0), 0);
 }
@@ -174,8 +178,8 @@ function proportionOf(set: ReplicaSet, deployment: Deployment, toAdd: number, ad
 }
 
 /**
- * By how much the size of a ReplicaSet changes, in proportion to its share of the largest allowed total
- * (deployment_util.go, getReplicaSetFraction).
+ * Returns the change in a ReplicaSet's size under proportional scaling. The set keeps its share of the maximum allowed
+ * total, which is replicas plus maxSurge (deployment_util.go, getReplicaSetFraction).
  */
 function fractionOf(set: ReplicaSet, deployment: Deployment): number {
   const wanted = wantedOf(deployment);

@@ -13,18 +13,22 @@ import {
 
 /** How a rolling update scales the old ReplicaSets. */
 export interface OldScales {
-  /** Unavailable replicas are removed first. */
+  /** The scale-downs that remove unavailable replicas. They are applied before `healthy`. */
   readonly unhealthy: readonly Scale[];
   readonly healthy: readonly Scale[];
   /**
-   * A set reports more available replicas than it should have, because its status is old. Nothing more is scaled then.
+   * Whether some old ReplicaSet reports more available replicas than its spec has, because its status is stale. If so,
+   * nothing further is scaled.
    */
   readonly isStale: boolean;
 }
 
 const NO_SCALES: OldScales = { unhealthy: [], healthy: [], isStale: false };
 
-/** The next size of the new ReplicaSet; null if it stays (rolling.go, reconcileNewReplicaSet). */
+/**
+ * Returns the next size of the new ReplicaSet in a rolling update, or null if its size does not change (rolling.go,
+ * reconcileNewReplicaSet).
+ */
 export function reconcileNew(deployment: Deployment, newSet: ReplicaSet, all: readonly ReplicaSet[]): Scale | null {
   const wanted = wantedOf(deployment);
   const size = sizeOf(newSet);
@@ -36,8 +40,9 @@ export function reconcileNew(deployment: Deployment, newSet: ReplicaSet, all: re
 }
 
 /**
- * Scales old ReplicaSets down while enough replicas stay available. Replicas of the new set that are not available yet
- * count against this (kubernetes pkg/controller/deployment/rolling.go, reconcileOldReplicaSets).
+ * Plans how to scale the old ReplicaSets down while keeping enough replicas available. Each unavailable replica of the
+ * new set reduces the allowed scale-down by one (kubernetes pkg/controller/deployment/rolling.go,
+ * reconcileOldReplicaSets).
  */
 export function reconcileOld(deployment: Deployment, newSet: ReplicaSet, old: readonly ReplicaSet[]): OldScales {
   const active = activeSets(old);
@@ -53,9 +58,9 @@ export function reconcileOld(deployment: Deployment, newSet: ReplicaSet, old: re
 }
 
 /**
- * Removes unavailable replicas, the oldest set first (rolling.go, cleanupUnhealthyReplicas). It fails at a set that was
- * scaled down and still reports the old number of available replicas ("got invalid request to scale down"). It does not
- * look at further sets when enough replicas are removed.
+ * Plans the removal of up to `mostDown` unavailable replicas from the old ReplicaSets, oldest set first (rolling.go,
+ * cleanupUnhealthyReplicas). Fails at a set that was scaled down but still reports its old number of available replicas
+ * ("got invalid request to scale down"). Stops looking at further sets once enough replicas are removed.
  */
 function cleanupUnhealthy(old: readonly ReplicaSet[], mostDown: number): Omit<OldScales, "healthy"> {
   const scales: Scale[] = [];

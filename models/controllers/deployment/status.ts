@@ -23,8 +23,8 @@ export function hasDeadline({ spec }: Deployment): boolean {
 }
 
 /**
- * Sets a condition. It stays unchanged if status and reason are the same, and keeps lastTransitionTime if only the
- * status is (deployment_util.go, SetDeploymentCondition).
+ * Sets a condition of a Deployment. Changes nothing if the status and reason are the same as before. Keeps
+ * lastTransitionTime if only the status is the same (deployment_util.go, SetDeploymentCondition).
  */
 export function setCondition(conditions: readonly Condition[], write: Write, wall: Micros): readonly Condition[] {
   const old = findCondition(conditions, write.type);
@@ -69,7 +69,7 @@ export function statusOf(
   });
 }
 
-/** Leaves out numbers that are 0, as the API does. */
+/** Returns the status without the counters that are 0, which the API omits. `terminatingReplicas` is always kept. */
 function tidied(status: DeploymentStatus): DeploymentStatus {
   const kept = Object.entries(status).filter(([name, value]) => name === "terminatingReplicas" || value !== 0);
   return Object.fromEntries(kept);
@@ -171,8 +171,8 @@ function progressConditions(
 }
 
 /**
- * "Update the current Progressing condition or add a new one if it doesn't exist". Its lastUpdateTime is the time of
- * the progress.
+ * Records progress in the Progressing condition, by setting its lastUpdateTime to now: "Update the current Progressing
+ * condition or add a new one if it doesn't exist".
  */
 function progressedOn(
   conditions: readonly Condition[],
@@ -194,8 +194,8 @@ function failureWrite({ status, reason = "", message = "" }: Condition): Write {
 }
 
 /**
- * After what time to look again at a rollout that may be stuck; null if it cannot be (progress.go,
- * requeueStuckDeployment).
+ * Returns the delay after which to recheck a rollout for its progress deadline, or null if no check is needed
+ * (progress.go, requeueStuckDeployment).
  */
 export function stuckUntil(deployment: Deployment, status: DeploymentStatus, wall: Micros): Micros | null {
   const current = findCondition(deployment.status?.conditions, "Progressing");

@@ -208,7 +208,9 @@ function rolloutStatus(turn: DeploymentTurn, work: Work): StepResult {
   return replaced(work, next);
 }
 
-/** Replaces the whole status. A number that is 0 equals a missing one. */
+/**
+ * Returns the request that replaces the Deployment's whole status. A counter that is 0 is equivalent to a missing one.
+ */
 function replaced(work: Work, status: DeploymentStatus): StepResult {
   return { kind: "request", work, request: updateRequest({ ...work.deployment, status } as Deployment, "status") };
 }

@@ -13,7 +13,7 @@ import { compareByCreation } from "./replicas.ts";
 import { beginStep } from "./steps.ts";
 import type { DeploymentOutcome, DeploymentTask, DeploymentTurn, Work } from "./types.ts";
 
-/** Works on a Deployment (kubernetes pkg/controller/deployment/deployment_controller.go, syncDeployment). */
+/** Reconciles one Deployment (kubernetes pkg/controller/deployment/deployment_controller.go, syncDeployment). */
 export function sync(turn: DeploymentTurn, key: string): DeploymentOutcome {
   const deployment = turn.view<Deployment>("deployments").byKey(key);
   if (deployment === null) return DONE;
@@ -32,7 +32,10 @@ function claimNext(turn: DeploymentTurn, deployment: Deployment, claim: Claim<Re
   return proceed(turn, { deployment, sets, scaled: [], steps: firstSteps(turn, deployment) });
 }
 
-/** If a Deployment is being deleted, only its status is written. */
+/**
+ * Returns the first steps of a sync. A Deployment that is being deleted skips the paused condition, and is neither
+ * scaled nor rolled out: only its status is updated.
+ */
 function firstSteps(turn: DeploymentTurn, { metadata }: Deployment): Work["steps"] {
   if (metadata.deletionTimestamp === undefined)
     return [{ kind: "pausedCondition" }, { kind: "revision", isFirst: true }, { kind: "decide" }];

@@ -4,12 +4,13 @@ import type { ControllerTurn, NO_SETTINGS, Outcome } from "../controller.ts";
 import type { Claim } from "../shared/claim.ts";
 
 /**
- * The steps of a sync. Each makes at most one request, or replaces itself by other steps.
+ * A step of a Deployment sync. A step makes at most one request, or replaces itself with other steps.
  *
- * `pausedCondition`, `revision` (of the new set, by its annotation), `deploymentRevision`, `decide` (between status,
- * scaling and rollout), `roll`, `recreate`, `create` (the new set), `created` (report it), `collided` (count the
- * collision), `scale`, `scaleOld` (in a rolling update, where an error does not end the sync), `cleanup` (of the
- * history), `deleteSet`, `status`, `rolloutStatus`, `fail`.
+ * The kinds are `pausedCondition`, `revision` (update the revision annotation of the new set), `deploymentRevision`,
+ * `decide` (choose between status, scaling and rollout), `roll`, `recreate`, `create` (create the new set), `created`
+ * (report its creation), `collided` (count a hash collision), `scale`, `scaleOld` (scale an old set in a rolling
+ * update, where an error does not end the sync), `cleanup` (trim the history), `deleteSet`, `status`, `rolloutStatus`
+ * and `fail`.
  */
 export type DeploymentStep =
   | { readonly kind: "pausedCondition" }
@@ -32,20 +33,23 @@ export type DeploymentStep =
 
 /** A sync in progress. */
 export interface Work {
-  /** As last read or written. */
+  /** The Deployment, as this sync last read or wrote it. */
   readonly deployment: Deployment;
-  /** Its ReplicaSets, the oldest first, as last read or written. */
+  /** The Deployment's ReplicaSets, oldest first, as this sync last read or wrote them. */
   readonly sets: readonly ReplicaSet[];
   /**
-   * The ReplicaSets that this sync has scaled, the latest first. The status still counts their sizes in `sets`
-   * (deployment/sync.go, scaleReplicaSet works on a copy).
+   * The ReplicaSets that this sync has scaled, latest first. The status is still computed from their earlier sizes in
+   * `sets`, because upstream's scaleReplicaSet works on a copy (deployment/sync.go).
    */
   readonly scaled: readonly ReplicaSet[];
   /** The steps that are left, the next one first. */
   readonly steps: readonly DeploymentStep[];
 }
 
-/** What a sync waits for: the answer to its claim, or to its first step. */
+/**
+ * The request that a Deployment sync is waiting for: one that adopts or releases a ReplicaSet (`claim`), or that of its
+ * current step.
+ */
 export type DeploymentTask =
   | { readonly kind: "claim"; readonly deployment: Deployment; readonly claim: Claim<ReplicaSet> }
   | { readonly kind: "step"; readonly work: Work };

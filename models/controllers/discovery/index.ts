@@ -1,7 +1,7 @@
 /**
- * Gives the manager an informer for every resource, so that the garbage collector, quotas and the deletion of namespaces
- * cover all kinds (kubernetes pkg/controller/garbagecollector, garbagecollector.go, Sync, resyncMonitors). The real
- * controllers ask the discovery API every 30 s. This one watches the definitions.
+ * Gives the manager an informer for every resource, so that garbage collection, quotas and namespace deletion cover all
+ * kinds (kubernetes pkg/controller/garbagecollector, garbagecollector.go, Sync, resyncMonitors). The real controllers
+ * poll the discovery API every 30 s. This one watches CustomResourceDefinitions instead.
  */
 import type { Micros } from "../../kernel/index.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
@@ -36,7 +36,8 @@ type Turn = ControllerTurn<null, DiscoveryConfig>;
 
 export const discovery: Controller<null, never, DiscoveryConfig> = {
   name: DISCOVERY,
-  // Its watches cost time in each run, and most simulated clusters have no objects of further kinds.
+  // Off by default, because its watches slow down every run, and most simulated clusters have no objects of the
+  // additional kinds.
   isDisabledByDefault: true,
   informers: STORED_RESOURCES.filter(({ name }) => name !== "events").map(({ name }) => informer(name)),
   workers: 1,
@@ -68,7 +69,10 @@ function define(turn: Turn, { metadata: { name }, spec = {}, status }: Definitio
   turn.discovery!.add({ name, kind: names?.kind ?? "", apiVersion, group, namespaced: scope !== "Cluster" });
 }
 
-/** Stops the informer of a resource without a definition, once it has shown the deletion of all objects. */
+/**
+ * Stops the informer of a custom resource whose definition is gone, once the informer has reported the deletion of all
+ * its objects.
+ */
 function forget(turn: Turn, name: string): Outcome<never> {
   const isNamed = (resource: ResourceNames) => resource.name === name;
   if (turn.view(DEFINITIONS).byKey(name) !== null || undefinedResources(turn).some(isNamed)) return DONE;

@@ -48,8 +48,9 @@ function isHealthy(pod: Pod, disrupted: Readonly<Record<string, Time>>): boolean
 }
 
 /**
- * Evictions that the API server has granted, and whose effect the cache does not show yet (buildDisruptedPodMap). These
- * pods count as gone until a timeout, after which they were evidently not deleted.
+ * Finds the evictions that the API server has granted, but whose effect the cache does not show yet
+ * (buildDisruptedPodMap). These pods count as disrupted until a timeout, after which the controller assumes that they
+ * were not deleted.
  */
 function stillDisrupted(turn: DisruptionTurn, budget: PodDisruptionBudget, pods: readonly Pod[]) {
   const before = budget.status?.disruptedPods ?? {};
@@ -104,8 +105,8 @@ function conditionsOf(budget: PodDisruptionBudget, allowed: number, now: Time): 
 }
 
 /**
- * Writes the status with the version that was read. If an eviction was granted meanwhile, this is a conflict, and its
- * decrement is not lost (kubernetes#82149).
+ * Writes the budget's status with the resourceVersion that was read. If an eviction was granted in the meantime, the
+ * write gets a conflict, so the eviction's decrement is not lost (kubernetes#82149).
  */
 function write(
   turn: DisruptionTurn,
@@ -127,7 +128,10 @@ function again(us: Micros): Outcome<DisruptionTask> {
   return us > 0 ? { kind: "after", us } : DONE;
 }
 
-/** If the pods cannot be counted, no disruption is allowed, and the sync is tried again (failSafe). */
+/**
+ * Handles a budget whose pods cannot be counted: writes a status that allows no disruption, and retries the sync
+ * (failSafe).
+ */
 function failSafe(turn: DisruptionTurn, budget: PodDisruptionBudget, why: string): Outcome<DisruptionTask> {
   turn.note(note.failSafe);
   const { status } = budget;

@@ -24,7 +24,10 @@ export interface Expected {
   readonly desired: number;
 }
 
-/** Returns a message if the number cannot be determined. The budget then allows no disruption. */
+/**
+ * Computes the number of pods that a disruption budget expects. Returns an error message if the number cannot be
+ * determined; the budget then allows no disruption.
+ */
 export function expectedPods(
   turn: DisruptionTurn,
   budget: PodDisruptionBudget,
@@ -69,7 +72,10 @@ interface ControllerScale {
   readonly replicas: number;
 }
 
-/** The size of a controller. A ReplicaSet of a Deployment stands for the Deployment. */
+/**
+ * Returns the desired replica count of a pod's controller. For a ReplicaSet that a Deployment owns, returns that of the
+ * Deployment.
+ */
 function scaleOf(turn: DisruptionTurn, pod: Pod, reference: OwnerReference): ControllerScale | null {
   const namespace = pod.metadata.namespace ?? "";
   switch (reference.kind) {

@@ -11,8 +11,8 @@ export { NOTE_NAMES as DISRUPTION_NOTES } from "./notes.ts";
 export { DISRUPTION_DEFAULTS } from "./types.ts";
 
 /**
- * Computes the allowed disruptions of each budget (kubernetes pkg/controller/disruption). Keys are those of budgets, or
- * of pods with a stale DisruptionTarget condition after the prefix `stale:`.
+ * Computes the allowed disruptions of each PodDisruptionBudget (kubernetes pkg/controller/disruption). A queue key is
+ * either the key of a budget, or `stale:` followed by the key of a pod with a stale DisruptionTarget condition.
  */
 export const disruption: Controller<null, DisruptionTask, DisruptionConfig> = {
   name: "disruption",

@@ -15,7 +15,10 @@ import type { DisruptionTask, DisruptionTurn } from "./types.ts";
 
 export const STALE = "stale:";
 
-/** How long the condition may still stay; null if the pod has none (nonTerminatingPodHasStaleDisruptionCondition). */
+/**
+ * Returns the time left until a pod's DisruptionTarget condition counts as stale, or null if the pod has no such
+ * condition to reset (nonTerminatingPodHasStaleDisruptionCondition).
+ */
 export function staleTarget(turn: DisruptionTurn, pod: Pod): Micros | null {
   if (isDeleting(pod) || isPodTerminal(pod)) return null;
   const condition = findCondition(pod.status?.conditions, "DisruptionTarget");

@@ -1,11 +1,17 @@
 import type { Micros } from "../../kernel/index.ts";
 import type { ControllerTurn } from "../controller.ts";
 
-/** Durations are in microseconds. The values in brackets are those of kubernetes pkg/controller/disruption. */
+/**
+ * The settings of the disruption controller. Durations are in microseconds. Values in brackets are those of kubernetes
+ * pkg/controller/disruption.
+ */
 export interface DisruptionConfig {
-  /** An eviction without effect after this time did not happen [DeletionTimeout, 2 min]. */
+  /**
+   * The time after which a granted eviction is assumed not to have happened if its pod is still not being deleted
+   * [DeletionTimeout, 2 min].
+   */
   readonly deletionTimeoutUs: Micros;
-  /** A pod with the condition DisruptionTarget that is not being deleted after this time loses it [2 min]. */
+  /** The time after which a pod's DisruptionTarget condition is reset if the pod is still not being deleted [2 min]. */
   readonly staleTargetUs: Micros;
 }
 
@@ -15,9 +21,12 @@ export const DISRUPTION_DEFAULTS: DisruptionConfig = Object.freeze({
 });
 
 export type DisruptionTask =
-  /** `againUs` is the time until the next check; 0 for none. */
+  /**
+   * Writes a budget's status, or resets a pod's stale condition. `againUs` is the delay until the next check, or 0 for
+   * none.
+   */
   | { readonly step: "status" | "staleTarget"; readonly againUs: Micros }
-  /** `why` tells why the pods could not be counted. */
+  /** Writes a status that allows no disruption. `why` is the reason why the pods could not be counted. */
   | { readonly step: "failSafe"; readonly why: string };
 
 export type DisruptionTurn = ControllerTurn<null, DisruptionConfig>;

@@ -1,4 +1,4 @@
-/** Keeps the Endpoints of services (kubernetes pkg/controller/endpoint/endpoints_controller.go). */
+/** Maintains the Endpoints objects of Services (kubernetes pkg/controller/endpoint/endpoints_controller.go). */
 import type { Micros } from "../../kernel/index.ts";
 import { NO_WRITES, type Writes } from "../../machinery/client/consistency.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
@@ -23,11 +23,11 @@ import { packed, type Target, targetsOfPod, targetsOfSubsets } from "./subsets.t
 
 export { NOTE_NAMES as ENDPOINTS_NOTES } from "./notes.ts";
 
-/** The values in brackets are those of kube-controller-manager. */
+/** The settings of the Endpoints controller. Values in brackets are those of kube-controller-manager. */
 export interface EndpointsConfig {
-  /** How long changes of pods are collected before a service is worked on [endpoint-updates-batch-period, 0]. */
+  /** How long pod changes are batched before their Service is synced [endpoint-updates-batch-period, 0]. */
   readonly updatesBatchUs: Micros;
-  /** The most addresses in one object [1000]. */
+  /** The maximum number of addresses in one Endpoints object [1000]. */
   readonly addressesMax: number;
 }
 
@@ -63,7 +63,10 @@ export const endpointsController: Controller<State, Task, EndpointsConfig> = {
   },
 };
 
-/** A request to create Endpoints that had no answer may be carried out after their service has gone. */
+/**
+ * Whether an event adds an Endpoints object that this controller manages. Such an object needs a sync, because a create
+ * request that timed out may take effect after its Service was deleted.
+ */
 function isNewAndOwn({ type, object }: InformerEvent): boolean {
   return type === "added" && labelOf(object, ENDPOINTS_MANAGED_BY_LABEL) === CONTROLLER;
 }
@@ -76,7 +79,7 @@ function sync(turn: Turn, key: string): Outcome<Task> {
     turn.note(note.deleted);
     return { kind: "call", request: deleteRequest("endpoints", ...splitKey(key)), task: "delete" };
   }
-  // Whoever has created such a service keeps its Endpoints.
+  // Skip ExternalName Services and Services without a selector. Their Endpoints are managed by the user.
   if (service.spec.type === "ExternalName" || service.spec.selector === undefined) return DONE;
   const present = turn.view<Endpoints>("endpoints").byKey(key);
   const wanted = endpointsFor(turn, service, present);

@@ -101,7 +101,10 @@ function contentOf({ metadata: { labels = {}, annotations = {} }, endpoints }: E
   return [labels, annotations, endpoints];
 }
 
-/** One slice for each subset and family of addresses. Ready addresses are kept if there are too many. */
+/**
+ * Builds the mirrored EndpointSlices for an Endpoints object, one per subset and address family. If there are more than
+ * `endpointsMax` addresses, ready ones take priority.
+ */
 function slicesOf(source: Endpoints, endpointsMax: number): readonly EndpointSlice[] {
   const { name, namespace = "", labels, annotations: all = {} } = source.metadata;
   const { [keys.TRIGGER_TIME_ANNOTATION]: _, [keys.LAST_APPLIED_ANNOTATION]: __, ...annotations } = all;

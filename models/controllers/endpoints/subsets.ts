@@ -1,17 +1,20 @@
-/** The content of Endpoints (kubernetes pkg/controller/endpoint; pkg/api/v1/endpoints/util.go). */
+/** Computes the subsets of an Endpoints object (kubernetes pkg/controller/endpoint; pkg/api/v1/endpoints/util.go). */
 import { canonicalJson } from "../../kernel/equality.ts";
 import type { EndpointAddress, EndpointSubset, Pod, Service } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
 import { type EndpointPorts, endpointOf, hasEndpoint, portsOf } from "../endpointslice/endpoints.ts";
 
-/** An address with one of its ports. Null: the service is headless and has no ports. */
+/** An endpoint address with one of its ports. `port` is null if the Service is headless and has no ports. */
 export interface Target {
   readonly address: EndpointAddress;
   readonly isReady: boolean;
   readonly port: EndpointPorts[number] | null;
 }
 
-/** Unlike in a slice, a pod that is being deleted is left out, unless the service publishes all addresses. */
+/**
+ * Returns the address and port pairs that a pod contributes to a Service's Endpoints. Unlike in an EndpointSlice, a
+ * terminating pod is omitted, unless the Service sets publishNotReadyAddresses.
+ */
 export function targetsOfPod(service: Service, pod: Pod): readonly Target[] {
   const { publishNotReadyAddresses = false, clusterIP, ports = [] } = service.spec;
   if (!hasEndpoint(pod) || (isDeleting(pod) && !publishNotReadyAddresses)) return [];
@@ -30,7 +33,7 @@ export function targetsOfSubsets(subsets: readonly EndpointSubset[] = []): reado
   );
 }
 
-/** The items with equal keys, sorted by key. */
+/** Groups the items by key, and returns the groups sorted by key. */
 export function grouped<T>(items: readonly T[], keyOf: (item: T) => unknown): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>();
   for (const item of items) {
@@ -41,7 +44,10 @@ export function grouped<T>(items: readonly T[], keyOf: (item: T) => unknown): re
   return [...groups.keys()].sort().map((key) => groups.get(key)!);
 }
 
-/** Ports that have the same addresses share a subset. Equal sets of targets give equal subsets (RepackSubsets). */
+/**
+ * Packs addresses and ports into subsets, so that ports with the same addresses share a subset. The result is
+ * canonical: equal sets of targets give equal subsets (RepackSubsets).
+ */
 export function packed(targets: readonly Target[]): readonly EndpointSubset[] {
   const ofPorts = grouped(targets, ({ port }) => port).map((ofPort) => ({
     port: ofPort[0]!.port,

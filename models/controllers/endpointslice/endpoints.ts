@@ -16,8 +16,8 @@ import { ZONE_LABEL } from "../../machinery/well-known.ts";
 export type EndpointPorts = NonNullable<EndpointSlice["ports"]>;
 
 /**
- * Leaves out pods without an address, and finished ones, whose address may belong to another pod by now
- * (ShouldPodBeInEndpoints).
+ * Whether a pod should appear in a Service's endpoints. Pods without an IP address do not, and neither do terminal
+ * pods, whose address may belong to another pod by now (ShouldPodBeInEndpoints).
  */
 export function hasEndpoint(pod: Pod): boolean {
   if (isPodTerminal(pod)) return false;
@@ -28,7 +28,10 @@ function addressOf(pod: Pod): string {
   return pod.status?.podIP ?? pod.status?.podIPs?.[0]?.ip ?? "";
 }
 
-/** A terminating pod is never ready, unless the service publishes all addresses (podToEndpoint). */
+/**
+ * Builds the EndpointSlice endpoint for a pod. A terminating pod is never ready, unless the Service sets
+ * publishNotReadyAddresses (podToEndpoint).
+ */
 export function endpointOf(pod: Pod, node: Node | null, service: Service): Endpoint {
   const serving = isPodReady(pod);
   const terminating = isDeleting(pod);
@@ -48,8 +51,8 @@ export function endpointOf(pod: Pod, node: Node | null, service: Service): Endpo
 }
 
 /**
- * Limits ready endpoints to clients of their own node or zone, according to trafficDistribution (trafficdist.go,
- * ReconcileHintsForSlices).
+ * Returns the topology hints of a ready endpoint, which route clients on the same node or in the same zone to it,
+ * according to the Service's trafficDistribution (trafficdist.go, ReconcileHintsForSlices).
  */
 function hintsOf({ spec }: Service, node: string | undefined, zone: string | undefined): Pick<Endpoint, "hints"> {
   const forZones = zone === undefined ? {} : { forZones: [{ name: zone }] };
@@ -70,14 +73,17 @@ function hasHostname({ spec, metadata }: Pod, service: Service): boolean {
   return spec.subdomain === service.metadata.name && metadata.namespace === service.metadata.namespace;
 }
 
-/** Identifies an endpoint, whatever else of it changes (hashEndpoint). */
+/**
+ * Returns a key that identifies an endpoint by its addresses, hostname and target pod, and so stays the same when its
+ * other fields change (hashEndpoint).
+ */
 export function endpointKey({ addresses, hostname, targetRef }: Endpoint): string {
   return `${addresses.toSorted().join(",")}|${hostname ?? ""}|${targetRef?.namespace ?? ""}|${targetRef?.name ?? ""}`;
 }
 
 /**
- * The ports of a pod. A named port may have another number in each pod; a port that is not found is left out
- * (getEndpointPorts).
+ * Resolves a Service's ports for one pod. A named target port may have a different number in each pod, and is omitted
+ * if the pod does not have it (getEndpointPorts).
  */
 export function portsOf(service: Service, pod: Pod): EndpointPorts {
   const ports: EndpointPorts[number][] = [];
@@ -104,7 +110,7 @@ function namedPort(containers: readonly Container[], name: string, protocol: str
   return null;
 }
 
-/** Equal for lists with the same ports (NewPortMapKey). */
+/** Returns a key that is equal for lists with the same ports, in any order (NewPortMapKey). */
 export function portsKey(ports: EndpointPorts | undefined): string {
   return (ports ?? []).map(canonicalJson).sort().join(";");
 }

@@ -1,4 +1,4 @@
-/** Keeps the EndpointSlices of services (kubernetes pkg/controller/endpointslice/endpointslice_controller.go). */
+/** Maintains the EndpointSlices of Services (kubernetes pkg/controller/endpointslice/endpointslice_controller.go). */
 import { emptyOrderedMap, type Micros, mapDelete } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
@@ -89,7 +89,10 @@ export function selects(service: Service, labels: StringMap | undefined): boolea
   return Object.keys(selector).every((key) => labels?.[key] === selector[key]);
 }
 
-/** Reacts only to changes that this controller has not made itself (onEndpointSliceAdd, Update, Delete). */
+/**
+ * Handles an EndpointSlice event by enqueueing its Service, unless this controller made the change itself
+ * (onEndpointSliceAdd, Update, Delete).
+ */
 function sliceChanged(turn: SliceTurn, { type, object, old }: InformerEvent): void {
   const slice = object as EndpointSlice;
   const service = serviceOf(slice);
@@ -142,7 +145,7 @@ function sync(turn: SliceTurn, key: string): Outcome<EndpointSliceTask> {
   return next(turn, isDeleting(service) ? { ...plan, create: [] } : plan);
 }
 
-/** Makes the next write of a plan. */
+/** Sends the next create, update or delete request of an EndpointSlice plan. */
 export function next(turn: SliceTurn, task: EndpointSliceTask): Outcome<EndpointSliceTask> {
   const { create, update, remove } = task;
   if (create.length > 0) {

@@ -18,14 +18,14 @@ export interface Plan {
   readonly create: readonly EndpointSlice[];
   readonly update: readonly EndpointSlice[];
   readonly remove: readonly EndpointSlice[];
-  /** The cache lacks the node of a pod, so the service is worked on again later. */
+  /** Whether the node of some pod is missing from the cache, in which case the Service is synced again later. */
   readonly incomplete: boolean;
 }
 
 /** The endpoints of one set of ports. */
 interface Group {
   readonly ports: EndpointPorts;
-  /** By {@link endpointKey}. */
+  /** The endpoints of the group, keyed by {@link endpointKey}. */
   readonly endpoints: Map<string, Endpoint>;
 }
 
@@ -138,7 +138,7 @@ function filled(slice: EndpointSlice, left: Endpoint[], max: number): EndpointSl
   return { ...slice, endpoints: [...slice.endpoints, ...left.splice(0, room)] };
 }
 
-/** The slice that will be the fullest one with all remaining endpoints (getSliceToFill). */
+/** Returns the fullest slice that still has room for `count` more endpoints, or null if none does (getSliceToFill). */
 function sliceToFill(slices: readonly EndpointSlice[], count: number, max: number): EndpointSlice | null {
   let best: EndpointSlice | null = null;
   for (const slice of slices)
@@ -146,7 +146,7 @@ function sliceToFill(slices: readonly EndpointSlice[], count: number, max: numbe
   return best;
 }
 
-/** Reuses slices that would be deleted for those that would be created (Reconciler.finalize). */
+/** Turns pairs of a planned delete and a planned create into an update of the existing slice (Reconciler.finalize). */
 function recycled(
   turn: SliceTurn,
   service: Service,

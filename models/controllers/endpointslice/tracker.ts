@@ -13,7 +13,7 @@ interface Written {
 
 const DELETED = -1;
 
-/** By service. */
+/** The controller's last writes to the EndpointSlices of each Service, keyed by Service. */
 export type Tracker = OrderedMap<readonly Written[]>;
 
 function uidOf(slice: EndpointSlice): Uid {
@@ -37,7 +37,10 @@ export function sliceDeleted(tracker: Tracker, service: string, slice: EndpointS
   return withWritten(tracker, service, uidOf(slice), DELETED);
 }
 
-/** Returns what is still expected, and whether this controller has deleted the slice (HandleDeletion). */
+/**
+ * Handles the deletion event of a slice. Returns the tracker without that slice, and whether the deletion was expected:
+ * this controller deleted the slice, or was not tracking it (HandleDeletion).
+ */
 export function deletionSeen(tracker: Tracker, service: string, slice: EndpointSlice): readonly [Tracker, boolean] {
   const written = mapGet(tracker, service);
   const found = written?.find(({ uid }) => uid === uidOf(slice));
@@ -49,7 +52,10 @@ export function deletionSeen(tracker: Tracker, service: string, slice: EndpointS
   ];
 }
 
-/** Whether somebody else has written the slice after this controller (ShouldSync). */
+/**
+ * Whether another client has written the slice since this controller last did, or the controller has never written it
+ * (ShouldSync).
+ */
 export function isForeign(tracker: Tracker, service: string, slice: EndpointSlice): boolean {
   const found = mapGet(tracker, service)?.find(({ uid }) => uid === uidOf(slice));
   return found === undefined || generationOf(slice) > found.generation;

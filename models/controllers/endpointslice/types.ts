@@ -3,13 +3,19 @@ import type { EndpointSlice } from "../../machinery/kinds/index.ts";
 import type { ControllerTurn } from "../controller.ts";
 import type { Tracker } from "./tracker.ts";
 
-/** Durations are in microseconds. The values in brackets are those of kube-controller-manager. */
+/**
+ * The settings of the EndpointSlice controller. Durations are in microseconds. Values in brackets are those of
+ * kube-controller-manager.
+ */
 export interface EndpointSliceConfig {
-  /** [max-endpoints-per-slice, 100] */
+  /** The maximum number of endpoints in one slice [max-endpoints-per-slice, 100]. */
   readonly maxEndpointsPerSlice: number;
-  /** How long changes of pods are collected before a service is worked on [endpointslice-updates-batch-period, 0]. */
+  /** How long pod changes are batched before their Service is synced [endpointslice-updates-batch-period, 0]. */
   readonly updatesBatchUs: Micros;
-  /** How long after a change by somebody else a slice is checked [endpointSliceChangeMinSyncDelay, 1 s]. */
+  /**
+   * The delay before a Service is synced after another client has changed one of its slices
+   * [endpointSliceChangeMinSyncDelay, 1 s].
+   */
   readonly sliceChangeDelayUs: Micros;
 }
 
@@ -23,7 +29,7 @@ export interface EndpointSliceState {
   readonly tracker: Tracker;
 }
 
-/** The writes that are left. The first one is under way. */
+/** The EndpointSlice writes that a sync still has to make. The first of them is in flight. */
 export interface EndpointSliceTask {
   readonly create: readonly EndpointSlice[];
   readonly update: readonly EndpointSlice[];

@@ -1,7 +1,4 @@
-/**
- * Updates the graph of owners with what the informers show (kubernetes pkg/controller/garbagecollector,
- * graph_builder.go).
- */
+/** Updates the ownership graph from informer events (kubernetes pkg/controller/garbagecollector, graph_builder.go). */
 import type { InformerEvent } from "../../machinery/client/types.ts";
 import type { KubeObject, OwnerReference } from "../../machinery/kinds/index.ts";
 import { hasFinalizer, isDeleting } from "../../machinery/meta.ts";
@@ -53,7 +50,7 @@ export function graphChanged(turn: GraphTurn, event: InformerEvent): void {
   processTransitions(turn, old, object, node);
 }
 
-/** Whether an event does not concern the graph, as most do not. */
+/** Whether an object's event leaves its node in the ownership graph unchanged, as most events do. */
 function isUnchanged(node: GraphNode, object: KubeObject): boolean {
   if (node.virtual || isDeleting(object)) return false;
   const owners = object.metadata.ownerReferences ?? NO_OWNERS;
@@ -69,7 +66,10 @@ function sameReference(one: OwnerReference, two: OwnerReference): boolean {
   );
 }
 
-/** An informer shows a virtual node. Dependents that name it differently are looked at again. */
+/**
+ * Marks a virtual node (an owner known only from references) as observed by an informer. Dependents whose references do
+ * not match the observed identity are queued for a deletion check.
+ */
 function markObserved(turn: GraphTurn, node: GraphNode, identity: Identity): GraphNode {
   if (!node.virtual) return node;
   if (!sameIdentity(node.identity, identity))
@@ -103,7 +103,8 @@ function update(turn: GraphTurn, node: GraphNode, object: KubeObject): GraphNode
 }
 
 /**
- * Enqueues owners that a changed reference does not block any more (graph_builder.go, addUnblockedOwnersToDeleteQueue).
+ * Enqueues the owners whose deletion an object no longer blocks after its owner references changed (graph_builder.go,
+ * addUnblockedOwnersToDeleteQueue).
  */
 function unblockOwners(turn: GraphTurn, before: readonly OwnerReference[], after: readonly OwnerReference[]): void {
   for (const { uid, blockOwnerDeletion } of before) {
@@ -115,8 +116,8 @@ function unblockOwners(turn: GraphTurn, before: readonly OwnerReference[], after
 }
 
 /**
- * Adds a dependent to its owners. An unknown owner becomes a virtual node, and is looked for (graph_builder.go,
- * addDependentToOwners).
+ * Links a dependent to its owners in the graph. An unknown owner is added as a virtual node, and queued so that its
+ * existence is checked with the API (graph_builder.go, addDependentToOwners).
  */
 function addToOwners(turn: GraphTurn, node: GraphNode, owners: readonly OwnerReference[]): void {
   let doubtful = false;
@@ -124,7 +125,7 @@ function addToOwners(turn: GraphTurn, node: GraphNode, owners: readonly OwnerRef
     const owner = nodeOf(turn.state, reference.uid);
     if (owner === null) {
       const virtual = write(turn, virtualNode(reference, node.identity.namespace));
-      // This is needed at the start, too: objects that have lost their owner before would otherwise stay for ever
+      // Check the owner during startup too. Otherwise objects that lost their owner earlier would never be deleted
       // (kubernetes#109748).
       attemptToDelete(turn, virtual);
       turn.note(note.virtualOwner);
@@ -170,8 +171,9 @@ function processTransitions(turn: GraphTurn, old: KubeObject | null, object: Kub
 }
 
 /**
- * Whether the object is now being deleted with this finalizer, and was not before. Either may have come first
- * (graph_builder.go, deletionStartsWithFinalizer).
+ * Whether this update starts a deletion with the given finalizer: the object now has both a deletionTimestamp and the
+ * finalizer, and did not have both before. Either may have been set first (graph_builder.go,
+ * deletionStartsWithFinalizer).
  */
 export function deletionStartsWith(old: KubeObject | null, object: KubeObject, finalizer: string): boolean {
   if (!isDeleting(object) || !hasFinalizer(object, finalizer)) return false;
@@ -179,7 +181,10 @@ export function deletionStartsWith(old: KubeObject | null, object: KubeObject, f
   return !hasFinalizer(old, finalizer);
 }
 
-/** An object is deleted. Its dependents are looked at, and owners that wait for it. */
+/**
+ * Removes a deleted object from the graph, and enqueues its dependents and the owners that were waiting for its
+ * deletion.
+ */
 function nodeDeleted(turn: GraphTurn, node: GraphNode, identity: Identity): void {
   turn.state = withoutNode(turn.state, node);
   if (hasDependents(turn.state, node.identity.uid))
@@ -192,8 +197,8 @@ function nodeDeleted(turn: GraphTurn, node: GraphNode, identity: Identity): void
 }
 
 /**
- * The API has no object with this identity (a virtual delete event). Dependents that name it so have lost their owner.
- * An object with the same UID may exist under another identity.
+ * Handles the finding that the API has no object with this identity (a virtual delete event). Dependents that refer to
+ * exactly this identity have lost their owner. An object with the same UID may still exist under another identity.
  */
 export function foundAbsent(turn: GraphTurn, identity: Identity): void {
   turn.note(note.itemGone);
@@ -218,7 +223,8 @@ export function foundAbsent(turn: GraphTurn, identity: Identity): void {
 const RETRY_US = 5_000;
 
 /**
- * Another identity that dependents give for the same owner: the next one in order, or the first (graph_builder.go,
+ * Returns another identity that the dependents' references give for the same owner UID: the next one after `verified`
+ * in sort order, wrapping around to the first. Returns null if there is none (graph_builder.go,
  * getAlternateOwnerIdentity).
  */
 function alternateIdentity(dependents: readonly GraphNode[], verified: Identity): Identity | null {

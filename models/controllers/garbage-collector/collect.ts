@@ -1,5 +1,5 @@
 /**
- * Finds out whether an object has lost its owners, and deletes it then (kubernetes pkg/controller/garbagecollector,
+ * Checks whether an object has lost all its owners, and deletes it if so (kubernetes pkg/controller/garbagecollector,
  * garbagecollector.go).
  */
 import { unreachable } from "../../kernel/index.ts";
@@ -42,7 +42,10 @@ type Result = Outcome<GcTask>;
 
 const NO_ANSWERS: Owners = Object.freeze({ solid: [], dangling: [], waiting: [] });
 
-/** Reads the object from the API, whatever the graph says (garbagecollector.go, attemptToDeleteItem). */
+/**
+ * Starts the check of whether an object should be deleted, by reading it from the API instead of trusting the graph
+ * (garbagecollector.go, attemptToDeleteItem).
+ */
 export function attemptItem(turn: GraphTurn, uid: string): Result {
   const node = nodeOf(turn.state, uid);
   if (node === null) return DONE;
@@ -62,13 +65,16 @@ export function attemptItem(turn: GraphTurn, uid: string): Result {
   return { kind: "call", request, task: { step: "item", identity } };
 }
 
-/** An owner of an unknown kind is not absent: its definition may be on its way (errors.go, restMappingError). */
+/**
+ * Retries the sync because a kind is unknown to the API. An owner of an unknown kind must not be treated as absent,
+ * because its definition may be about to appear (errors.go, restMappingError).
+ */
 function unmapped(turn: GraphTurn, { apiVersion, kind }: Pick<Identity, "apiVersion" | "kind">): Result {
   turn.note(note.kindUnknown);
   return retry(`unable to get REST mapping for ${apiVersion}/${kind}`);
 }
 
-/** Continues with the live object. */
+/** Continues the deletion check of an object with the response to its live read. */
 export function itemAnswered(turn: GraphTurn, identity: Identity, response: ApiResponse | null): Result {
   const { uid } = identity;
   const node = nodeOf(turn.state, uid);
@@ -86,14 +92,17 @@ export function itemAnswered(turn: GraphTurn, identity: Identity, response: ApiR
 }
 
 /**
- * Looks again at an object that no informer has shown yet. It may have been created and deleted unseen, and would stay
- * in the graph.
+ * Ends the deletion check of an object, but retries if no informer has observed the object yet. It may have been
+ * created and deleted unobserved, and would otherwise stay in the graph.
  */
 export function finished(turn: GraphTurn, uid: string): Result {
   return nodeOf(turn.state, uid)?.virtual === true ? retry("not observed yet") : DONE;
 }
 
-/** Classifies the owners from this index on, and then decides (garbagecollector.go, classifyReferences). */
+/**
+ * Classifies the object's owner references, from index `at` on, as solid, dangling or waiting for deletion, and then
+ * decides what to do with the object (garbagecollector.go, classifyReferences).
+ */
 function classify(turn: GraphTurn, node: GraphNode, latest: Latest, at: number, known: Owners): Result {
   let owners = known;
   for (let i = at; i < latest.ownerReferences.length; i++) {
@@ -124,7 +133,10 @@ function isKnownAbsent(turn: GraphTurn, node: GraphNode, reference: OwnerReferen
   return isAbsent(turn.state, absentKey(reference, node.identity.namespace));
 }
 
-/** An owner with the same name and another UID is a different object (garbagecollector.go, isDangling). */
+/**
+ * Continues classifying owners with the response to the read of one owner. An object with the same name but another UID
+ * is not that owner, so the reference is dangling (garbagecollector.go, isDangling).
+ */
 export function ownerAnswered(
   turn: GraphTurn,
   uid: string,
@@ -150,7 +162,10 @@ export function ownerAnswered(
   return classify(turn, node, task.latest, task.at + 1, owners);
 }
 
-/** Decides what becomes of the object when all owners are known (garbagecollector.go, attemptToDeleteItem). */
+/**
+ * Decides, once all owners are classified, whether to keep the object, remove some of its owner references, or delete
+ * it (garbagecollector.go, attemptToDeleteItem).
+ */
 function decide(turn: GraphTurn, node: GraphNode, latest: Latest, { solid, dangling, waiting }: Owners): Result {
   if (solid.length > 0) {
     if (dangling.length === 0 && waiting.length === 0) return finished(turn, node.identity.uid);
@@ -167,14 +182,17 @@ function decide(turn: GraphTurn, node: GraphNode, latest: Latest, { solid, dangl
   return deleteItem(node, latest, policyOf(latest));
 }
 
-/** The finalizers of the object choose the policy. */
+/**
+ * Returns the deletion propagation policy that the object's finalizers imply: Orphan, Foreground, or else Background.
+ */
 function policyOf({ finalizers }: Latest): Policy {
   if (finalizers.includes(ORPHAN)) return "Orphan";
   return finalizers.includes(FOREGROUND) ? "Foreground" : "Background";
 }
 
 /**
- * A dependent of this object waits for its own dependents, perhaps in a circle. The object stops blocking its owners.
+ * Sets blockOwnerDeletion to false on all of the object's owner references. This breaks a possible cycle in foreground
+ * deletion, when one of the object's dependents is itself waiting for its dependents.
  */
 function unblock(turn: GraphTurn, node: GraphNode, latest: Latest): Result {
   turn.note(note.unblocked);
@@ -188,7 +206,10 @@ function foreground(turn: GraphTurn, node: GraphNode, latest: Latest): Result {
   return deleteItem(node, latest, "Foreground");
 }
 
-/** Deletes only the version on which the decision was based (garbagecollector.go, deleteObject). */
+/**
+ * Deletes the object, with preconditions on the UID and the resourceVersion that the decision was based on
+ * (garbagecollector.go, deleteObject).
+ */
 function deleteItem(node: GraphNode, latest: Latest, policy: Policy): Result {
   const { resourceVersion } = latest;
   const preconditions = { uid: node.identity.uid, ...(resourceVersion === "" ? {} : { resourceVersion }) };
@@ -227,8 +248,8 @@ export function actionAnswered(turn: GraphTurn, uid: string, task: GcTask, respo
 }
 
 /**
- * If the new version has the same owners, the decision stands, and the object is deleted by its UID
- * (garbagecollector.go, deleteObject).
+ * Handles the reread of an object after its deletion got a conflict. If the new version has the same owners, the
+ * decision still stands, and the object is deleted with only a UID precondition (garbagecollector.go, deleteObject).
  */
 function conflictRead(
   turn: GraphTurn,
@@ -247,7 +268,10 @@ function conflictRead(
   return { kind: "call", request, task: { step: "deletedByUid" } };
 }
 
-/** Removes the finalizer when no dependent blocks any more (garbagecollector.go, processDeletingDependentsItem). */
+/**
+ * Advances a foreground deletion: removes the object's foregroundDeletion finalizer if no dependent blocks it, and
+ * otherwise enqueues the blocking dependents (garbagecollector.go, processDeletingDependentsItem).
+ */
 function processDeletingDependents(turn: GraphTurn, node: GraphNode): Result {
   const blocking = blockingDependents(turn.state, node.identity.uid);
   if (blocking.length === 0)

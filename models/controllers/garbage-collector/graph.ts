@@ -15,7 +15,10 @@ export interface Identity {
   readonly uid: Uid;
   /** Empty for cluster-scoped objects. */
   readonly namespace: string;
-  /** Undefined: the node is virtual, and its kind has not been looked up yet. */
+  /**
+   * The resource of the object's kind. Undefined if the node is virtual (known only from references) and its kind has
+   * not been looked up yet.
+   */
   readonly resource?: ResourceName;
 }
 
@@ -29,11 +32,11 @@ export interface GraphNode {
 }
 
 export interface Graph {
-  /** By UID. */
+  /** The nodes of the ownership graph, keyed by UID. */
   readonly nodes: OrderedMap<GraphNode>;
-  /** Keys are `<UID of the owner>/<UID of the dependent>`. */
+  /** The set of ownership edges. Keys are `<UID of the owner>/<UID of the dependent>`. */
   readonly edges: OrderedMap<1>;
-  /** Owners that do not exist, by their whole identity, the oldest entry first. */
+  /** A cache of owners that are known not to exist, as keys of their full identity, oldest entry first. */
   readonly absent: readonly string[];
 }
 
@@ -43,7 +46,7 @@ export const EMPTY_GRAPH: Graph = Object.freeze({
   absent: [],
 });
 
-/** Shared by all objects without owners, so that most comparisons are of the same list with itself. */
+/** The empty list of owners. All objects without owners share it, so that most comparisons succeed by identity. */
 export const NO_OWNERS: readonly OwnerReference[] = Object.freeze([]);
 
 export function identityOf(object: KubeObject, resource: ResourceName): Identity {
@@ -101,7 +104,7 @@ export function hasDependents(graph: Graph, owner: Uid): boolean {
   return found;
 }
 
-/** The nodes that name it as an owner, sorted by UID. */
+/** Returns the nodes that have an owner reference to `owner`, sorted by UID. */
 export function dependentsOf(graph: Graph, owner: Uid): readonly GraphNode[] {
   const dependents: GraphNode[] = [];
   eachEdge(graph, owner, (uid) => {
@@ -117,7 +120,9 @@ function eachEdge(graph: Graph, owner: Uid, visit: (dependent: Uid) => boolean):
   mapEach(graph.edges, from, `${owner}0`, (_, key) => visit(key.slice(from.length)));
 }
 
-/** The dependents that block its deletion (graph.go, blockingDependents). */
+/**
+ * Returns the dependents that block the deletion of `owner` through blockOwnerDeletion (graph.go, blockingDependents).
+ */
 export function blockingDependents(graph: Graph, owner: Uid): readonly GraphNode[] {
   return dependentsOf(graph, owner).filter((dependent) =>
     dependent.owners.some(({ uid, blockOwnerDeletion }) => uid === owner && blockOwnerDeletion === true),
@@ -128,8 +133,8 @@ export function blockingDependents(graph: Graph, owner: Uid): readonly GraphNode
 const ABSENT_MAX = 500;
 
 /**
- * The key of an absent owner. By its UID alone, a reference with a wrong kind or namespace would make the owner absent
- * for all dependents (kubernetes#65200, #92743).
+ * Returns the cache key for an absent owner, made of its full identity. If the key were the UID alone, one reference
+ * with a wrong kind or namespace would make the owner look absent to all its dependents (kubernetes#65200, #92743).
  */
 export function absentKey(owner: Omit<OwnerReference, "controller">, namespace: string): string {
   return `${owner.apiVersion}|${owner.kind}|${namespace}|${owner.name}|${owner.uid}`;

@@ -11,7 +11,10 @@ import type { GcTask } from "./task.ts";
 
 export { NOTE_NAMES as GARBAGE_COLLECTOR_NOTES } from "./notes.ts";
 
-/** Keys are `delete:<UID>` and `orphan:<UID>`, like the two queues of the real collector. */
+/**
+ * The prefix of queue keys for deletion checks. Keys are `delete:<UID>` or `orphan:<UID>`, like the two queues of the
+ * real collector.
+ */
 const DELETE = "delete:";
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Carries out deletions that keep the dependents (kubernetes pkg/controller/garbagecollector, garbagecollector.go,
- * attemptToOrphanWorker).
+ * Handles deletions with the Orphan policy, which keep the dependents (kubernetes pkg/controller/garbagecollector,
+ * garbagecollector.go, attemptToOrphanWorker).
  */
 import type { ApiResponse, ResourceName } from "../../machinery/api.ts";
 import { listRequest } from "../../machinery/client/requests.ts";
@@ -16,8 +16,8 @@ import { type GcTask, patchOwnersOut, read } from "./task.ts";
 type Result = Outcome<GcTask>;
 
 /**
- * Removes the owner from its dependents first, and then the finalizer from the owner (garbagecollector.go,
- * attemptToOrphanItem).
+ * Orphans the dependents of an object: first removes their references to it, and then removes its orphan finalizer
+ * (garbagecollector.go, attemptToOrphanItem).
  */
 export function attemptOrphan(turn: GraphTurn, uid: string): Result {
   const node = nodeOf(turn.state, uid);
@@ -50,8 +50,9 @@ const NEVER_OWNED: readonly ResourceName[] = ["events", "namespaces", "nodes", "
 const USUALLY_OWNED: readonly ResourceNames[] = RESOURCES.filter(({ name }) => !NEVER_OWNED.includes(name));
 
 /**
- * Asks the API for dependents that no informer has shown yet. Otherwise they would be deleted as soon as their owner is
- * gone. The real collector has this race, "which we expect to be rare" (kubernetes#26120).
+ * Lists objects from the API to find dependents that no informer has observed yet, so that they are orphaned too.
+ * Otherwise they would be deleted as soon as their owner is gone. The real collector has this race, "which we expect to
+ * be rare" (kubernetes#26120).
  */
 function lookForUnseen(turn: GraphTurn, node: GraphNode): Result {
   const namespaced = node.identity.namespace !== "";

@@ -4,14 +4,17 @@ import type { DeleteOptions, Json, KubeObject, ObjectMeta, OwnerReference, Uid }
 import { resourceOfKind } from "../../machinery/resources.ts";
 import { type Identity, NO_OWNERS } from "./graph.ts";
 
-/** The live object. */
+/** The metadata that the garbage collector needs from the live read of an object. */
 export interface Latest {
   readonly resourceVersion: string;
   readonly ownerReferences: readonly OwnerReference[];
   readonly finalizers: readonly string[];
 }
 
-/** The owners of an object, as far as they are known. */
+/**
+ * The owner references of an object that have been classified so far. `solid` owners exist, and `dangling` owners do
+ * not.
+ */
 export interface Owners {
   readonly solid: readonly OwnerReference[];
   readonly dangling: readonly OwnerReference[];
@@ -21,11 +24,14 @@ export interface Owners {
 
 export type Policy = NonNullable<DeleteOptions["propagationPolicy"]>;
 
-/** What the collector waits for. */
+/** The request that a garbage collector sync is waiting for, with the data needed to continue. */
 export type GcTask =
-  /** It reads the object under this identity. An informer may show a virtual node under another one meanwhile. */
+  /**
+   * Reads the object under this identity. The identity is saved, because an informer may meanwhile observe a virtual
+   * node under a different one.
+   */
   | { readonly step: "item"; readonly identity: Identity }
-  /** It reads the owner with this index, in this namespace. */
+  /** Reads the owner at index `at` of the object's owner references, in `namespace`. */
   | {
       readonly step: "owner";
       readonly latest: Latest;
@@ -33,19 +39,19 @@ export type GcTask =
       readonly namespace: string;
       readonly owners: Owners;
     }
-  /** It has sent a patch, and is done after the answer. */
+  /** Waits for the response to a patch, which ends the sync. */
   | { readonly step: "patched" }
   | { readonly step: "unblocked"; readonly latest: Latest }
   | { readonly step: "deleted"; readonly latest: Latest; readonly policy: Policy }
-  /** The deletion met a newer version, and it reads the object again. */
+  /** Rereads the object after its deletion got a conflict with a newer version. */
   | { readonly step: "deleteConflict"; readonly latest: Latest; readonly policy: Policy }
   | { readonly step: "deletedByUid" }
-  /** It removes the owner from its dependents; these are left. */
+  /** Removes the owner reference from each dependent. `rest` lists the dependents that remain. */
   | { readonly step: "orphan"; readonly rest: readonly Identity[] }
-  /** It lists resources to find unseen dependents; these are left after this one. */
+  /** Lists `resource` to find dependents that no informer has observed. `rest` has the resources still to list. */
   | { readonly step: "unseen"; readonly resource: ResourceName; readonly rest: readonly ResourceName[] }
   | { readonly step: "orphanUnseen"; readonly left: readonly Identity[]; readonly rest: readonly ResourceName[] }
-  /** It reads the owner to remove the finalizer. */
+  /** Reads the owner in order to remove `finalizer` from it. */
   | { readonly step: "finalizer"; readonly finalizer: string };
 
 export function latestOf({ metadata }: KubeObject): Latest {

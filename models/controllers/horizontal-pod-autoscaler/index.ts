@@ -68,7 +68,10 @@ export const horizontalPodAutoscaler: Controller<AutoscalerState, AutoscalerTask
   },
 };
 
-/** reconcileAutoscaler. */
+/**
+ * Continues an autoscaler's sync with the read of its scale target: computes the desired replicas, and scales the
+ * target or updates the status (reconcileAutoscaler).
+ */
 function targetRead(
   turn: AutoscalerTurn,
   key: string,
@@ -167,7 +170,10 @@ function autoscalersOf(
 }
 
 interface Found {
-  /** Null: no metric is valid, or one is not and the others would scale down. */
+  /**
+   * The number of replicas that the metrics call for. Null if no metric is valid, or if some metric is invalid and the
+   * others would scale down.
+   */
   readonly replicas: number | null;
   readonly reason: string;
   readonly message: string;
@@ -217,7 +223,10 @@ function statusOf({ type, containerResource }: MetricSpec, name: string, { avera
   return { type, containerResource: { name, container: containerResource.container, current } };
 }
 
-/** The target has another size, or could not be scaled. */
+/**
+ * Handles the response to scaling the target: records the change in the autoscaler's history, or reports the failure in
+ * its status.
+ */
 function scaled(
   turn: AutoscalerTurn,
   key: string,
@@ -246,7 +255,7 @@ function scaled(
 
 type Said = readonly [type: string, isTrue: boolean, reason: string, message: string];
 
-/** The status with a condition. */
+/** Returns the autoscaler's status with one condition set. */
 function saying(turn: AutoscalerTurn, status: AutoscalerStatus, ...said: Said): AutoscalerStatus {
   const [type, isTrue, reason, message] = said;
   const condition: Condition = { type, status: isTrue ? "True" : "False", reason, message };

@@ -1,4 +1,7 @@
-/** How fast an autoscaler may go (kubernetes pkg/controller/podautoscaler/horizontal.go, normalizeDesiredReplicas). */
+/**
+ * Limits how fast and how far an autoscaler scales (kubernetes pkg/controller/podautoscaler/horizontal.go,
+ * normalizeDesiredReplicas).
+ */
 import type { Micros } from "../../kernel/index.ts";
 import type { HorizontalPodAutoscaler, ScalingRules } from "../../machinery/kinds/index.ts";
 import type { AutoscalerConfig, History, Sample } from "./types.ts";
@@ -8,7 +11,10 @@ const SECOND_US = 1_000_000;
 export interface Limited {
   readonly replicas: number;
   readonly history: History;
-  /** Whether an earlier recommendation replaced the present one, and whether a limit did. */
+  /**
+   * `isStabilized` says whether an earlier recommendation overrode the current one, and `isLimited` whether a rate
+   * limit or the replica bounds did.
+   */
   readonly isStabilized: boolean;
   readonly isLimited: boolean;
   readonly reason: string;
@@ -67,7 +73,10 @@ function bound(replicas: number, reason: string): Bound {
   return { replicas, reason, message: MESSAGES[reason]! };
 }
 
-/** convertDesiredReplicasWithRules, convertDesiredReplicasWithBehaviorRate. */
+/**
+ * Clamps the desired replica count to minReplicas, maxReplicas and the scaling rate limits, and returns it with the
+ * reason (convertDesiredReplicasWithRules, convertDesiredReplicasWithBehaviorRate).
+ */
 function boundOf(
   { behavior, minReplicas = 1, maxReplicas }: HorizontalPodAutoscaler["spec"],
   history: History,
@@ -84,7 +93,10 @@ function boundOf(
   return bound(wanted, "DesiredWithinRange");
 }
 
-/** Without rules, a target at most doubles, or gets four replicas. */
+/**
+ * Returns the highest replica count that one scale-up may reach. Without a `behavior` in the spec (`isPlain`), this is
+ * twice the current count, or 4 if that is more.
+ */
 function upRate(
   rules: ScalingRules | undefined,
   isPlain: boolean,
@@ -96,8 +108,9 @@ function upRate(
 }
 
 /**
- * The replicas up to which policies allow a change. Each counts from the size that the target had at the start of its
- * period (calculateScaleUpLimitWithScalingRules, calculateScaleDownLimitWithBehaviors).
+ * Returns the replica count up to (or down to) which the scaling policies allow a change. Each policy is measured from
+ * the size that the target had at the start of that policy's period (calculateScaleUpLimitWithScalingRules,
+ * calculateScaleDownLimitWithBehaviors).
  */
 function rateOf(
   { policies = [], selectPolicy = "Max" }: ScalingRules = {},

@@ -1,6 +1,6 @@
 /**
- * How many replicas a metric asks for (kubernetes pkg/controller/podautoscaler/replica_calculator.go,
- * metrics/utilization.go). Amounts are in thousandths.
+ * Computes the number of replicas that a metric calls for (kubernetes
+ * pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go). Amounts are in thousandths.
  */
 import { findCondition } from "../../machinery/conditions.ts";
 import type { HorizontalPodAutoscaler, MetricTarget, Pod } from "../../machinery/kinds/index.ts";
@@ -11,14 +11,17 @@ import { wallOf } from "../../machinery/time.ts";
 import type { AutoscalerTurn } from "./types.ts";
 
 /**
- * An autoscaler with the annotation `load.seatrial/cpu: "3"` sees its pods use 3 CPUs together, in equal parts. Without it,
- * they use exactly what the target says.
+ * The prefix of the annotations that simulate load. With `load.seatrial/cpu: "3"` on an autoscaler, its pods use 3 CPUs
+ * in total, split evenly. Without the annotation, they use exactly the autoscaler's target value.
  */
 const LOAD = "load.seatrial/";
 
 export interface Wanted {
   readonly replicas: number;
-  /** What a pod uses on average, and in percent of its request if the target is a utilization. */
+  /**
+   * `average` is the mean usage per pod. `utilization` is the usage as a percentage of the pods' requests, or null if
+   * the metric's target is not a utilization.
+   */
   readonly average: number;
   readonly utilization: number | null;
 }
@@ -29,12 +32,12 @@ export interface Question {
   /** The replicas in the spec of the target. */
   readonly current: number;
   readonly resource: string;
-  /** Empty: all containers. */
+  /** The container whose usage is measured, or an empty string for all containers. */
   readonly container: string;
   readonly target: MetricTarget;
 }
 
-/** The replicas that one metric asks for, or why it says nothing. */
+/** Returns the replica count that one metric calls for, or an error message if the metric cannot be evaluated. */
 export function replicasFor(turn: AutoscalerTurn, question: Question): Wanted | string {
   const { pods, current, resource, target } = question;
   if (pods.length === 0) return "no pods returned by selector while calculating replica count";
@@ -79,7 +82,10 @@ function isWithin({ config }: AutoscalerTurn, { autoscaler }: Question, ratio: n
   return 1 - tolerance(scaleDown) <= ratio && ratio <= 1 + tolerance(scaleUp);
 }
 
-/** GetResourceUtilizationRatio, GetMetricUsageRatio. */
+/**
+ * Computes the ratio of the pods' usage to the metric's target, along with their average usage and their utilization
+ * (GetResourceUtilizationRatio, GetMetricUsageRatio).
+ */
 function ratioOf(used: ReadonlyMap<string, number>, requests: ReadonlyMap<string, number>, target: MetricTarget) {
   let [total, requested] = [0, 0];
   for (const [name, amount] of used) {
@@ -93,7 +99,10 @@ function ratioOf(used: ReadonlyMap<string, number>, requests: ReadonlyMap<string
   return { ratio: utilization / target.averageUtilization, average, utilization };
 }
 
-/** What the pods request; a request that is missing makes the metric invalid (calculatePodRequestsFromContainers). */
+/**
+ * Returns a pod's request for a resource, in thousandths. Returns an error message if a container has no request, which
+ * makes the metric invalid (calculatePodRequestsFromContainers).
+ */
 function requestOf({ metadata, spec }: Pod, resource: string, container: string): number | string {
   const own = spec.resources?.requests?.[resource];
   if (own !== undefined && container === "") return milliValue(own);
@@ -107,7 +116,10 @@ function requestOf({ metadata, spec }: Pod, resource: string, container: string)
   return sum;
 }
 
-/** The metrics of pods that have run for long enough. Ready pods share the load. */
+/**
+ * Returns the simulated resource usage of each pod that has run long enough to have metrics, by pod name. The load is
+ * split among the ready pods.
+ */
 function usedBy(
   { wall, config }: AutoscalerTurn,
   { autoscaler, pods, resource, target }: Question,
@@ -131,7 +143,10 @@ function usedBy(
   return used;
 }
 
-/** Which pods count (groupPods). Pods that are going or have failed are in no group. */
+/**
+ * Sorts pods into those that are ready, unready, or missing metrics (groupPods). Terminating and failed pods are in no
+ * group.
+ */
 function groupsOf(turn: AutoscalerTurn, pods: readonly Pod[], used: ReadonlyMap<string, number>, resource: string) {
   const [ready, unready, missing]: [string[], string[], string[]] = [[], [], []];
   for (const pod of pods) {
@@ -146,7 +161,7 @@ function groupsOf(turn: AutoscalerTurn, pods: readonly Pod[], used: ReadonlyMap<
   return { ready, unready, missing };
 }
 
-/** Whether the CPU of a pod may still be that of its start. */
+/** Whether a pod's CPU metric may still reflect its startup rather than its real load. */
 function isStarting({ wall, config }: AutoscalerTurn, { status }: Pod): boolean {
   const condition = findCondition(status?.conditions, "Ready");
   if (condition === null || status?.startTime === undefined) return true;

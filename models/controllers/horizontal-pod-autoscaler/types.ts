@@ -3,19 +3,37 @@ import type { HorizontalPodAutoscaler } from "../../machinery/kinds/index.ts";
 import type { Selector } from "../../machinery/selectors.ts";
 import type { ControllerTurn } from "../controller.ts";
 
-/** Durations are in microseconds. The values in brackets are the defaults of kube-controller-manager. */
+/**
+ * The settings of the horizontal pod autoscaler. Durations are in microseconds. Values in brackets are the defaults of
+ * kube-controller-manager.
+ */
 export interface AutoscalerConfig {
-  /** --horizontal-pod-autoscaler-sync-period [15 s] */
+  /** The interval between two syncs of an autoscaler [--horizontal-pod-autoscaler-sync-period, 15 s]. */
   readonly syncUs: Micros;
-  /** --horizontal-pod-autoscaler-downscale-stabilization [5 min] */
+  /**
+   * The window of past recommendations whose maximum limits a scale-down
+   * [--horizontal-pod-autoscaler-downscale-stabilization, 5 min].
+   */
   readonly downscaleStabilizationUs: Micros;
-  /** --horizontal-pod-autoscaler-cpu-initialization-period [5 min] */
+  /**
+   * The time after a pod's start during which its CPU samples may be ignored
+   * [--horizontal-pod-autoscaler-cpu-initialization-period, 5 min].
+   */
   readonly cpuInitializationUs: Micros;
-  /** --horizontal-pod-autoscaler-initial-readiness-delay [30 s] */
+  /**
+   * The time after a pod's start within which a change of readiness counts as its initial readiness
+   * [--horizontal-pod-autoscaler-initial-readiness-delay, 30 s].
+   */
   readonly initialReadinessDelayUs: Micros;
-  /** --horizontal-pod-autoscaler-tolerance [0.1] */
+  /**
+   * How far the ratio of usage to target may deviate from 1 without causing scaling
+   * [--horizontal-pod-autoscaler-tolerance, 0.1].
+   */
   readonly tolerance: number;
-  /** How long a pod runs before it has metrics, and how long each is measured [metrics-server: 15 s]. */
+  /**
+   * The window over which each metric sample is measured. A pod has no metrics until it has run this long
+   * [metrics-server: 15 s].
+   */
   readonly metricWindowUs: Micros;
 }
 
@@ -34,14 +52,14 @@ export interface Sample {
   readonly at: Micros;
 }
 
-/** What the controller remembers of one autoscaler. A new leader knows nothing of it. */
+/** The controller's in-memory history of one autoscaler. It is lost when the leader changes. */
 export interface History {
-  /** What the metrics alone recommended. */
+  /** Recent replica counts recommended by the metrics, before stabilization and limits. */
   readonly recommendations: readonly Sample[];
-  /** By how much it has scaled up and down. */
+  /** The recent scale-ups and scale-downs, each with the number of replicas added or removed. */
   readonly ups: readonly Sample[];
   readonly downs: readonly Sample[];
-  /** The pods of its target, when it last looked at their metrics. */
+  /** The pod selector of the autoscaler's target, as of the last time that its metrics were read. */
   readonly selector?: Selector;
 }
 

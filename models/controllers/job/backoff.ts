@@ -6,7 +6,7 @@ import { wallOf } from "../../machinery/time.ts";
 
 export interface BackoffRecord {
   readonly failuresAfterLastSuccess: number;
-  /** By the calendar clock; null if there was no failure. */
+  /** The wall-clock time of the last pod failure, or null if there was none. */
   readonly lastFailureAt: Micros | null;
 }
 
@@ -29,7 +29,10 @@ export function withFinished(
   return { failuresAfterLastSuccess: after.length, lastFailureAt: after.length === 0 ? null : Math.max(...after) };
 }
 
-/** The time that is left. It starts with the last failure, and doubles with each (getRemainingTime). */
+/**
+ * Returns the time left before a failed pod may be replaced. The backoff starts at the last failure, and doubles with
+ * each failure since the last success (getRemainingTime).
+ */
 export function remainingBackoff(
   { failuresAfterLastSuccess, lastFailureAt }: BackoffRecord,
   wall: Micros,
@@ -43,8 +46,8 @@ export function remainingBackoff(
 }
 
 /**
- * When the last container ended, restartable init containers included; if unknown, when the pod became not ready, was
- * deleted, or was created (getFinishedTime).
+ * Returns the time at which a pod finished: when its last container ended, including restartable init containers. If
+ * that is unknown, falls back to when the pod became not ready, was deleted, or was created (getFinishedTime).
  */
 export function finishedAt({ spec, status, metadata }: Pod): Micros {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always");

@@ -1,10 +1,13 @@
-/** What a Job's policy says of a failed pod (kubernetes pkg/controller/job/pod_failure_policy.go). */
+/** Evaluates a Job's podFailurePolicy for a failed pod (kubernetes pkg/controller/job/pod_failure_policy.go). */
 import type { ContainerStatus, Job, Pod, PodFailurePolicyRule } from "../../machinery/kinds/index.ts";
 import { isPodFailed } from "./pods.ts";
 
 type ExitCodes = NonNullable<PodFailurePolicyRule["onExitCodes"]>;
 
-/** The first rule that matches, and why; null: none does, so that the failure counts. */
+/**
+ * Returns the action of the first podFailurePolicy rule that matches a failed pod, with an explanation. Returns null if
+ * no rule matches, in which case the failure counts as usual.
+ */
 function ruleFor({ spec }: Job, pod: Pod): { readonly action: string; readonly why: string } | null {
   const { namespace, name } = pod.metadata;
   for (const [index, { action, onExitCodes, onPodConditions = [] }] of (spec.podFailurePolicy?.rules ?? []).entries()) {
@@ -35,7 +38,7 @@ function failedContainer({ status }: Pod, { containerName, operator, values }: E
   });
 }
 
-/** The action of the first rule that matches; null: none does. */
+/** Returns the action of the first podFailurePolicy rule that matches a failed pod, or null if none does. */
 export function actionFor(job: Job, pod: Pod): string | null {
   return job.spec.podFailurePolicy === undefined ? null : (ruleFor(job, pod)?.action ?? null);
 }
@@ -45,7 +48,10 @@ export function countsFailure(job: Job, pod: Pod): boolean {
   return actionFor(job, pod) !== "Ignore";
 }
 
-/** Why the failure of a pod ends the whole Job, or null (getFailJobMessage). */
+/**
+ * Returns the failure message if some failed pod matches a FailJob rule, which fails the whole Job. Otherwise returns
+ * null (getFailJobMessage).
+ */
 export function fatalFailure(job: Job, pods: readonly Pod[]): string | null {
   if (job.spec.podFailurePolicy === undefined) return null;
   for (const pod of pods) {

@@ -25,7 +25,10 @@ function countIn(pod: Pod, annotation: string): number {
   return Number.isInteger(count) && count > 0 ? count : 0;
 }
 
-/** The indexes that have failed for good, with those of pods that are not counted yet (calculateFailedIndexes). */
+/**
+ * Returns the completion indexes that have failed permanently, including those whose failed pods are not counted in the
+ * status yet (calculateFailedIndexes).
+ */
 export function failedIndexes(job: Job, pods: readonly Pod[]): readonly Interval[] {
   if (!limitsEachIndex(job)) return [];
   const { completions = 0, backoffLimitPerIndex = 0 } = job.spec;
@@ -39,8 +42,8 @@ export function failedIndexes(job: Job, pods: readonly Pod[]): readonly Interval
 }
 
 /**
- * The last failed pod of each index that will be tried again. It keeps its finalizer until its successor exists, because the
- * successor takes over its number of failures (getPodsWithDelayedDeletionPerIndex).
+ * Returns the last failed pod of each index that will be retried. Such a pod keeps its finalizer until its replacement
+ * exists, because the replacement inherits its failure count (getPodsWithDelayedDeletionPerIndex).
  */
 export function awaitingSuccessors(
   job: Job,
@@ -66,7 +69,10 @@ function triesBefore(pod: Pod): number {
   return countIn(pod, FAILURES) + countIn(pod, IGNORED_FAILURES);
 }
 
-/** What a new pod says of the failures of its index (getNewIndexFailureCounts). */
+/**
+ * Returns the failure-count annotations for the new pod of an index, derived from the failed pod that it replaces
+ * (getNewIndexFailureCounts).
+ */
 export function failureCounts(job: Job, predecessor: Pod | undefined): StringMap {
   if (!limitsEachIndex(job)) return {};
   if (predecessor === undefined) return { [FAILURES]: "0" };
@@ -85,7 +91,10 @@ export function indexBackoff(predecessor: Pod | undefined, wall: Micros, baseUs:
   return remainingBackoff(record, wall, baseUs, maxUs);
 }
 
-/** The condition with which an Indexed Job ends because of its indexes; null: it goes on (syncJob, matchSuccessPolicy). */
+/**
+ * Returns the condition with which an Indexed Job ends because of its failed or succeeded indexes, or null if it
+ * continues (syncJob, matchSuccessPolicy).
+ */
 export function endOfIndexes(
   { spec }: Job,
   succeeded: readonly Interval[],

@@ -72,7 +72,10 @@ function answered(turn: JobTurn, key: string, task: JobTask, response: ApiRespon
   }
 }
 
-/** Removes the finalizer of a pod that no Job counts any more, which would otherwise stay for ever (syncOrphanPod). */
+/**
+ * Removes the tracking finalizer from a pod that no Job counts any more. Otherwise the pod could never be deleted
+ * (syncOrphanPod).
+ */
 function syncOrphan(turn: JobTurn, key: string): JobOutcome {
   const pod = turn.view<Pod>("pods").byKey(key);
   if (pod === null || !isTracked(pod)) return DONE;

@@ -45,7 +45,7 @@ export function manage(turn: JobTurn, sight: Sight): JobOutcome {
     return beginDeleting(turn, sight, active);
   }
   const doomed = surplus(turn, sight, active);
-  // One sync either deletes or creates pods; deletions come first.
+  // A sync either deletes or creates pods, never both, and deletions take priority.
   if (doomed.length > 0) return beginDeleting(turn, sight, doomed.slice(0, turn.config.burst));
   const waiting = onlyReplacesFailed(job) ? sight.terminating : 0;
   if (waiting > 0) turn.note(note.waitsForTerminating);
@@ -53,7 +53,10 @@ export function manage(turn: JobTurn, sight: Sight): JobOutcome {
   return missing > 0 ? beginCreating(turn, sight, active, missing) : managed(turn, sight, true);
 }
 
-/** min(parallelism, completions - succeeded). Without completions, no new pods are created after the first success. */
+/**
+ * Returns the number of active pods that a Job should have: min(parallelism, completions - succeeded). If `completions`
+ * is not set, no new pods are created after the first success.
+ */
 function wanted({ job, active, succeeded }: Sight): number {
   const { completions, parallelism = 1 } = job.spec;
   if (completions === undefined) return succeeded > 0 ? active : parallelism;
@@ -99,7 +102,7 @@ function removeNext(turn: JobTurn, task: Task<"delete">): JobOutcome {
   return track(turn, { ...sight, finished });
 }
 
-/** Deletes a surplus pod that has lost its finalizer. */
+/** Handles the response to removing a surplus pod's finalizer, and then deletes the pod. */
 export function untracked(turn: JobTurn, { deletion }: Task<"untrack">, response: ApiResponse | null): JobOutcome {
   if (hasFailed(response)) return removed(turn, deletion, response);
   wroteClaimed(turn, deletion.sight.job, response);
@@ -163,7 +166,7 @@ function later(turn: JobTurn, sight: Sight, wait: Micros): JobOutcome {
   return managed(turn, sight, true);
 }
 
-/** The failed pod that the next one of this index replaces. */
+/** Returns the failed pod that the next pod of this index will replace, if there is one. */
 function predecessorOf({ job, awaiting }: Sight, index: number): Pod | undefined {
   return awaiting.find((pod) => indexOf(job, pod) === index);
 }
@@ -178,7 +181,10 @@ function freeIndexes(
   return pendingIndexes(joinIndexes(indexes, failedIndexes), taken, count, job.spec.completions ?? 0);
 }
 
-/** Continues if the API has the same Job as the cache, and then compares the pods. */
+/**
+ * Handles the live read of a Job before pods are created. Retries if the cached Job is stale, and otherwise lists the
+ * Job's pods from the API to compare them with the cache.
+ */
 export function jobConfirmed(turn: JobTurn, { sight }: Task<"confirmJob">, response: ApiResponse | null): JobOutcome {
   const live = objectOf<Job>(response);
   if (live === null) return retry(errorOf(response));
@@ -212,7 +218,10 @@ function create(turn: JobTurn, task: Task<"create">): JobOutcome {
   return { kind: "call", request: createPod(pod), task };
 }
 
-/** Continues a slow start: batches of 1, 2, 4, …, until one has a failure. */
+/**
+ * Handles the response to a pod creation, and continues the slow start: pods are created in batches of 1, 2, 4, …,
+ * until a batch has a failure.
+ */
 export function created(turn: JobTurn, task: Task<"create">, response: ApiResponse | null): JobOutcome {
   const key = keyOf(task.sight.job);
   let { sight } = task;
@@ -238,7 +247,10 @@ export function created(turn: JobTurn, task: Task<"create">, response: ApiRespon
   return create(turn, { ...next, batch, leftInBatch: batch });
 }
 
-/** Decides whether the Job is complete or suspended, after its pods are in order. */
+/**
+ * Continues a sync after pods were created or deleted: decides whether the Job is complete or suspended, and then
+ * tracks its finished pods.
+ */
 function managed(turn: JobTurn, sight: Sight, called: boolean): JobOutcome {
   const { job, succeeded, active } = sight;
   const { completions } = job.spec;

@@ -42,7 +42,10 @@ function jobChanged(turn: JobTurn, { type, key, old, object }: InformerEvent): v
   if (type === "deleted" || isFinished(job)) cleanUp(turn, old !== null && isSuccessor ? (old as Job) : job);
 }
 
-/** The real controller queues the selector of the Job, and gives each pod one try (syncOrphanPodsBySelector). */
+/**
+ * Enqueues each of a Job's pods that still has the tracking finalizer as an orphan, so that the finalizer is removed.
+ * The real controller enqueues the Job's selector instead, and tries each pod once (syncOrphanPodsBySelector).
+ */
 function cleanUp(turn: JobTurn, job: Job): void {
   for (const pod of turn.view<Pod>("pods").byIndex("byController", job.metadata.uid ?? ""))
     if (isTracked(pod)) turn.enqueue(`orphan:${keyOf(pod)}`);
@@ -110,7 +113,10 @@ function podUpdated(turn: JobTurn, old: Pod, pod: Pod): void {
   enqueueBatched(turn, job);
 }
 
-/** The pod is gone (`final`), or its deletion has just begun (deletePod). */
+/**
+ * Handles the deletion of a Job's pod. `final` is true if the pod is gone, and false if its deletion has only begun
+ * (deletePod).
+ */
 function podDeleted(turn: JobTurn, pod: Pod, final: boolean): void {
   const controller = controllerOf(pod);
   const tracked = isTracked(pod) && !final;

@@ -1,4 +1,4 @@
-/** How a Job sees its pods (kubernetes pkg/controller/job/job_controller.go, tracking_utils.go). */
+/** Classifies and builds the pods of a Job (kubernetes pkg/controller/job/job_controller.go, tracking_utils.go). */
 import type { ApiRequest } from "../../machinery/api.ts";
 import { patchRequest } from "../../machinery/client/requests.ts";
 import type { Job, Json, Pod, PodTemplateSpec, StringMap, Uid } from "../../machinery/kinds/index.ts";
@@ -10,7 +10,7 @@ import { INDEX_ANNOTATION, indexOf, isIndexed } from "./indexes.ts";
 
 export { TRACKING };
 
-/** "MaxGeneratedNameLength" (apiserver/pkg/storage/names/generate.go). */
+/** The maximum length of a generateName prefix (apiserver/pkg/storage/names/generate.go, MaxGeneratedNameLength). */
 const GENERATED_NAME_MAX = 58;
 
 export function isTracked(pod: Pod): boolean {
@@ -25,7 +25,10 @@ export function onlyReplacesFailed(job: Job): boolean {
   return job.spec.podReplacementPolicy === "Failed";
 }
 
-/** A pod that is being deleted counts as failed. Otherwise it would be replaced again and again (isPodFailed). */
+/**
+ * Whether a Job counts a pod as failed. A terminating pod that has not succeeded counts too, unless the Job only
+ * replaces failed pods; otherwise it would be replaced again and again (isPodFailed).
+ */
 export function isPodFailed(pod: Pod, job: Job): boolean {
   if (pod.status?.phase === "Failed") return true;
   if (onlyReplacesFailed(job)) return false;
@@ -42,8 +45,8 @@ export interface Finished {
 }
 
 /**
- * The finished pods that are not counted yet (getNewFinishedPods). A pod without the finalizer is counted, and so is
- * one whose finalizer this controller has removed, even if the cache still shows it.
+ * Returns the finished pods that the Job has not counted yet (getNewFinishedPods). A pod is already counted if it has
+ * no tracking finalizer, or if this controller has removed the finalizer, even though the cache still shows it.
  */
 export function newlyFinished(job: Job, pods: readonly Pod[], removed: readonly Uid[]): Finished {
   const uncounted = job.status?.uncountedTerminatedPods ?? {};
@@ -75,16 +78,19 @@ export function duplicateIndexes(job: Job, active: readonly Pod[]): readonly Pod
   return order.filter((pod) => !staying.has(pod));
 }
 
-/** A long name is cut so that the index stays (podGenerateNameWithIndex). */
+/**
+ * Returns the generateName prefix for the pod of a completion index. A long Job name is truncated so that the index is
+ * preserved (podGenerateNameWithIndex).
+ */
 function generateNameOf(job: string, index: number): string {
   const suffix = `-${index}-`;
   return job.slice(0, GENERATED_NAME_MAX - suffix.length) + suffix;
 }
 
 /**
- * A new pod of a Job. Its finalizer keeps it until it is counted.
+ * Builds a new pod for a Job. Its tracking finalizer keeps the pod from being removed until the Job has counted it.
  *
- * @param notes annotations for a pod with an index
+ * @param notes extra annotations for a pod with a completion index
  */
 export function jobPod(job: Job, index: number | null, notes: StringMap = {}): Pod {
   const { template } = job.spec;
@@ -114,8 +120,8 @@ export function untrackRequest(pod: Pod): ApiRequest {
 }
 
 /**
- * With the restart policy OnFailure, restarts of containers count against the backoff limit
- * (pastBackoffLimitOnFailure).
+ * Whether the container restarts in a Job's pods have reached its backoff limit. Restarts count only with the restart
+ * policy OnFailure (pastBackoffLimitOnFailure).
  */
 export function isPastRestarts(job: Job, pods: readonly Pod[]): boolean {
   if (job.spec.template.spec.restartPolicy !== "OnFailure") return false;

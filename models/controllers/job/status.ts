@@ -1,5 +1,6 @@
 /**
- * The status of a Job: its end, and the two phases of counting pods (kubernetes pkg/controller/job/job_controller.go).
+ * Updates the status of a Job: its final conditions, and the two-phase counting of finished pods (kubernetes
+ * pkg/controller/job/job_controller.go).
  */
 import { findCondition, isConditionTrue } from "../../machinery/conditions.ts";
 import type { Condition, Job, JobStatus, Pod, Time, Uid } from "../../machinery/kinds/index.ts";
@@ -15,7 +16,7 @@ export function isFinished(job: Job): boolean {
   return isConditionTrue(conditions, "Complete") || isConditionTrue(conditions, "Failed");
 }
 
-/** Another controller runs the Job (managedByExternalController). */
+/** Whether `spec.managedBy` assigns the Job to another controller (managedByExternalController). */
 export function isManagedElsewhere({ spec: { managedBy } }: Job): boolean {
   return managedBy !== undefined && managedBy !== JOB_CONTROLLER_NAME;
 }
@@ -28,7 +29,10 @@ export function withStatus(job: Job, status: Partial<JobStatus>): Job {
   return { ...job, status: { ...job.status, ...status } };
 }
 
-/** Sets a condition. A missing one is not added as False; the time is that of the change (ensureJobConditionStatus). */
+/**
+ * Sets a condition of a Job. Does not add a missing condition with the status False. The condition's time is updated
+ * only when it changes (ensureJobConditionStatus).
+ */
 export function withJobCondition(
   job: Job,
   type: string,
@@ -50,17 +54,17 @@ export function ending(type: "Complete" | "Failed", reason: string, message: str
   return { type, status: "True", reason, message };
 }
 
-/** The pods that are recorded before their finalizers are removed. */
+/** The result of recording finished pods in a Job's status, with the pods whose finalizers are to be removed next. */
 export interface Recording {
   readonly sight: Sight;
   readonly pods: readonly Pod[];
-  /** The list is full, so the Job cannot be finished in this sync. */
+  /** Whether uncountedTerminatedPods has reached its size limit, so that the Job cannot be finished in this sync. */
   readonly full: boolean;
 }
 
 /**
- * Records finished pods by UID before their finalizers are removed, so that each is counted once whatever fails in
- * between (trackJobStatusAndRemoveFinalizers, up to the first write).
+ * Records the UIDs of finished pods in uncountedTerminatedPods before their finalizers are removed, so that each pod is
+ * counted exactly once, whatever fails in between (trackJobStatusAndRemoveFinalizers, up to the first write).
  */
 export function recordTerminated(sight: Sight, removed: readonly Uid[], maxUncounted: number): Recording {
   const { job, pods, finished } = sight;
@@ -101,8 +105,8 @@ export function recordTerminated(sight: Sight, removed: readonly Uid[], maxUncou
 }
 
 /**
- * Whether the finalizer of a pod may be removed: the pod has finished and needs no successor, or its Job is deleted or ends
- * (canRemoveFinalizer).
+ * Whether a pod's tracking finalizer may be removed: either the pod has finished and is not waiting for a replacement,
+ * or its Job is being deleted or is finishing (canRemoveFinalizer).
  */
 function mayLeave({ job, finished, awaiting }: Sight, pod: Pod, isFailed: boolean): boolean {
   if (isDeleting(job) || finished !== null || isPodSucceeded(pod)) return true;
@@ -114,8 +118,8 @@ export function withFinalizer(pods: readonly Pod[], removed: readonly Uid[]): re
 }
 
 /**
- * Counts recorded pods that have lost their finalizer. Returns the same Job if there are none
- * (cleanUncountedPodsWithoutFinalizers).
+ * Moves the pods that no longer have the tracking finalizer from uncountedTerminatedPods into the Job's succeeded and
+ * failed counts. Returns the same Job if there are none (cleanUncountedPodsWithoutFinalizers).
  */
 export function foldUncounted(job: Job, tracked: readonly Uid[]): Job {
   const { succeeded = [], failed = [] } = job.status?.uncountedTerminatedPods ?? {};
@@ -131,7 +135,10 @@ export function foldUncounted(job: Job, tracked: readonly Uid[]): Job {
   });
 }
 
-/** Sets SuccessCriteriaMet before Complete, and FailureTarget before Failed. */
+/**
+ * Returns the Job with the interim condition that precedes its final one: SuccessCriteriaMet before Complete, or
+ * FailureTarget before Failed.
+ */
 export function announced(job: Job, finished: Condition, now: Time): Job {
   const { reason = "", message = "" } = finished;
   const type = finished.type === "Complete" ? "SuccessCriteriaMet" : "FailureTarget";
@@ -140,7 +147,10 @@ export function announced(job: Job, finished: Condition, now: Time): Job {
     : withJobCondition(job, type, "True", reason, message, now);
 }
 
-/** Finishes the Job, unless pods are uncounted or still terminating. Returns the same Job then (enactJobFinished). */
+/**
+ * Adds the final condition (Complete or Failed) to a Job. Returns the same Job if some pods are still uncounted or
+ * terminating (enactJobFinished).
+ */
 export function enactFinished(job: Job, finished: Condition, terminating: number, now: Time): Job {
   const { succeeded = [], failed = [] } = job.status?.uncountedTerminatedPods ?? {};
   if (succeeded.length + failed.length > 0) return job;

@@ -1,4 +1,4 @@
-/** Works on a Job (kubernetes pkg/controller/job/job_controller.go, syncJob). */
+/** Reconciles one Job (kubernetes pkg/controller/job/job_controller.go, syncJob). */
 import { mapDelete, mapGet, mapSet } from "../../kernel/index.ts";
 import { withoutWrites } from "../../machinery/client/consistency.ts";
 import { expectationsOf, forgetExpectations } from "../../machinery/client/expectations.ts";
@@ -22,7 +22,10 @@ import { isPastRestarts, isPodSucceeded, isTracked, newlyFinished, TRACKING } fr
 import { ending, isFinished, isManagedElsewhere, isSuspended, withStatus } from "./status.ts";
 import type { JobMemory, JobOutcome, JobTurn, Sight } from "./types.ts";
 
-/** The memory for this Job, and not for an earlier one with the same name. */
+/**
+ * Returns the controller's in-memory record for a Job. Starts a fresh record if the stored one belongs to an earlier
+ * Job with the same name.
+ */
 export function memoryOf(turn: JobTurn, job: Job): JobMemory {
   const uid = job.metadata.uid ?? "";
   const known = mapGet(turn.state.jobs, keyOf(job));
@@ -71,13 +74,19 @@ export function claimNext(turn: JobTurn, job: Job, satisfied: boolean, claim: Cl
   return decide(turn, look(turn, job, pods, satisfied));
 }
 
-/** Its adoption gave a pod the finalizer, which the cached pod lacks (job_controller.go, getPodsForJob). */
+/**
+ * Adds the tracking finalizer to the cached copy of a pod that this sync has just adopted. The adoption added the
+ * finalizer, but the cache does not show it yet (job_controller.go, getPodsForJob).
+ */
 function trackedIfAdopted(pod: Pod): Pod {
   if (controllerOf(pod) !== null || isTracked(pod)) return pod;
   return withMeta(pod, { finalizers: [...(pod.metadata.finalizers ?? []), TRACKING] });
 }
 
-/** Adds up the pods: the status counts those without the finalizer, the cache shows those with it. */
+/**
+ * Computes a Job's pod counts at the start of a sync. Finished pods without the tracking finalizer are already counted
+ * in the status, and those that still have it are counted from the cache.
+ */
 function look(turn: JobTurn, cached: Job, pods: readonly Pod[], satisfied: boolean): Sight {
   const { removed, backoff } = memoryOf(turn, cached);
   const active = pods.filter(isPodActive);
@@ -123,7 +132,10 @@ function started(turn: JobTurn, job: Job): Job {
   return withStatus(job, { startTime: timeOf(turn.wall) });
 }
 
-/** The condition with which the Job will end. One that was announced stays. */
+/**
+ * Returns the condition with which the Job will finish, or null if it continues. An outcome that SuccessCriteriaMet or
+ * FailureTarget has already announced never changes.
+ */
 function endOf(turn: JobTurn, job: Job, pods: readonly Pod[], failed: number): Condition | null {
   const { conditions = [], startTime } = job.status ?? {};
   const met = conditions.find(({ type, status }) => type === "SuccessCriteriaMet" && status === "True");

@@ -30,7 +30,7 @@ export function track(turn: JobTurn, seen: Sight): JobOutcome {
   return { kind: "call", request: updateRequest(sight.job, "status"), task: { step: "record", sight, pods, full } };
 }
 
-/** The pods are recorded in the status, so their finalizers can be removed. */
+/** Handles the response to the status write that recorded finished pods, and goes on to remove their finalizers. */
 export function recorded(turn: JobTurn, task: Task<"record">, response: ApiResponse | null): JobOutcome {
   const job = objectOf<Job>(response);
   if (job === null) return retry(errorOf(response));
@@ -70,7 +70,10 @@ export function removalSeen(turn: JobTurn, job: Job, uid: Uid): void {
   if (removed.includes(uid)) remember(turn, job, { removed: removed.filter((one) => one !== uid) });
 }
 
-/** Moves pods without a finalizer from the list into the counts. The same write may finish the Job. */
+/**
+ * Writes the Job's status, moving pods whose finalizer was removed from uncountedTerminatedPods into the counts. The
+ * same write may finish the Job.
+ */
 function fold(turn: JobTurn, { sight, kept, full }: Task<"finalizer">): JobOutcome {
   let job = foldUncounted(sight.job, kept);
   if (sight.finished !== null && !full && sight.error === "") {

@@ -14,7 +14,10 @@ import { isFinished } from "./status.ts";
 
 export type TtlTask = { readonly step: "read" } | { readonly step: "delete" };
 
-/** How long the Job may still exist; null for ever. */
+/**
+ * Returns the time left until a finished Job's ttlSecondsAfterFinished expires. Returns null if the Job has no TTL, has
+ * not finished, or is already being deleted.
+ */
 function timeLeft(job: Job, wall: Micros): Micros | null {
   const ttl = job.spec.ttlSecondsAfterFinished;
   if (ttl === undefined || !isFinished(job) || isDeleting(job)) return null;

@@ -7,9 +7,12 @@ import type { Claim } from "../shared/claim.ts";
 import type { BackoffRecord } from "./backoff.ts";
 import type { Interval } from "./indexes.ts";
 
-/** Durations are in microseconds. The values in brackets are those of kubernetes pkg/controller/job. */
+/**
+ * The settings of the Job controller. Durations are in microseconds. Values in brackets are those of kubernetes
+ * pkg/controller/job.
+ */
 export interface JobConfig {
-  /** How long changes of pods are collected before the Job is worked on [syncJobBatchPeriod, 1 s]. */
+  /** How long pod changes are batched before their Job is synced [syncJobBatchPeriod, 1 s]. */
   readonly batchUs: Micros;
   /**
    * How long a Job waits before it replaces a failed pod [DefaultJobPodFailureBackOff, 10 s, doubling to
@@ -17,11 +20,11 @@ export interface JobConfig {
    */
   readonly podBackoffUs: Micros;
   readonly podBackoffMaxUs: Micros;
-  /** [MaxPodCreateDeletePerSync, 500] */
+  /** The maximum number of pods that one sync creates or deletes [MaxPodCreateDeletePerSync, 500]. */
   readonly burst: number;
-  /** [MaxUncountedPods, 500] */
+  /** The maximum number of pods in a Job's uncountedTerminatedPods [MaxUncountedPods, 500]. */
   readonly maxUncountedPods: number;
-  /** [ExpectationsTimeout, 5 min] */
+  /** The time after which unmet expectations expire [ExpectationsTimeout, 5 min]. */
   readonly expectationsTimeoutUs: Micros;
 }
 
@@ -34,33 +37,38 @@ export const JOB_DEFAULTS: JobConfig = Object.freeze({
   expectationsTimeoutUs: 300_000_000,
 });
 
-/** What the controller remembers of a Job between syncs. */
+/** The controller's in-memory record of one Job, kept between syncs. */
 export interface JobMemory {
   readonly uid: Uid;
   readonly backoff: BackoffRecord;
   /** Pods whose finalizer was removed, even if the cache still shows it. */
   readonly removed: readonly Uid[];
-  /** Whether this leader has asked the API for the pods of the Job. */
+  /** Whether the controller has verified its cached pods of this Job against the API since it became leader. */
   readonly confirmed: boolean;
 }
 
 export interface JobState {
   readonly expectations: Expectations;
   readonly writes: Writes;
-  /** By key of the Job. */
+  /** The in-memory record of each Job, by the Job's key. */
   readonly jobs: OrderedMap<JobMemory>;
-  /** Keys of orphaned pods that an event of their own has queued. Only these are tried again after a failure. */
+  /**
+   * The keys of orphaned pods that were enqueued by an event on the pod itself. Only these are retried after a failure.
+   */
   readonly retried: OrderedMap<true>;
 }
 
-/** What a sync has found and done. */
+/** The working state of one Job sync: the Job, its pods, and the counts and decisions so far. */
 export interface Sight {
   /** The Job with its new status. */
   readonly job: Job;
   /** The Job as it was read or last written. */
   readonly base: Job;
   readonly pods: readonly Pod[];
-  /** Whether the cache shows all pods that were created or deleted. */
+  /**
+   * Whether the expectations are satisfied, that is, the cache reflects all pods that the controller has created or
+   * deleted.
+   */
   readonly satisfied: boolean;
   readonly active: number;
   readonly ready: number;
@@ -70,12 +78,12 @@ export interface Sight {
   readonly finished: Condition | null;
   readonly indexesBefore: readonly Interval[];
   readonly indexes: readonly Interval[];
-  /** The indexes that are not tried again. */
+  /** The completion indexes that have failed permanently, and are not retried. */
   readonly failedIndexes: readonly Interval[];
   /** Failed pods that are kept until their index has a new pod. */
   readonly awaiting: readonly Pod[];
   readonly backoff: BackoffRecord;
-  /** The first error, or empty. */
+  /** The first error of this sync, or an empty string if there was none. */
   readonly error: string;
 }
 
@@ -88,11 +96,11 @@ interface Deletion {
 
 export type JobTask =
   | { readonly step: "claim"; readonly job: Job; readonly satisfied: boolean; readonly claim: Claim<Pod> }
-  /** Before the first creation, the API is asked for the Job and its pods. */
+  /** Reads the Job, and then its pods, from the API to verify the cache before the first pod is created. */
   | { readonly step: "confirmJob"; readonly sight: Sight }
   | { readonly step: "confirmPods"; readonly sight: Sight }
   | Deletion
-  /** The next pod of a deletion loses its finalizer. */
+  /** Removes the tracking finalizer from the next pod that is to be deleted. */
   | { readonly step: "untrack"; readonly deletion: Deletion }
   | {
       readonly step: "create";
@@ -102,7 +110,7 @@ export type JobTask =
       readonly batch: number;
       readonly leftInBatch: number;
     }
-  /** Finished pods are recorded, and then lose their finalizers. */
+  /** Records finished pods in the Job's status. Their finalizers are removed afterwards. */
   | { readonly step: "record"; readonly sight: Sight; readonly pods: readonly Pod[]; readonly full: boolean }
   | {
       readonly step: "finalizer";
@@ -113,7 +121,7 @@ export type JobTask =
       readonly kept: readonly Uid[];
     }
   | { readonly step: "fold"; readonly sight: Sight }
-  /** The API is asked whether the Job of a pod is really gone. */
+  /** Reads an orphaned pod's Job from the API, to confirm that the Job is really gone. */
   | { readonly step: "orphanJob" }
   | { readonly step: "orphan" };
 

@@ -16,7 +16,10 @@ import { note } from "./notes.ts";
 
 export { NOTE_NAMES as NAMESPACE_CONTENTS_NOTES } from "./notes.ts";
 
-/** Creates the object in each namespace, and restores its `data`, which others may have changed. */
+/**
+ * Creates a controller that ensures that the `wanted` object exists in every namespace, and restores its `data` if
+ * someone changes it.
+ */
 function keeper<C>(
   name: string,
   resource: ResourceName,
@@ -64,7 +67,7 @@ export const serviceAccounts = keeper("serviceaccount", "serviceaccounts", NO_SE
 }));
 
 export interface RootCaConfig {
-  /** The authority of the API's certificate, in PEM [--root-ca-file]. */
+  /** The CA certificate of the API server, in PEM format [--root-ca-file]. */
   readonly authority: string;
 }
 

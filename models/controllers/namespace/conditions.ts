@@ -7,7 +7,10 @@ import type { Condition, KubeObject, Namespace, Time } from "../../machinery/kin
 import { resourceNamed } from "../../machinery/resources.ts";
 import type { Content } from "./types.ts";
 
-/** Adds the remaining objects of a resource. */
+/**
+ * Adds the objects of one resource that still exist, and their finalizers, to the summary of a namespace's remaining
+ * content.
+ */
 export function withRemaining(content: Content, resource: string, items: readonly KubeObject[]): Content {
   if (items.length === 0) return content;
   const finalizers = { ...content.finalizers };
@@ -20,12 +23,18 @@ export function withRemaining(content: Content, resource: string, items: readonl
   };
 }
 
-/** The plural, a dot, and the group, which may be empty: `pods.`, `jobs.batch`. */
+/**
+ * Returns the group-qualified name of a resource: its plural, a dot, and its group, which may be empty, as in `pods.`
+ * or `jobs.batch`.
+ */
 function qualified(resource: string): string {
   return resource.includes(".") ? resource : `${resource}.${resourceNamed(resource).group}`;
 }
 
-/** All conditions are reported; those without a reason are False (namespaceConditionUpdater.Update). */
+/**
+ * Returns the deletion conditions for a terminating namespace. Every condition is reported, with the status False if it
+ * does not apply (namespaceConditionUpdater.Update).
+ */
 export function namespaceConditions(namespace: Namespace, content: Content, now: Time): readonly Condition[] {
   const { remaining, finalizers, errors } = content;
   const names = Object.keys(finalizers).sort();

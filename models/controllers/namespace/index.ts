@@ -81,7 +81,7 @@ function answered(turn: NamespaceTurn, _key: string, task: NamespaceTask, respon
   }
 }
 
-/** Sets the phase first, so that nothing new is let in (Delete). */
+/** Starts deleting a namespace. First sets its phase to Terminating, so that admission rejects new objects (Delete). */
 function begin(turn: NamespaceTurn, namespace: Namespace): Result {
   if (!isDeleting(namespace)) return DONE;
   if (namespace.status?.phase !== "Terminating") {
@@ -110,7 +110,10 @@ function next(turn: NamespaceTurn, namespace: Namespace, left: readonly Resource
   return { kind: "call", request, task: { step: "delete", namespace, left, content } };
 }
 
-/** Lists what is left, from the store and not from a cache, whatever the answer to the deletion was. */
+/**
+ * Handles the response to deleting a resource's objects in a namespace. Whether or not that succeeded, lists the
+ * remaining objects from the store, not from a cache.
+ */
 function deleted(_turn: NamespaceTurn, task: Task<"delete">, response: ApiResponse | null): Result {
   const { namespace, left } = task;
   const failed = !isSuccess(response);
@@ -136,7 +139,10 @@ function listed(turn: NamespaceTurn, { namespace, left, content }: Task<"list">,
   return next(turn, namespace, rest, known);
 }
 
-/** The grace periods of pods, or the time that finalizers get (estimateGracefulTermination). */
+/**
+ * Estimates the seconds until the remaining objects are gone: the time allowed for finalizers or, for pods, their
+ * longest grace period if that is longer (estimateGracefulTermination).
+ */
 function estimateOf(turn: NamespaceTurn, resource: ResourceName, items: readonly KubeObject[]): number {
   const { finalizerEstimateSeconds } = turn.config;
   if (resource !== "pods") return finalizerEstimateSeconds;
@@ -146,7 +152,10 @@ function estimateOf(turn: NamespaceTurn, resource: ResourceName, items: readonly
   return Math.max(finalizerEstimateSeconds, ...graces);
 }
 
-/** Finalizes the namespace if it is empty. Otherwise the status says what is left. */
+/**
+ * Removes the controller's finalizer from the namespace if it is empty. Otherwise reports the remaining content in its
+ * status.
+ */
 function finish(turn: NamespaceTurn, namespace: Namespace, content: Content): Result {
   if (content.errors.length > 0) turn.note(note.contentFailed);
   if (content.remaining.length > 0) turn.note(note.contentRemains);

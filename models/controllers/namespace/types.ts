@@ -3,18 +3,24 @@ import type { ResourceName } from "../../machinery/api.ts";
 import type { Namespace } from "../../machinery/kinds/index.ts";
 import type { ControllerTurn } from "../controller.ts";
 
-/** Durations are in microseconds. The values in brackets are those of kubernetes pkg/controller/namespace. */
+/**
+ * The settings of the namespace controller. Durations are in microseconds. Values in brackets are those of kubernetes
+ * pkg/controller/namespace.
+ */
 export interface NamespaceConfig {
   /**
-   * How long to wait before the content is deleted, because API servers that do not know of the deletion still let
-   * objects in [5 s].
+   * How long to wait before deleting a namespace's content, because API servers that have not seen the deletion yet
+   * still admit new objects [5 s].
    */
   readonly gracePeriodUs: Micros;
-  /** How long to wait for finalizers of others [finalizerEstimateSeconds, 15 s]. */
+  /** The estimated time that other controllers need to remove their finalizers [finalizerEstimateSeconds, 15 s]. */
   readonly finalizerEstimateSeconds: number;
-  /** Names of further resources, such as `widgets.example.com`. */
+  /** The names of additional resources whose objects are deleted with a namespace, such as `widgets.example.com`. */
   readonly customResources: readonly ResourceName[];
-  /** Whether to ask which custom resources are defined, as the real controller does. Most clusters have none. */
+  /**
+   * Whether the controller asks the API which custom resources are defined, as the real one does. Most simulated
+   * clusters have none.
+   */
   readonly discovers: boolean;
 }
 
@@ -26,7 +32,7 @@ export const NAMESPACE_DEFAULTS: NamespaceConfig = Object.freeze({
 });
 
 export interface Content {
-  /** For example `pods. has 2 resource instances`. */
+  /** A description of each resource that still has objects, such as `pods. has 2 resource instances`. */
   readonly remaining: readonly string[];
   /** The number of objects with each finalizer. */
   readonly finalizers: Readonly<Record<string, number>>;

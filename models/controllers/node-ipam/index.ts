@@ -21,15 +21,15 @@ import { note } from "./notes.ts";
 
 export { NOTE_NAMES as NODE_IPAM_NOTES } from "./notes.ts";
 
-/** The values in brackets are the usual ones. */
+/** The settings of the node IPAM controller. Values in brackets are those that clusters commonly use. */
 export interface NodeIpamConfig {
-  /** [--cluster-cidr, 10.244.0.0/16] */
+  /** The range of pod addresses from which nodes get their blocks [--cluster-cidr, 10.244.0.0/16]. */
   readonly clusterCIDR: string;
-  /** [--node-cidr-mask-size, 24] */
+  /** The prefix length of each node's block of pod addresses [--node-cidr-mask-size, 24]. */
   readonly nodeMaskSize: number;
   /** Addresses of services, which are not assigned to nodes [--service-cluster-ip-range]. Empty if there are none. */
   readonly serviceCIDR: string;
-  /** [cidrUpdateRetries, 3] */
+  /** The number of attempts to patch a node's podCIDR [cidrUpdateRetries, 3]. */
   readonly patchTries: number;
 }
 
@@ -41,15 +41,18 @@ export const NODE_IPAM_DEFAULTS: NodeIpamConfig = Object.freeze({
 });
 
 export interface NodeIpamState {
-  /** Null until the first lists are complete. */
+  /** The allocator of pod CIDR blocks. Null until the informers have completed their first lists. */
   readonly blocks: CidrSet | null;
-  /** Blocks of patches without a known outcome, by node. */
+  /** The CIDR blocks that are reserved for nodes while the outcome of the assigning patch is unknown, by node name. */
   readonly reserved: OrderedMap<string>;
   /** The UID of each node, and the blocks that are occupied for it. */
   readonly known: OrderedMap<{ readonly uid: string; readonly blocks: readonly string[] }>;
 }
 
-/** A sync waits for a patch, or for reading its outcome. */
+/**
+ * The request that a sync is waiting for: the patch that assigns a CIDR block to a node, or the read that finds out
+ * whether the patch took effect.
+ */
 export interface NodeIpamTask {
   readonly step: "patch" | "read";
   readonly block: string;
@@ -75,7 +78,7 @@ export const nodeIpam: Controller<NodeIpamState, NodeIpamTask, NodeIpamConfig> =
   answered,
 };
 
-/** Occupies the blocks of all existing nodes before any is assigned (NewCIDRRangeAllocator). */
+/** Marks the CIDR blocks of all existing nodes as in use, before any new block is assigned (NewCIDRRangeAllocator). */
 function started(turn: Turn): void {
   const { clusterCIDR, nodeMaskSize, serviceCIDR } = turn.config;
   const made = newCidrSet(clusterCIDR, nodeMaskSize);
@@ -108,7 +111,10 @@ export function blocksOf({ spec }: Node): readonly string[] {
   return spec?.podCIDRs ?? (spec?.podCIDR === undefined || spec.podCIDR === "" ? [] : [spec.podCIDR]);
 }
 
-/** Occupies the blocks of a node once, however often it is seen (occupyCIDRs, kubernetes#96416). */
+/**
+ * Marks the CIDR blocks of a node as in use. Does so only once, however often the node is observed (occupyCIDRs,
+ * kubernetes#96416).
+ */
 function occupyBlocks(turn: Turn, node: Node): void {
   const { name, uid = "" } = node.metadata;
   const blocks = blocksOf(node);
@@ -128,7 +134,10 @@ function occupyBlocks(turn: Turn, node: Node): void {
   settleReservation(turn, name, blocks);
 }
 
-/** The node has a block. If it is not the reserved one, that is free again. */
+/**
+ * Ends the reservation for a node that is seen to have CIDR blocks. Frees the reserved block if the node did not get
+ * that one.
+ */
 function settleReservation(turn: Turn, name: string, blocks: readonly string[]): void {
   const reserved = mapGet(turn.state.reserved, name);
   if (reserved === undefined) return;
@@ -190,7 +199,10 @@ function unreserve(turn: Turn, name: string, block: string): void {
   free(turn, block);
 }
 
-/** Patches the node with this UID (PatchNodeCIDRs). */
+/**
+ * Patches a node's podCIDR. The patch includes the node's UID, so that it cannot apply to a later node with the same
+ * name (PatchNodeCIDRs).
+ */
 function patch(name: string, task: NodeIpamTask): Result {
   const { block, uid } = task;
   const change = { metadata: { uid }, spec: { podCIDR: block, podCIDRs: [block] } };

@@ -21,8 +21,9 @@ export function readyOf(node: Node): Ready | null {
 }
 
 /**
- * Checks a node. Its Ready condition counts, unless it has given no sign of life for the grace period. All times are
- * those at which this controller saw a change, so the clocks of nodes do not matter.
+ * Updates the health record of a node. Its reported Ready condition applies, unless it has sent no heartbeat or lease
+ * renewal for the grace period. All times are those at which this controller observed a change, so the clocks of nodes
+ * do not matter.
  */
 export function lookAt(turn: NodeTurn, node: Node): NodeHealth {
   const known = mapGet(turn.state.health, node.metadata.name);
@@ -42,7 +43,7 @@ export function lookAt(turn: NodeTurn, node: Node): NodeHealth {
   };
 }
 
-/** Empty if there is no Ready condition. */
+/** Returns the lastHeartbeatTime of a node's Ready condition, or an empty string if it has no Ready condition. */
 function heartbeatOf(node: Node): string {
   const ready = findCondition(node.status?.conditions, "Ready");
   return ready === null ? "" : (ready.lastHeartbeatTime ?? "none");
@@ -51,7 +52,8 @@ function heartbeatOf(node: Node): string {
 function isSilent(turn: NodeTurn, node: Node, probedAt: number): boolean {
   const { nodeMonitorGraceUs, nodeStartupGraceUs } = turn.config;
   const grace = readyOf(node) === null ? nodeStartupGraceUs : nodeMonitorGraceUs;
-  // Each pass of the real controller takes some time, so that the last sign of life is older than ten periods at the tenth pass.
+  // Use `>=`, because each pass of the real controller takes some time: at the tenth pass, the last heartbeat is
+  // already more than ten periods old.
   return turn.now >= probedAt + grace;
 }
 
@@ -67,10 +69,15 @@ export function forgetGone(turn: NodeTurn, isThere: (name: string) => boolean): 
   }
 }
 
-/** These conditions become Unknown together. */
+/**
+ * The node conditions that the kubelet reports. All of them are set to Unknown when the node stops sending heartbeats.
+ */
 const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"] as const;
 
-/** Sets the conditions of a silent node to Unknown. Its pods are marked after that. */
+/**
+ * Sets the conditions of a node that has stopped sending heartbeats to Unknown. Its pods are marked as not ready
+ * afterwards.
+ */
 export function writeUnknown(turn: NodeTurn, name: string): Outcome<NodeLifecycleTask> {
   const node = turn.view<Node>("nodes").get("", name);
   const health = mapGet(turn.state.health, name);

@@ -21,12 +21,13 @@ export { NOTE_NAMES as NODE_LIFECYCLE_NOTES } from "./notes.ts";
 export { NODE_LIFECYCLE_DEFAULTS } from "./types.ts";
 
 /**
- * Marks nodes without a sign of life as unknown, and taints them so that their pods are evicted (kubernetes
+ * Sets the status of nodes without heartbeats to Unknown, and taints them so that their pods are evicted (kubernetes
  * pkg/controller/nodelifecycle).
  *
- * The key `monitor` checks all nodes. Keys of a node are `status:` (set it to unknown), `pods:` (mark its pods),
- * `conditions:` (set the taints of its conditions), `well:` (remove the eviction taints) and `swap:` (replace one
- * eviction taint by the other). The key `zone:` taints the next node of a zone.
+ * The queue key `monitor` checks all nodes. The keys for a single node begin with `status:` (set its status to
+ * Unknown), `pods:` (mark its pods as not ready), `conditions:` (set the taints for its conditions), `well:` (remove
+ * the eviction taints) or `swap:` (replace one eviction taint with the other). A `zone:` key taints the next node of a
+ * zone.
  */
 export const nodeLifecycle: Controller<NodeLifecycleState, NodeLifecycleTask, NodeLifecycleConfig> = {
   name: "node-lifecycle",

@@ -114,7 +114,8 @@ export function tainted(turn: NodeTurn, key: string, name: string): Outcome<Node
 }
 
 /**
- * Replaces the taint of a node that has changed between not ready and unreachable at once (processTaintBaseEviction).
+ * Swaps the not-ready and unreachable NoExecute taints when a node changes between those states. The swap is immediate,
+ * without the zone's rate limit (processTaintBaseEviction).
  */
 export function swapTaint(turn: NodeTurn, name: string): Outcome<NodeLifecycleTask> {
   const node = turn.view<Node>("nodes").get("", name);

@@ -21,8 +21,9 @@ export function isUnwell(turn: NodeTurn, name: string): boolean {
 }
 
 /**
- * Marks the pods of a node as not ready, unless no node at all is ready. In that case the controller itself may be cut
- * off, and no endpoint would be left (kubernetes#77864). The real controller marks them all the same.
+ * Marks the pods of an unhealthy node as not ready, unless no node at all is ready. In that case the controller itself
+ * may be partitioned, and marking the pods would leave no endpoints (kubernetes#77864). The real controller marks them
+ * even then.
  */
 export function markPods(turn: NodeTurn, node: string): Outcome<NodeLifecycleTask> {
   if (!isUnwell(turn, node)) return DONE;

@@ -21,7 +21,10 @@ import type { NodeLifecycleTask, NodeTurn, Ready, TaintChange } from "./types.ts
 const NOT_READY_TAINT: Taint = Object.freeze({ key: NOT_READY, effect: "NoExecute" });
 const UNREACHABLE_TAINT: Taint = Object.freeze({ key: UNREACHABLE, effect: "NoExecute" });
 
-/** The eviction taints for not ready and unreachable exclude each other. */
+/**
+ * Returns the NoExecute taint for a Ready status (not-ready for False, unreachable for Unknown), and the opposite
+ * taint. A node must not have both.
+ */
 export function evictionTaints(ready: Exclude<Ready, "True">): { readonly taint: Taint; readonly opposite: Taint } {
   if (ready === "False") return { taint: NOT_READY_TAINT, opposite: UNREACHABLE_TAINT };
   return { taint: UNREACHABLE_TAINT, opposite: NOT_READY_TAINT };
@@ -31,13 +34,16 @@ export function hasTaint(node: Node, { key, effect }: Taint): boolean {
   return node.spec?.taints?.some((taint) => taint.key === key && taint.effect === effect) === true;
 }
 
-/** Removes both eviction taints (markNodeAsReachable). */
+/**
+ * Returns the change that removes both eviction taints from a healthy node, or null if it has neither
+ * (markNodeAsReachable).
+ */
 export function wellChange(node: Node): TaintChange | null {
   const remove = [UNREACHABLE_TAINT, NOT_READY_TAINT].filter((taint) => hasTaint(node, taint));
   return remove.length === 0 ? null : { add: [], remove };
 }
 
-/** The taint that keeps new pods away, by condition and status (nodeConditionToTaintKeyStatusMap). */
+/** The key of the NoSchedule taint for each node condition and status (nodeConditionToTaintKeyStatusMap). */
 const CONDITION_TAINTS: readonly (readonly [type: string, status: string, key: string])[] = [
   ["Ready", "False", NOT_READY],
   ["Ready", "Unknown", UNREACHABLE],
@@ -50,8 +56,8 @@ const CONDITION_TAINTS: readonly (readonly [type: string, status: string, key: s
 const CONDITION_KEYS: readonly string[] = [...CONDITION_TAINTS.map(([, , key]) => key), UNSCHEDULABLE];
 
 /**
- * Sets the NoSchedule taints of the conditions and of `unschedulable`, and removes others with the same keys
- * (doNoScheduleTaintingPass).
+ * Returns the change that makes a node's NoSchedule taints match its conditions and `spec.unschedulable`, including the
+ * removal of such taints that no longer apply. Returns null if none is needed (doNoScheduleTaintingPass).
  */
 export function conditionChange(node: Node): TaintChange | null {
   const wanted: Taint[] = [];
@@ -68,8 +74,8 @@ export function conditionChange(node: Node): TaintChange | null {
 }
 
 /**
- * Patches the taints of a node (controller_utils.go, SwapNodeControllerTaint). The list is replaced as a whole, so the
- * patch names the version: "our Patch request will set RV to check for conflicts over .spec.taints".
+ * Patches the taints of a node (controller_utils.go, SwapNodeControllerTaint). The patch replaces the whole list, so it
+ * includes the resourceVersion: "our Patch request will set RV to check for conflicts over .spec.taints".
  */
 export function changeTaints(turn: NodeTurn, node: Node, change: TaintChange, tries = 1): Outcome<NodeLifecycleTask> {
   const kept = (node.spec?.taints ?? []).filter(
@@ -91,12 +97,15 @@ export function changeTaints(turn: NodeTurn, node: Node, change: TaintChange, tr
 }
 
 /**
- * The number of attempts (controller_utils.go, UpdateTaintBackoff). The real controller waits 0.1 to 0.2 s before each
- * further one.
+ * The maximum number of attempts to patch a node's taints (controller_utils.go, UpdateTaintBackoff). The real
+ * controller waits 0.1 to 0.2 s between attempts.
  */
 const TRIES_MAX = 5;
 
-/** After a conflict, reads the node and patches it again at once (AddOrUpdateTaintOnNode, RetryOnConflict). */
+/**
+ * Handles the responses while a node's taints are patched. After a conflict, rereads the node and patches it again
+ * immediately (AddOrUpdateTaintOnNode, RetryOnConflict).
+ */
 export function taintsAnswered(
   turn: NodeTurn,
   task: Extract<NodeLifecycleTask, { readonly step: "patch" | "read" }>,
@@ -113,7 +122,10 @@ export function taintsAnswered(
   return { kind: "call", request, task: { ...task, step: "read", tries: task.tries + 1 } };
 }
 
-/** Corrects the taints of the conditions of a node, or the eviction taints of a healthy one. */
+/**
+ * Applies the taint change that `changeOf` computes for a node. Used to correct the taints for its conditions, and to
+ * remove the eviction taints from a healthy node.
+ */
 export function reconcileTaints(
   turn: NodeTurn,
   name: string,

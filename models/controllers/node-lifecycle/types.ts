@@ -2,17 +2,26 @@ import { emptyOrderedMap, type Micros, type OrderedMap } from "../../kernel/inde
 import type { Taint } from "../../machinery/kinds/index.ts";
 import type { ControllerTurn } from "../controller.ts";
 
-/** Durations are in microseconds. The values in brackets are those of kube-controller-manager. */
+/**
+ * The settings of the node lifecycle controller. Durations are in microseconds. Values in brackets are those of
+ * kube-controller-manager.
+ */
 export interface NodeLifecycleConfig {
   /** The time between two checks of all nodes [node-monitor-period, 5 s]. */
   readonly nodeMonitorPeriodUs: Micros;
-  /** A node is unknown after this time without a sign of life [node-monitor-grace-period, 50 s]. */
+  /** The time without a heartbeat after which a node's status is set to Unknown [node-monitor-grace-period, 50 s]. */
   readonly nodeMonitorGraceUs: Micros;
-  /** The same for a new node that has not given any sign of life [node-startup-grace-period, 60 s]. */
+  /**
+   * The time after which a new node that has never reported its status is set to Unknown [node-startup-grace-period, 60
+   * s].
+   */
   readonly nodeStartupGraceUs: Micros;
   /** The time between two NoExecute taints in a zone [node-eviction-rate, 0.1 per second]. */
   readonly evictionIntervalUs: Micros;
-  /** The same in a partially disrupted zone [secondary-node-eviction-rate, 0.01 per second]. */
+  /**
+   * The time between two NoExecute taints in a partially disrupted zone [secondary-node-eviction-rate, 0.01 per
+   * second].
+   */
   readonly secondaryEvictionIntervalUs: Micros;
   /**
    * A partially disrupted zone with at most this many nodes gets no NoExecute taints [large-cluster-size-threshold,
@@ -35,13 +44,15 @@ export const NODE_LIFECYCLE_DEFAULTS: NodeLifecycleConfig = Object.freeze({
 
 export type Ready = "True" | "False" | "Unknown";
 
-/** What the controller has seen of a node. Times are those of the local monotonic clock. */
+/** The controller's observations of one node's health. Times are by the controller's monotonic clock. */
 export interface NodeHealth {
-  /** When the last sign of life was seen: a new heartbeat in the status, or a renewed lease. */
+  /** The time at which the controller last observed a new status heartbeat or a lease renewal from the node. */
   readonly probedAt: Micros;
-  /** The last heartbeat; empty without a Ready condition. */
+  /**
+   * The last observed lastHeartbeatTime of the node's Ready condition, or an empty string if it has no Ready condition.
+   */
   readonly heartbeat: string;
-  /** The last renewTime of its lease; empty if there is none. */
+  /** The last observed renewTime of the node's lease, or an empty string if there is none. */
   readonly renewTime: string;
   /** The Ready status at the last check; null if the node has never reported one. */
   readonly ready: Ready | null;
@@ -52,7 +63,7 @@ export type ZoneState = "initial" | "normal" | "partial" | "full";
 /** A zone, with the queue of nodes that will get a NoExecute taint (nodelifecycle/scheduler, RateLimitedTimedQueue). */
 export interface Zone {
   readonly state: ZoneState;
-  /** The time between two taints; 0 for none. */
+  /** The minimum time between two NoExecute taints in the zone. 0 means that no node is tainted at all. */
   readonly intervalUs: Micros;
   /** When the next node may be tainted. */
   readonly tokenAt: Micros;
@@ -62,9 +73,9 @@ export interface Zone {
 }
 
 export interface NodeLifecycleState {
-  /** By the name of the node. */
+  /** The health record of each node, by node name. */
   readonly health: OrderedMap<NodeHealth>;
-  /** By zone. */
+  /** The state and taint queue of each zone, by zone key. */
   readonly zones: OrderedMap<Zone>;
   /** Whether no zone has a ready node. */
   readonly allDisrupted: boolean;
@@ -84,7 +95,7 @@ export interface TaintChange {
 export type NodeLifecycleTask =
   | { readonly step: "status" }
   | { readonly step: "pod"; readonly rest: readonly string[]; readonly failed: boolean }
-  /** Patches the taints. After a conflict, it reads the node first. */
+  /** Patches a node's taints (`patch`), or rereads the node after a conflict (`read`). */
   | {
       readonly step: "patch" | "read";
       readonly node: string;

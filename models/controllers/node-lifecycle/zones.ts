@@ -25,7 +25,7 @@ export function zoneOf(node: Node): string {
   return region === "" && zone === "" ? "" : `${region}:${zone}`;
 }
 
-/** The number of ready nodes in a zone, and of others. */
+/** The numbers of ready and not ready nodes in a zone. */
 export interface ZoneCount {
   readonly ready: number;
   readonly notReady: number;
@@ -51,7 +51,7 @@ export function zoneState({ ready, notReady }: ZoneCount, unhealthyZonePercent: 
 
 const STATE_NOTES = { normal: note.zoneNormal, partial: note.zonePartial, full: note.zoneFull } as const;
 
-/** Whether a disruption of all zones begins or ends. */
+/** Whether a full disruption, in which no zone has a ready node, begins or ends with this check. */
 export type Disruption = "none" | "begins" | "ends";
 
 /** Updates the states of the zones and their rates, after all nodes were checked (handleDisruption). */
@@ -83,7 +83,10 @@ export function handleDisruption(turn: NodeTurn, counts: ReadonlyMap<string, Zon
   return "ends";
 }
 
-/** The time between two taints in a zone; 0 for none (setLimiterInZone, ReducedQPSFunc, HealthyQPSFunc). */
+/**
+ * Returns the minimum time between two NoExecute taints in a zone, or 0 if no node should be tainted (setLimiterInZone,
+ * ReducedQPSFunc, HealthyQPSFunc).
+ */
 function intervalOf(turn: NodeTurn, state: Exclude<ZoneState, "initial">, nodes: number): number {
   const { evictionIntervalUs, secondaryEvictionIntervalUs, largeClusterThreshold } = turn.config;
   switch (state) {
@@ -98,8 +101,8 @@ function intervalOf(turn: NodeTurn, state: Exclude<ZoneState, "initial">, nodes:
 }
 
 /**
- * Changes the rate of a zone. A running wait is not shortened: "If we're currently waiting on limiter, we drain the new
- * one" (RateLimitedTimedQueue.SwapLimiter).
+ * Sets the state and the tainting interval of a zone. If the zone was waiting for its rate limiter, it now waits a full
+ * new interval: "If we're currently waiting on limiter, we drain the new one" (RateLimitedTimedQueue.SwapLimiter).
  */
 function setZone(turn: NodeTurn, key: string, state: ZoneState, intervalUs: number): void {
   const zone = zoneNamed(turn, key);
@@ -113,7 +116,10 @@ function dropZone(turn: NodeTurn, key: string): void {
   turn.state = copyWith(turn.state, { zones: mapDelete(turn.state.zones, key) });
 }
 
-/** A new zone begins with the normal rate (addPodEvictorForNewZone). */
+/**
+ * Returns the record of a zone. For an unknown zone, returns a new record with the normal tainting rate
+ * (addPodEvictorForNewZone).
+ */
 export function zoneNamed(turn: NodeTurn, key: string): Zone {
   const fresh = {
     state: "initial",

@@ -24,9 +24,12 @@ import { note } from "./notes.ts";
 
 export { NOTE_NAMES as POD_GC_NOTES } from "./notes.ts";
 
-/** Durations are in microseconds. The values in brackets are those of kube-controller-manager. */
+/**
+ * The settings of the pod garbage collector. Durations are in microseconds. Values in brackets are those of
+ * kube-controller-manager.
+ */
 export interface PodGcConfig {
-  /** [gcCheckPeriod, 20 s] */
+  /** The interval between two checks of all pods [gcCheckPeriod, 20 s]. */
   readonly periodUs: Micros;
   /** How long a node must be gone before its pods are deleted [quarantineTime, 40 s]. */
   readonly quarantineUs: Micros;
@@ -44,12 +47,18 @@ export const POD_GC_DEFAULTS: PodGcConfig = Object.freeze({
 interface Doomed {
   readonly key: string;
   readonly uid: string;
-  /** The message of its DisruptionTarget condition; null for none (markFailedAndDeletePod). */
+  /**
+   * The message of the DisruptionTarget condition to add to the pod, or null to add no condition
+   * (markFailedAndDeletePod).
+   */
   readonly message: string | null;
 }
 
 export interface PodGcState {
-  /** When each missing node was first missed, by the local monotonic clock. */
+  /**
+   * For each node that pods are bound to but that does not exist, the time at which this was first noticed, by the
+   * local monotonic clock.
+   */
   readonly missing: OrderedMap<Micros>;
 }
 
@@ -60,7 +69,7 @@ export type PodGcTask =
 type Turn = ControllerTurn<PodGcState, PodGcConfig>;
 type Result = Outcome<PodGcTask>;
 
-/** The only key. It checks all pods. */
+/** The controller's only queue key. Its sync checks all pods. */
 const LOOK = "look";
 
 export const podGc: Controller<PodGcState, PodGcTask, PodGcConfig> = {
@@ -75,7 +84,10 @@ export const podGc: Controller<PodGcState, PodGcTask, PodGcConfig> = {
   answered,
 };
 
-/** Asks the API for nodes that have been missing for the quarantine time, before their pods are deleted (gc). */
+/**
+ * Runs one periodic garbage collection pass. Nodes that have been missing for the quarantine time are first read from
+ * the API, before their pods are deleted (gc).
+ */
 function look(turn: Turn): Result {
   turn.enqueueAfter(LOOK, turn.config.periodUs);
   const named = new Set<string>();
@@ -96,7 +108,10 @@ function look(turn: Turn): Result {
   return askNext(turn, due, []);
 }
 
-/** The cache alone is not trusted (discoverDeletedNodes). */
+/**
+ * Reads the next missing node from the API to confirm that it is deleted, because the cache alone is not trusted. After
+ * the last node, starts deleting pods (discoverDeletedNodes).
+ */
 function askNext(turn: Turn, nodes: readonly string[], gone: readonly string[]): Result {
   const [name] = nodes;
   if (name === undefined) return removeNext(turn, doomed(turn, gone), "");
@@ -152,7 +167,10 @@ function doomed(turn: Turn, goneNodes: readonly string[]): readonly Doomed[] {
   ];
 }
 
-/** Nothing runs on a node that is "out of service" and not ready (KEP-2268). */
+/**
+ * Whether a node is not ready and has the out-of-service taint, which declares that nothing runs on it any more
+ * (KEP-2268).
+ */
 function isOutOfService(node: Node | null): boolean {
   if (node === null || findCondition(node.status?.conditions, "Ready")?.status === "True") return false;
   return node.spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE) === true;
@@ -172,7 +190,10 @@ function doom(pod: Pod, message: string | null): Doomed {
   return { key: keyOf(pod), uid: pod.metadata.uid ?? "", message };
 }
 
-/** Sets an unfinished pod to Failed first, so that controllers that count pods see an end (markFailedAndDeletePod). */
+/**
+ * Starts removing the next pod in `left`. A pod that is not terminal is first set to Failed, so that controllers that
+ * count pods see it finish (markFailedAndDeletePod).
+ */
 function removeNext(turn: Turn, left: readonly Doomed[], error: string): Result {
   const [next] = left;
   if (next === undefined) return error === "" ? DONE : retry(error);
@@ -201,7 +222,9 @@ function failedStatus(pod: Pod, message: string | null, now: string): object {
   return conditions.length === 0 ? { phase: "Failed" } : { phase: "Failed", conditions };
 }
 
-/** Deletes without a grace period, because no kubelet could respect it. */
+/**
+ * Force-deletes the first pod in `left` with a grace period of zero, because there is no kubelet that could honour one.
+ */
 function remove(turn: Turn, left: readonly Doomed[], error: string): Result {
   turn.note(note.deleted);
   const [next] = left;

@@ -6,7 +6,7 @@ import { isPodActive, isPodReady } from "../../machinery/pods.ts";
 import { wallOf } from "../../machinery/time.ts";
 import { DELETION_COST_ANNOTATION as DELETION_COST } from "../../machinery/well-known.ts";
 
-/** A pod with the values by which it is compared. */
+/** A pod with the values that determine its position in the deletion order. */
 interface Ranked {
   readonly pod: Pod;
   readonly key: string;
@@ -14,7 +14,7 @@ interface Ranked {
   readonly phase: number;
   readonly isReady: boolean;
   readonly cost: number;
-  /** The number of active pods of related ReplicaSets on its node. */
+  /** The number of active pods on the same node that belong to related ReplicaSets (those with the same owner). */
   readonly rank: number;
   readonly readyAt: Micros | null;
   readonly restarts: readonly [regular: number, sidecars: number];
@@ -24,10 +24,10 @@ interface Ranked {
 const PHASES: Readonly<Record<PodPhase, number>> = { Pending: 0, Unknown: 1, Running: 2, Succeeded: 2, Failed: 2 };
 
 /**
- * Chooses the `count` pods to delete (kubernetes pkg/controller/replicaset/replica_set.go, getPodsToDelete). If all are
- * deleted, they keep their order.
+ * Chooses the `count` pods to delete (kubernetes pkg/controller/replicaset/replica_set.go, getPodsToDelete). If all
+ * pods are to be deleted, returns them unsorted.
  *
- * @param related the pods of all ReplicaSets of the same owner, including these
+ * @param related the pods of all ReplicaSets with the same owner, including `pods`
  */
 export function podsToDelete(
   pods: readonly Pod[],
@@ -49,7 +49,10 @@ export function podsToDelete(
     .map(({ pod }) => pod);
 }
 
-/** Pods that come first are deleted first (kubernetes pkg/controller/controller_utils.go, ActivePodsWithRanks.Less). */
+/**
+ * Compares two pods for scale-down. The pod that sorts first is deleted first (kubernetes
+ * pkg/controller/controller_utils.go, ActivePodsWithRanks.Less).
+ */
 function compare(one: Ranked, two: Ranked, wall: Micros): number {
   if (one.isUnassigned !== two.isUnassigned) return one.isUnassigned ? -1 : 1;
   if (one.phase !== two.phase) return one.phase - two.phase;
@@ -92,7 +95,10 @@ function compareTimes(one: Micros | null, two: Micros | null): number {
   return one === null || (two !== null && one > two) ? -1 : 1;
 }
 
-/** The real controller compares UIDs. Keys give the same order whatever the UIDs are. */
+/**
+ * Breaks a tie between two pods by their keys (namespace and name). The real controller compares UIDs, but keys give an
+ * order that does not depend on the UIDs.
+ */
 function compareKeys(one: Ranked, two: Ranked): number {
   return one.key < two.key ? -1 : 1;
 }
@@ -137,8 +143,8 @@ function rankedOf(pod: Pod, rank: number): Ranked {
 }
 
 /**
- * The deletion cost must be a 32-bit integer without a leading zero or plus sign; otherwise it is 0
- * (pkg/apis/core/helper, GetDeletionCostFromPodAnnotations).
+ * Returns a pod's deletion cost from its annotation. The value must be a 32-bit integer without a leading zero or plus
+ * sign; otherwise the cost is 0 (pkg/apis/core/helper, GetDeletionCostFromPodAnnotations).
  */
 function costOf(pod: Pod): number {
   const text = pod.metadata.annotations?.[DELETION_COST];

@@ -26,7 +26,10 @@ export const replicaset: Controller<ReplicaSetState, ReplicaSetTask, ReplicaSetC
   answered,
 };
 
-/** The same for ReplicationControllers (kubernetes pkg/controller/replication, which wraps the controller above). */
+/**
+ * The ReplicaSet controller, adapted to ReplicationControllers (kubernetes pkg/controller/replication, which also wraps
+ * the ReplicaSet controller).
+ */
 export const replicationController: typeof replicaset = {
   ...replicaset,
   name: "replicationcontroller",

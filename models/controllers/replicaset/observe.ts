@@ -27,8 +27,8 @@ export function observe(turn: ReplicaSetTurn, event: InformerEvent, of = REPLICA
 }
 
 /**
- * Forgets the expectations and writes for a deleted set, so that they do not count for a new one with the same name
- * (addRS, updateRS, deleteRS).
+ * Handles a ReplicaSet event. If the set was deleted or replaced, forgets its expectations and recorded writes, so that
+ * they do not apply to a new set with the same name (addRS, updateRS, deleteRS).
  */
 function setChanged(turn: ReplicaSetTurn, { type, key, old, object }: InformerEvent): void {
   const isSuccessor = type === "updated" && old?.metadata.uid !== object.metadata.uid;

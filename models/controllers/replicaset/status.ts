@@ -10,9 +10,9 @@ import type { Replicator } from "./types.ts";
 export interface StatusInput {
   readonly active: readonly Pod[];
   readonly terminating: number;
-  /** The first error while pods were created or deleted, or empty. */
+  /** The first error from creating or deleting pods, or an empty string if there was none. */
   readonly error: string;
-  /** Whether pods were created, and not deleted. */
+  /** True if the sync was creating pods, and false if it was deleting them. */
   readonly wasCreating: boolean;
 }
 
@@ -44,7 +44,10 @@ export function statusOf(
   };
 }
 
-/** ReplicaFailure is set at the first error, stays unchanged, and is removed when there is none. */
+/**
+ * Returns a ReplicaSet's conditions after a sync. Adds ReplicaFailure at the first error, leaves it unchanged while
+ * errors continue, and removes it after a sync without errors.
+ */
 function conditionsOf(set: Replicator, error: string, wasCreating: boolean, wall: Micros): readonly Condition[] {
   const conditions = set.status?.conditions ?? [];
   const failure = findCondition(conditions, "ReplicaFailure");
@@ -56,8 +59,8 @@ function conditionsOf(set: Replicator, error: string, wasCreating: boolean, wall
 }
 
 /**
- * Whether the status has not changed, and is not written ("This is the steady state"; replica_set_utils.go,
- * updateReplicaSetStatus).
+ * Whether the new status equals the stored one, so that no write is needed ("This is the steady state";
+ * replica_set_utils.go, updateReplicaSetStatus).
  */
 export function isSteady(set: Replicator, status: ReplicaSetStatus): boolean {
   const old = set.status;

@@ -34,7 +34,7 @@ type Task<K extends ReplicaSetTask["kind"]> = Extract<ReplicaSetTask, { readonly
 /** "SlowStartInitialBatchSize is the size of the initial batch when batching pod creates" (controller_utils.go). */
 const SLOW_START_INITIAL_BATCH = 1;
 
-/** Works on a ReplicaSet (kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet). */
+/** Reconciles one ReplicaSet (kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet). */
 export function sync(turn: ReplicaSetTurn, key: string, of = REPLICA_SETS): ReplicaSetOutcome {
   const stale = awaitOwnWrites(turn, key);
   // The controller of ReplicationControllers does not wait (replication_controller.go, NewNoopConsistencyStore).
@@ -75,8 +75,8 @@ export function answered(
 }
 
 /**
- * Whether the cache shows all pods that the controller has created or deleted, or has not done so for too long
- * (controller_utils.go, SatisfiedExpectations).
+ * Whether a ReplicaSet's expectations are satisfied: the cache reflects all pods that the controller has created or
+ * deleted, or the expectations have expired (controller_utils.go, SatisfiedExpectations).
  */
 function expectationsMet(turn: ReplicaSetTurn, key: string): boolean {
   const state = expectationsOf(turn.state.expectations, key, turn.now, turn.config.expectationsTimeoutUs);
@@ -146,9 +146,9 @@ function create(task: Task<"create">): ReplicaSetOutcome {
 }
 
 /**
- * Continues a slow start: batches of 1, 2, 4, …, until one has a failure (replica_set.go, slowStartBatch). Pods that
- * were not created are not expected any more. A create without an answer counts as failed, although it may have
- * happened.
+ * Handles the response to a pod creation, and continues the slow start: pods are created in batches of 1, 2, 4, …,
+ * until a batch has a failure (replica_set.go, slowStartBatch). Pods that were not created are removed from the
+ * expectations. A create that timed out counts as failed, although it may have taken effect.
  */
 function created(
   turn: ReplicaSetTurn,
@@ -208,7 +208,10 @@ function doom(task: Task<"delete">): ReplicaSetOutcome {
   return { kind: "call", request: deletePod(task.left[0]!), task };
 }
 
-/** A failed deletion is not expected any more. A pod that is gone already is no error. */
+/**
+ * Handles the response to a pod deletion, and continues with the next pod. A failed deletion is removed from the
+ * expectations. A pod that is already gone is not an error.
+ */
 function deleted(
   turn: ReplicaSetTurn,
   key: string,

@@ -6,14 +6,17 @@ import type { ControllerTurn, Outcome } from "../controller.ts";
 import type { Claim } from "../shared/claim.ts";
 import type { StatusWrite } from "../shared/status-write.ts";
 
-/** An object that asks for a number of equal pods. */
+/** An object that specifies a number of identical pods: a ReplicaSet or a ReplicationController. */
 export type Replicator = ReplicaSet | ReplicationController;
 
-/** Durations are in microseconds. The values in brackets are the real ones. */
+/**
+ * The settings of the ReplicaSet controller. Durations are in microseconds. Values in brackets are those of the real
+ * controller.
+ */
 export interface ReplicaSetConfig {
   /** Unmet expectations are forgotten after this time [5 min]. */
   readonly expectationsTimeoutUs: Micros;
-  /** The most pods that one sync creates or deletes [500]. */
+  /** The maximum number of pods that one sync creates or deletes [500]. */
   readonly burstReplicas: number;
 }
 
@@ -22,7 +25,7 @@ export interface ReplicaSetState {
   readonly writes: Writes;
 }
 
-/** What a sync is based on. */
+/** The snapshot that a ReplicaSet sync works from, taken when the sync begins. */
 export interface Sight {
   readonly set: Replicator;
   /** Whether expectations were met when the sync began. */
@@ -55,7 +58,7 @@ export type ReplicaSetTask =
       readonly kind: "status";
       readonly write: StatusWrite<Replicator>;
       readonly error: string;
-      /** When another pod may become available, by the calendar clock. */
+      /** The wall-clock time at which another pod may become available. */
       readonly checkAt: Micros;
     };
 

@@ -1,4 +1,7 @@
-/** Counts what each ResourceQuota has in use (kubernetes pkg/controller/resourcequota/resource_quota_controller.go). */
+/**
+ * Computes the current usage of each ResourceQuota (kubernetes
+ * pkg/controller/resourcequota/resource_quota_controller.go).
+ */
 import type { Micros } from "../../kernel/index.ts";
 import type { ApiResponse, ResourceName } from "../../machinery/api.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
@@ -16,15 +19,17 @@ import { note } from "./notes.ts";
 
 export { NOTE_NAMES as RESOURCE_QUOTA_NOTES } from "./notes.ts";
 
-/** The value in brackets is the default of kube-controller-manager. */
+/** The settings of the resource quota controller. The value in brackets is the default of kube-controller-manager. */
 export interface ResourceQuotaConfig {
-  /** How often everything is counted again [--resource-quota-sync-period, 5 min]. */
+  /** The interval at which the usage of all quotas is recomputed [--resource-quota-sync-period, 5 min]. */
   readonly resyncUs: Micros;
 }
 
 const QUOTAS = "resourcequotas";
 
-/** The resources whose objects are counted without discovery (GetQuotableResources). Events are not. */
+/**
+ * The resources whose objects count towards quotas when discovery is off (GetQuotableResources). Events are excluded.
+ */
 const COUNTED: readonly ResourceName[] = [...RESOURCES.filter(isQuotable).map(({ name }) => name), QUOTAS];
 
 type Turn = ControllerTurn<null, ResourceQuotaConfig>;
@@ -47,8 +52,8 @@ export const resourceQuota: Controller<null, null, ResourceQuotaConfig> = {
 };
 
 /**
- * A change of a quota's limits is counted at once, and so is a release of what other objects use. What is added was
- * charged by admission.
+ * Enqueues a quota when its hard limits change, or when an object in its namespace releases usage. New objects need no
+ * sync, because admission has already charged them to the quota.
  */
 function observe(turn: Turn, { resource, type, key, old, object }: InformerEvent): void {
   if (resource === DEFINITIONS && type !== "deleted") definitionChanged(turn, key);
@@ -68,18 +73,24 @@ function observe(turn: Turn, { resource, type, key, old, object }: InformerEvent
   }
 }
 
-/** Quotas that limit a new custom resource get its usage. Admission refuses its objects until then. */
+/**
+ * Enqueues the quotas that limit a newly defined custom resource, so that its usage is computed. Until then, admission
+ * rejects objects of that resource.
+ */
 function definitionChanged(turn: Turn, resource: ResourceName): void {
   for (const quota of turn.view<ResourceQuota>(QUOTAS).list())
     if (Object.keys(quota.spec?.hard ?? {}).some((name) => counts(resource, name))) turn.enqueue(keyOf(quota));
 }
 
-/** Whether an object counts less than before, or as something else (pkg/quota/v1/install/update_filter.go). */
+/**
+ * Whether an update changed an object's quota usage, so that it may have released some
+ * (pkg/quota/v1/install/update_filter.go).
+ */
 function isReleased({ wall }: Turn, resource: ResourceName, old: KubeObject, object: KubeObject): boolean {
   return !deepEqual(usageOf(resource, old, wall), usageOf(resource, object, wall));
 }
 
-/** syncResourceQuota. */
+/** Recomputes the usage of one ResourceQuota, and updates its status (syncResourceQuota). */
 function sync(turn: Turn, key: string): Outcome<null> {
   const quota = turn.view<ResourceQuota>(QUOTAS).byKey(key);
   if (quota === null) return DONE;
@@ -102,7 +113,10 @@ function isQuotable({ namespaced, name }: ResourceNames): boolean {
   return namespaced && name !== "events";
 }
 
-/** What all objects of the namespace use of each limited resource (CalculateUsage). */
+/**
+ * Returns the total usage of each resource that a quota limits, summed over the objects of its namespace that are in
+ * its scope (CalculateUsage).
+ */
 function usedOf(turn: Turn, quota: ResourceQuota, hard: ResourceList, limited: readonly ResourceName[]): ResourceList {
   const used: Record<string, number> = {};
   for (const resource of limited) {

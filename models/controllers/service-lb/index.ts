@@ -1,5 +1,5 @@
 /**
- * Provides a load balancer of the cloud for each service of that type (kubernetes
+ * Provisions a cloud load balancer for each Service of type LoadBalancer (kubernetes
  * staging/src/k8s.io/cloud-provider/controllers/service/controller.go).
  */
 import type { ApiResponse } from "../../machinery/api.ts";
@@ -17,7 +17,10 @@ import { note } from "./notes.ts";
 export { NOTE_NAMES as SERVICE_LB_NOTES } from "./notes.ts";
 
 export interface ServiceLbConfig {
-  /** The first two numbers of external addresses. The last two are those of the ClusterIP, which is unique. */
+  /**
+   * The first two octets of external IP addresses. The last two are taken from the Service's ClusterIP, which is
+   * unique.
+   */
   readonly addressPrefix: string;
 }
 
@@ -53,12 +56,18 @@ function considered(turn: Turn, service: Service): void {
   if (wantsLoadBalancer(service) || hasFinalizer(service, FINALIZER)) turn.enqueue(keyOf(service));
 }
 
-/** A service with a loadBalancerClass belongs to another controller (wantsLoadBalancer). */
+/**
+ * Whether this controller should provide a load balancer for a Service. A Service with a loadBalancerClass belongs to
+ * another controller (wantsLoadBalancer).
+ */
 function wantsLoadBalancer({ spec }: Service): boolean {
   return spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
 }
 
-/** Sets the finalizer before the load balancer exists, and removes it afterwards (syncLoadBalancerIfNeeded). */
+/**
+ * Creates or removes the load balancer of one Service. Adds the finalizer before creating the load balancer, and
+ * removes the finalizer only after deleting it (syncLoadBalancerIfNeeded).
+ */
 function sync(turn: Turn, key: string): Result {
   const service = turn.view<Service>("services").byKey(key);
   if (service === null) return DONE;
@@ -76,7 +85,10 @@ function addressOf({ status }: Service): string {
   return ingress[0]?.ip ?? "";
 }
 
-/** The cloud always has a load balancer (EnsureLoadBalancer). */
+/**
+ * Returns the external IP address of a Service's load balancer. The simulated cloud never fails to provide one
+ * (EnsureLoadBalancer).
+ */
 function wantedAddress({ addressPrefix }: ServiceLbConfig, { spec }: Service): string {
   return `${addressPrefix}.${(spec.clusterIP ?? "").split(".").slice(2).join(".")}`;
 }
@@ -103,7 +115,10 @@ function patch(service: Service, step: ServiceLbTask["step"], config = SERVICE_L
   }
 }
 
-/** The change comes back as an event, which starts the next sync. */
+/**
+ * Handles the response to a patch of a Service, and ends the sync. The patch causes an informer event, which triggers
+ * the next sync.
+ */
 function answered(turn: Turn, _key: string, { step }: ServiceLbTask, response: ApiResponse | null): Result {
   if (isNotFound(response)) return DONE;
   if (!isSuccess(response)) return retry(errorOf(response));

@@ -1,4 +1,7 @@
-/** Keeps the Secrets that hold tokens of service accounts (kubernetes pkg/controller/serviceaccount/tokens_controller.go). */
+/**
+ * Maintains the Secrets that hold service account tokens (kubernetes
+ * pkg/controller/serviceaccount/tokens_controller.go).
+ */
 import { base64 } from "../../machinery/base64.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { deleteRequest, getRequest, updateRequest } from "../../machinery/client/requests.ts";
@@ -15,9 +18,9 @@ import { note } from "./notes.ts";
 export { NOTE_NAMES as SERVICE_ACCOUNT_TOKEN_NOTES } from "./notes.ts";
 
 interface TokenConfig {
-  /** The authority of the API's certificate, in PEM [--root-ca-file]. */
+  /** The CA certificate of the API server, in PEM format [--root-ca-file]. */
   readonly authority: string;
-  /** Whoever does not know it cannot guess a token. */
+  /** The secret key with which tokens are signed. Without it, a token cannot be guessed. */
   readonly key: string;
 }
 
@@ -28,7 +31,10 @@ interface Secret extends KubeObject {
 
 const RECHECK_US = 1_000_000;
 
-/** The Secret whose account is being read from the server. Null: the sync ends with the answer. */
+/**
+ * The Secret whose ServiceAccount is being read from the API server, or null if the pending request is the last one of
+ * the sync.
+ */
 type Task = Secret | null;
 type Turn = ControllerTurn<null, TokenConfig>;
 
@@ -78,7 +84,10 @@ function accountNameOf(secret: Secret): string {
   return annotationOf(secret, ACCOUNT_NAME_ANNOTATION) ?? "";
 }
 
-/** A Secret that names a UID does not belong to a later account with the same name. */
+/**
+ * Whether a token Secret belongs to this ServiceAccount. A Secret that is annotated with a UID does not belong to a
+ * later account with the same name.
+ */
 function isAccountOf(secret: Secret, { metadata }: KubeObject): boolean {
   return (annotationOf(secret, ACCOUNT_UID_ANNOTATION) || metadata.uid) === metadata.uid;
 }

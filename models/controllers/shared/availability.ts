@@ -6,9 +6,9 @@ import { wallOf } from "../../machinery/time.ts";
 const SECOND: Micros = 1_000_000;
 
 /**
- * When the next pod will have been ready for minReadySeconds, by the calendar clock; if that is unknown,
- * minReadySeconds from now. A controller that has just become leader depends on this check, because no event wakes it
- * (kubernetes pkg/controller/controller_utils.go, FindMinNextPodAvailabilityCheck).
+ * Returns the wall-clock time at which the next pod will have been ready for minReadySeconds or, if that is unknown,
+ * minReadySeconds from now. A controller that has just become leader depends on a check at this time, because no event
+ * would wake it (kubernetes pkg/controller/controller_utils.go, FindMinNextPodAvailabilityCheck).
  */
 export function nextAvailabilityAt(pods: readonly Pod[], minReadySeconds: number, wall: Micros): Micros {
   let next = Number.POSITIVE_INFINITY;

@@ -13,9 +13,12 @@ interface ClaimStep<O> {
   readonly object: O;
 }
 
-/** A claim in progress: the objects that belong to the owner, and the requests that must still be made. Plain data. */
+/**
+ * The progress of an owner in claiming (adopting and releasing) objects: those that it owns so far, and the requests
+ * still to make. Plain data.
+ */
 export interface Claim<O extends KubeObject = KubeObject> {
-  /** In the order of the given objects, with adopted ones at the end. */
+  /** The objects that belong to the owner, in their original order, followed by the adopted ones. */
   readonly owned: readonly O[];
   readonly left: readonly ClaimStep<O>[];
   /** Whether the API, and not only the cache, has confirmed that the owner exists and is not being deleted. */
@@ -25,8 +28,8 @@ export interface Claim<O extends KubeObject = KubeObject> {
 }
 
 /**
- * Adopts orphans that match the selector of an owner, and releases objects that do not match it any more (kubernetes
- * pkg/controller/controller_ref_manager.go, ClaimObject).
+ * Plans the adoption of orphans that match an owner's selector, and the release of owned objects that no longer match
+ * it (kubernetes pkg/controller/controller_ref_manager.go, ClaimObject).
  */
 export function claimOf<O extends KubeObject>(owner: KubeObject, selector: Selector, objects: readonly O[]): Claim<O> {
   const owned: O[] = [];
@@ -45,7 +48,10 @@ export function claimOf<O extends KubeObject>(owner: KubeObject, selector: Selec
   return { owned, left, checked: false, error: "" };
 }
 
-/** The next request of a claim, or null if it is complete. Adopted objects get these finalizers. */
+/**
+ * Returns the next request for adopting or releasing an owner's objects, or null if none is left. Adopted objects also
+ * get the given `finalizers`.
+ */
 export function claimRequest(owner: KubeObject, claim: Claim, finalizers: readonly string[] = []): ApiRequest | null {
   const [step] = claim.left;
   if (step === undefined) return null;
@@ -62,7 +68,10 @@ export function claimRequest(owner: KubeObject, claim: Claim, finalizers: readon
   return patchRequest(resourceOf(step.object), namespace, name, patch, { type: "strategic" });
 }
 
-/** Continues a claim after the answer to {@link claimRequest}. After an error, the rest is tried all the same. */
+/**
+ * Updates the progress of adopting and releasing with the response to {@link claimRequest}. After an error, the
+ * remaining objects are still tried.
+ */
 export function claimAnswered<O extends KubeObject>(
   owner: KubeObject,
   claim: Claim<O>,
@@ -82,8 +91,8 @@ export function claimAnswered<O extends KubeObject>(
 }
 
 /**
- * The owner must exist with the same UID, and not be being deleted (controller_ref_manager.go,
- * RecheckDeletionTimestamp).
+ * Handles the live read of the owner that precedes any adoption. The owner must still exist with the same UID, and must
+ * not be terminating (controller_ref_manager.go, RecheckDeletionTimestamp).
  */
 function ownerChecked<O extends KubeObject>(
   owner: KubeObject,

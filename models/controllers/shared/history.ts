@@ -49,7 +49,10 @@ export function revisionHash(data: Json, collisionCount: number | undefined): st
   return safeEncode(collisionCount === undefined ? hash : fnv32a(String(collisionCount), hash));
 }
 
-/** Uses at most 223 characters of the name of the owner (history.ControllerRevisionName). */
+/**
+ * Returns the name of a ControllerRevision: the owner's name, truncated to 223 characters, then a dash and the hash
+ * (history.ControllerRevisionName).
+ */
 export function revisionName(prefix: string, hash: string): string {
   return `${prefix.slice(0, 223)}-${hash}`;
 }

@@ -8,7 +8,7 @@ import { keyFor, keyOf } from "../../machinery/meta.ts";
 import { matchesLabels, selectorOfOwner } from "../../machinery/selectors.ts";
 import type { ControllerTurn } from "../controller.ts";
 
-/** A kind of objects that own and select others. */
+/** The kind and resource of an owner that selects other objects, such as a ReplicaSet. */
 export interface OwnerKind {
   readonly kind: string;
   readonly resource: ResourceName;
@@ -49,7 +49,10 @@ export function enqueueMatching(
   for (const owner of ownersMatching(turn, resource, object)) turn.enqueue(keyOf(owner));
 }
 
-/** The objects of an owner, and those of its namespace without a controller (FilterPodsByOwner). */
+/**
+ * Returns the objects that an owner controls, plus the objects in its namespace that have no controller
+ * (FilterPodsByOwner).
+ */
 export function ownOrOrphans<O extends KubeObject>(
   turn: ControllerTurn<unknown, unknown>,
   resource: ResourceName,

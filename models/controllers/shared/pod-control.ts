@@ -4,7 +4,7 @@ import type { KubeObject, Pod, PodTemplateSpec } from "../../machinery/kinds/ind
 import { controllerReference } from "../../machinery/meta.ts";
 
 /**
- * Makes a pod from a template, with the owner as its controller (kubernetes pkg/controller/controller_utils.go,
+ * Creates a pod from a template, with the owner as its controller (kubernetes pkg/controller/controller_utils.go,
  * GetPodFromTemplate).
  */
 export function podFromTemplate(template: PodTemplateSpec, owner: KubeObject): Pod {
@@ -25,7 +25,10 @@ export function podFromTemplate(template: PodTemplateSpec, owner: KubeObject): P
   };
 }
 
-/** The name of the owner with a dash, unless that is no valid name (controller_utils.go, getPodsPrefix). */
+/**
+ * Returns the generateName prefix for an owner's pods: its name plus a dash, or the name alone if the dash would make
+ * it too long (controller_utils.go, getPodsPrefix).
+ */
 function podPrefix(name: string): string {
   const prefix = `${name}-`;
   return prefix.length > 253 ? name : prefix;

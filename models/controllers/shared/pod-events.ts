@@ -1,5 +1,5 @@
 /**
- * Handles events of pods for controllers that use expectations. Those of ReplicaSets and DaemonSets are the same
+ * Pod event handlers for controllers that use expectations. The ReplicaSet and DaemonSet controllers share them
  * (kubernetes pkg/controller/replicaset/replica_set.go and pkg/controller/daemon/daemon_controller.go, addPod,
  * updatePod, deletePod).
  */
@@ -15,16 +15,16 @@ import { enqueueMatching, type Owner, type OwnerKind, resolveOwner } from "./own
 type Turn = ControllerTurn<{ readonly expectations: Expectations }, unknown>;
 type PodSet = Owner & { readonly spec: { readonly minReadySeconds?: number } };
 
-/** A kind of owners, and how its handlers differ. */
+/** A kind of pod owner, with the options in which the pod event handlers of the controllers differ. */
 export interface PodSetKind extends OwnerKind {
   /**
-   * If a pod loses labels as its deletion begins, the owners that select its old labels are told, too (replica_set.go,
-   * updatePod).
+   * Whether an update that both changes a pod's labels and starts its deletion is also handled as a deletion of the old
+   * version, which had the old labels (replica_set.go, updatePod).
    */
   readonly looksAtOldLabels: boolean;
   /**
-   * Enqueues one second after minReadySeconds "to avoid milliseconds skew in AddAfter" (daemon_controller.go,
-   * updatePod).
+   * Whether the owner is requeued one second later than minReadySeconds, "to avoid milliseconds skew in AddAfter"
+   * (daemon_controller.go, updatePod).
    */
   readonly avoidsSkew: boolean;
 }

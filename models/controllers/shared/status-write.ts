@@ -6,9 +6,9 @@ import { objectOf } from "../../machinery/status.ts";
 import { errorOf, hasFailed } from "./answers.ts";
 
 /**
- * A status that is being written. The first attempt uses the cached object. If it fails, up to `retries` attempts use
- * what a live read returns (kubernetes pkg/controller/replicaset/replica_set_utils.go, updateReplicaSetStatus;
- * daemon_controller.go and stateful_set_status_updater.go have the same loop). Plain data.
+ * A status update in progress, as plain data. The first attempt uses the cached object. If it fails, up to `retries`
+ * more attempts each reread the object from the API first (kubernetes pkg/controller/replicaset/replica_set_utils.go,
+ * updateReplicaSetStatus; daemon_controller.go and stateful_set_status_updater.go have the same loop).
  */
 export interface StatusWrite<O extends KubeObject = KubeObject> {
   readonly object: O;

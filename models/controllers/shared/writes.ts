@@ -13,7 +13,10 @@ import { retry } from "./answers.ts";
 
 type Turn = ControllerTurn<{ readonly writes: Writes }, unknown>;
 
-/** Null if the caches contain all writes for the owner with this key. Otherwise the sync ends, and is tried again. */
+/**
+ * Checks that the caches contain all of the controller's own writes for the owner with this key. Returns null if they
+ * do, and otherwise an outcome that ends the sync and retries it.
+ */
 export function awaitOwnWrites(turn: Turn, key: string): Outcome<never> | null {
   const { writes } = turn.state;
   const stale = staleResource(writes, key, (resource) => turn.view(resource).version);
@@ -23,7 +26,10 @@ export function awaitOwnWrites(turn: Turn, key: string): Outcome<never> | null {
   return null;
 }
 
-/** Remembers a write for an owner: its status, a pod, or a claim. */
+/**
+ * Records the resourceVersion of a write made for an owner (to its status, a pod or a claim), so that later syncs wait
+ * for the cache to catch up.
+ */
 export function wrote(turn: Turn, owner: KubeObject, response: ApiResponse | null): void {
   const written = objectOf(response);
   if (written === null) return;
@@ -32,7 +38,10 @@ export function wrote(turn: Turn, owner: KubeObject, response: ApiResponse | nul
   if (writes !== turn.state.writes) turn.state = { ...turn.state, writes };
 }
 
-/** The same for a step of a claim. A released object does not belong to the owner any more. */
+/**
+ * Records a write that adopted an object, so that later syncs wait for the cache to catch up. Ignores a release,
+ * because the object no longer belongs to the owner.
+ */
 export function wroteClaimed(turn: Turn, owner: KubeObject, response: ApiResponse | null): void {
   const written = objectOf(response);
   if (written !== null && isControlledBy(written, owner)) wrote(turn, owner, response);

@@ -119,7 +119,7 @@ export function claimsOf(set: StatefulSet, ordinal: number): readonly Persistent
 }
 
 /**
- * Adds the labels of its identity to a pod. Returns the same object if it has them (stateful_set_utils.go,
+ * Adds the StatefulSet identity labels to a pod. Returns the same object if it already has them (stateful_set_utils.go,
  * identityMatches, updateIdentity).
  */
 export function withIdentity(pod: Pod): Pod {

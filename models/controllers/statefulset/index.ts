@@ -13,7 +13,10 @@ export const STATEFULSET_DEFAULTS: StatefulSetConfig = Object.freeze({
   allowsMaxUnavailable: false,
 });
 
-/** Keeps pods with stable names and claims, in order (kubernetes pkg/controller/statefulset). */
+/**
+ * The StatefulSet controller. Manages pods that have stable names and PersistentVolumeClaims, in ordinal order
+ * (kubernetes pkg/controller/statefulset).
+ */
 export const statefulset: Controller<StatefulSetState, StatefulSetTask, StatefulSetConfig> = {
   name: "statefulset",
   informers: [

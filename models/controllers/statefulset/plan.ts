@@ -21,7 +21,7 @@ import { note } from "./notes.ts";
 import { isStaleClaim, ownedClaim } from "./retention.ts";
 import type { Action, Sight, StatefulSetTurn } from "./types.ts";
 
-/** A plan in progress. */
+/** The context for planning a StatefulSet sync, with the actions collected so far. */
 interface Planner {
   readonly turn: StatefulSetTurn;
   readonly sight: Sight;
@@ -31,8 +31,9 @@ interface Planner {
 type Next = "go on" | "stop";
 
 /**
- * The actions for a StatefulSet: first for the wanted replicas in ascending order, then for surplus ones in descending
- * order, then for an update (kubernetes pkg/controller/statefulset/stateful_set_control.go, updateStatefulSet).
+ * Plans the actions of a StatefulSet sync: first for the desired replicas in ascending order, then for surplus pods in
+ * descending order, then for a rolling update (kubernetes pkg/controller/statefulset/stateful_set_control.go,
+ * updateStatefulSet).
  */
 export function planFor(turn: StatefulSetTurn, sight: Sight): readonly Action[] {
   const { set, pods } = sight;
@@ -56,7 +57,7 @@ export function planFor(turn: StatefulSetTurn, sight: Sight): readonly Action[] 
   return planner.actions;
 }
 
-/** One pod for each wanted ordinal; new ones for those that are missing. */
+/** Returns one pod for each desired ordinal: the existing pod, or a new one that has yet to be created. */
 function replicasFor({ set, pods, current, update: next }: Sight): readonly Pod[] {
   const byOrdinal = new Map<number, Pod>();
   for (const pod of pods) if (isInRange(set, pod)) byOrdinal.set(ordinalOf(pod.metadata.name), pod);
@@ -71,8 +72,8 @@ function replicasFor({ set, pods, current, update: next }: Sight): readonly Pod[
 }
 
 /**
- * Whether a missing pod gets the current revision. During an update, this is so below the partition; other pods get the
- * new revision (stateful_set_utils.go, newVersionedStatefulSetPod).
+ * Whether a missing pod is recreated from the current (old) revision. During a rolling update, this applies to ordinals
+ * below the partition; all other pods get the update revision (stateful_set_utils.go, newVersionedStatefulSetPod).
  */
 function needsCurrentRevision({ set, current, update: next }: Sight, ordinal: number): boolean {
   if (!isRollingUpdate(set) || current.metadata.name === next.metadata.name) return false;
@@ -106,7 +107,8 @@ function firstUnhealthy(
 }
 
 /**
- * Works on one replica. Returns "stop" if an ordered set must wait for it (stateful_set_control.go, processReplica).
+ * Plans the actions for one desired replica. Returns "stop" if an OrderedReady set must wait for this replica before it
+ * goes on to the next (stateful_set_control.go, processReplica).
  */
 function processReplica(planner: Planner, pod: Pod): Next {
   const { turn, sight, actions } = planner;
@@ -133,7 +135,10 @@ function processReplica(planner: Planner, pod: Pod): Next {
   return repair(planner, pod);
 }
 
-/** Restores the labels of a pod, and the owners of its claims. A Pending pod has got those already. */
+/**
+ * Plans the repair of a pod's identity labels, and of the owner references of its claims. Skips the claims of a Pending
+ * pod, which have already been handled.
+ */
 function repair(planner: Planner, pod: Pod): Next {
   const restored = withIdentity(pod);
   if (restored !== pod) planner.actions.push({ kind: "updatePod", pod: restored });
@@ -145,8 +150,8 @@ function repair(planner: Planner, pod: Pod): Next {
 const STALE_CLAIM_US = 1_000_000;
 
 /**
- * Creates the claims of a pod, and then the pod. It waits for a claim that is being deleted, or that belongs to an
- * earlier pod of that name and will be deleted with it (stateful_pod_control.go, PodClaimIsStale,
+ * Plans the creation of a pod's claims, and then of the pod. Waits instead if a claim is being deleted, or belongs to
+ * an earlier pod of that name and will be deleted with it (stateful_pod_control.go, PodClaimIsStale,
  * createPersistentVolumeClaims).
  */
 function create(planner: Planner, pod: Pod): Next {
@@ -164,8 +169,8 @@ function create(planner: Planner, pod: Pod): Next {
 }
 
 /**
- * An ordered set waits until the pod is ready. A pod of a broken revision may never be, unless `replacesBrokenPods` is
- * set.
+ * Makes an OrderedReady set wait for a pod that is not ready. A pod of a broken revision may never become ready; with
+ * `replacesBrokenPods`, such a pod is deleted if a rolling update would replace it.
  */
 function waitForReady({ turn, sight, actions }: Planner, pod: Pod): Next {
   const { set } = sight;
@@ -195,8 +200,9 @@ function createMissingClaims(planner: Planner, pod: Pod): void {
 }
 
 /**
- * Sets the owner of the claims that the cache has. A claim that was just created gets its owner in the next sync, while
- * its pod is Pending (stateful_pod_control.go, UpdatePodClaimForRetentionPolicy).
+ * Plans updates to the owner references of a pod's claims, for those that are in the cache. A claim that was just
+ * created gets its owner in the next sync, while its pod is Pending (stateful_pod_control.go,
+ * UpdatePodClaimForRetentionPolicy).
  */
 function fixClaims(planner: Planner, pod: Pod): void {
   for (const claim of knownClaims(planner, pod)) {
@@ -208,8 +214,8 @@ function fixClaims(planner: Planner, pod: Pod): void {
 // ---- Scaling down
 
 /**
- * Deletes a surplus pod. An ordered set does so only if all pods before it are healthy, or if it is the unhealthy one
- * (stateful_set_control.go, processCondemned).
+ * Plans the deletion of a surplus pod. An OrderedReady set deletes it only if the pod is available, or is the set's
+ * first unhealthy pod (stateful_set_control.go, processCondemned).
  */
 function processCondemned({ turn, sight, actions }: Planner, pod: Pod, unhealthy: Pod | null): Next {
   if (isDeleting(pod)) {
@@ -264,7 +270,7 @@ function updateSeveral(planner: Planner, replicas: readonly Pod[], maxUnavailabl
   }
 }
 
-/** A pod that this sync creates is not deleted in the same sync. */
+/** Plans the deletion of an outdated pod for a rolling update, unless this same sync is creating the pod. */
 function deleteForUpdate({ actions }: Planner, pod: Pod): void {
   if (!isNew(pod)) actions.push({ kind: "deletePod", pod, why: "update" });
 }
@@ -273,7 +279,7 @@ function isOutdated({ update: next }: Sight, pod: Pod): boolean {
   return podRevision(pod) !== next.metadata.name;
 }
 
-/** The note for an action that was carried out. */
+/** Returns the coverage note to emit after an action was performed. */
 export function noteOf(action: Action): Note {
   switch (action.kind) {
     case "createClaim":

@@ -1,6 +1,6 @@
 /**
- * Sets the owners of claims, which decide when they are deleted (kubernetes
- * pkg/controller/statefulset/stateful_set_utils.go).
+ * Sets the owner references of a StatefulSet's claims, which determine when the claims are garbage collected
+ * (kubernetes pkg/controller/statefulset/stateful_set_utils.go).
  */
 import type { OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../machinery/kinds/index.ts";
 import { withMeta, withoutMeta } from "../../machinery/meta.ts";
@@ -45,7 +45,7 @@ function controllerReference({ apiVersion, kind, metadata }: StatefulSet | Pod):
   };
 }
 
-/** Compares name and kind, and not the UID (matchesRef). */
+/** Whether an owner reference points to this owner, comparing kind and name but not the UID (matchesRef). */
 function isOf({ kind, name }: OwnerReference, owner: StatefulSet | Pod): boolean {
   return kind === owner.kind && name === owner.metadata.name;
 }
@@ -54,7 +54,10 @@ function isSame(one: OwnerReference, other: OwnerReference): boolean {
   return one.uid === other.uid && one.controller === other.controller;
 }
 
-/** Whether the claim belongs to an earlier object of that name, and will be deleted with it (hasStaleOwnerRef). */
+/**
+ * Whether the claim is owned by an earlier object with the same name as `owner`, and so will be garbage collected with
+ * it (hasStaleOwnerRef).
+ */
 export function isStaleClaim(claim: PersistentVolumeClaim, owner: StatefulSet | Pod): boolean {
   const reference = (claim.metadata.ownerReferences ?? []).find((one) => isOf(one, owner));
   return reference !== undefined && reference.uid !== owner.metadata.uid;

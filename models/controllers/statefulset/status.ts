@@ -6,8 +6,8 @@ import { isRollingUpdate, podRevision, replicasOf } from "./identity.ts";
 import type { Action, Sight } from "./types.ts";
 
 /**
- * The status after the deletions that this sync makes for an update (kubernetes
- * pkg/controller/statefulset/stateful_set_control.go, updateStatus).
+ * Computes the status of a StatefulSet. Pods that this sync deletes for a rolling update no longer count as current
+ * replicas (kubernetes pkg/controller/statefulset/stateful_set_control.go, updateStatus).
  */
 export function statusOf(sight: Sight, actions: readonly Action[], wall: Micros): StatefulSetStatus {
   const { set, pods, current, update, collisionCount } = sight;
@@ -59,7 +59,10 @@ export function isInconsistent({ status: old }: StatefulSet, status: StatefulSet
   );
 }
 
-/** The status as it is written, with the existing conditions, and without numbers that are 0. */
+/**
+ * Returns the status in the form in which it is written: with the set's existing conditions, and without counters that
+ * are 0, except `replicas` and `collisionCount`.
+ */
 export function written(set: StatefulSet, status: StatefulSetStatus): StatefulSetStatus {
   const kept = Object.entries(status).filter(
     ([name, value]) => value !== 0 || name === "replicas" || name === "collisionCount",

@@ -32,7 +32,7 @@ import type { Action, CountedSight, Sight, StatefulSetOutcome, StatefulSetTask, 
 
 type Task<K extends StatefulSetTask["kind"]> = Extract<StatefulSetTask, { readonly kind: K }>;
 
-/** Works on a StatefulSet (kubernetes pkg/controller/statefulset/stateful_set.go, sync). */
+/** Reconciles one StatefulSet (kubernetes pkg/controller/statefulset/stateful_set.go, sync). */
 export function sync(turn: StatefulSetTurn, key: string): StatefulSetOutcome {
   const stale = awaitOwnWrites(turn, key);
   if (stale !== null) {
@@ -108,8 +108,8 @@ function claimPods(
 // ---- Revisions
 
 /**
- * Finds the revision of the template: the last one, an earlier one that gets a new number, or a new one
- * (stateful_set_control.go, getStatefulSetRevisions).
+ * Finds or creates the ControllerRevision for the set's template. Uses the latest revision if it matches, renumbers an
+ * earlier one that matches, or else creates a new one (stateful_set_control.go, getStatefulSetRevisions).
  */
 function findRevision(
   turn: StatefulSetTurn,
@@ -144,7 +144,8 @@ function findRevision(
 }
 
 /**
- * The name may belong to this very revision. Otherwise the collision count leads to another name
+ * Handles the response to creating, renumbering or reading a ControllerRevision. If its name is taken, reads the
+ * existing revision and uses it if it is equal. Otherwise increments the collision count, which gives a new name
  * (history.CreateControllerRevision).
  */
 function revisionAnswered(
@@ -213,8 +214,8 @@ function actionRequest(action: Action): ApiRequest {
 }
 
 /**
- * The first error ends the actions, but the status is written all the same ("make sure to update the latest status even
- * if there is an error").
+ * Handles the response to an action, and continues with the next one. The first error skips the remaining actions, but
+ * the status is still written ("make sure to update the latest status even if there is an error").
  */
 function acted(turn: StatefulSetTurn, task: Task<"act">, response: ApiResponse | null): StatefulSetOutcome {
   const [action, ...actions] = task.actions;
@@ -253,8 +254,8 @@ function statusTold(turn: StatefulSetTurn, task: Task<"status">, response: ApiRe
 }
 
 /**
- * Deletes the oldest revisions beyond the history limit that no pod has, and that are neither current nor next
- * (stateful_set_control.go, truncateHistory).
+ * Deletes the oldest revisions beyond the history limit, except the current revision, the update revision, and any that
+ * a pod uses (stateful_set_control.go, truncateHistory).
  */
 function truncate(
   turn: StatefulSetTurn,

@@ -12,8 +12,9 @@ import type { Claim } from "../shared/claim.ts";
 
 export interface StatefulSetConfig {
   /**
-   * Whether an update under OrderedReady replaces a pod of an old revision that is not ready [false]. The real
-   * controller waits for it for ever: kubernetes#67250, "Forced rollback" in its documentation, still open at 1.36.
+   * Whether a rolling update under OrderedReady replaces a pod of an old revision that is not ready [false]. The real
+   * controller waits for such a pod indefinitely: kubernetes#67250, "Forced rollback" in its documentation, still open
+   * at 1.36.
    */
   readonly replacesBrokenPods: boolean;
   /** The feature gate MaxUnavailableStatefulSet [false]. Without it, an update replaces one pod at a time. */
@@ -32,7 +33,7 @@ export type Action =
   | { readonly kind: "updatePod"; readonly pod: Pod }
   | { readonly kind: "deletePod"; readonly pod: Pod; readonly why: "terminal" | "broken" | "condemned" | "update" };
 
-/** What a sync is based on, once its revisions are known. */
+/** The objects that a StatefulSet sync works from, once its current and update revisions are known. */
 export interface Sight {
   readonly set: StatefulSet;
   readonly pods: readonly Pod[];
@@ -42,7 +43,9 @@ export interface Sight {
   readonly collisionCount: number;
 }
 
-/** With the wall time at which the status counted the available pods. */
+/**
+ * The objects of a StatefulSet sync, plus the wall-clock time at which the available pods were counted for the status.
+ */
 export type CountedSight = Sight & { readonly countedAt: Micros };
 
 export type StatefulSetTask =
@@ -66,7 +69,7 @@ export type StatefulSetTask =
   | {
       readonly kind: "act";
       readonly sight: CountedSight;
-      /** The first one is under way. */
+      /** The actions that remain. The request for the first one is in flight. */
       readonly actions: readonly Action[];
       readonly status: StatefulSetStatus;
     }

@@ -22,14 +22,17 @@ interface Eviction {
   readonly uid: Uid;
   readonly createdAt: Micros;
   readonly dueAt: Micros;
-  /** Whether its requests have begun. Answers for an earlier eviction of this key do not concern a new one. */
+  /**
+   * Whether the eviction has started sending requests. Until then, any response belongs to an earlier eviction with the
+   * same key, and is ignored.
+   */
   readonly isBegun?: true;
 }
 
 export interface TaintEvictionState {
   /** The NoExecute taints of nodes that have any. */
   readonly tainted: OrderedMap<readonly Taint[]>;
-  /** By key of the pod. */
+  /** The planned evictions, by the key of the pod. */
   readonly evictions: OrderedMap<Eviction>;
 }
 
@@ -96,7 +99,10 @@ function podChanged(turn: Turn, { type, key, object, old }: InformerEvent): void
   if (taints !== undefined) processPod(turn, pod, taints);
 }
 
-/** Whether node and tolerations are unchanged (PodUpdated). */
+/**
+ * Whether two versions of a pod have the same UID, node and tolerations, so that its eviction need not be reconsidered
+ * (PodUpdated).
+ */
 function isSamePlace(old: Pod, pod: Pod): boolean {
   if (old.metadata.uid !== pod.metadata.uid || old.spec.nodeName !== pod.spec.nodeName) return false;
   return deepEqual(old.spec.tolerations ?? [], pod.spec.tolerations ?? []);
@@ -149,7 +155,10 @@ function sync(turn: Turn, key: string): Result {
   return { kind: "call", request: getRequest("pods", namespace, name), task: { step: "read" } };
 }
 
-/** Continues with the condition, and then with the deletion (addConditionAndDeletePod). */
+/**
+ * Handles the responses during an eviction, which reads the pod, adds the DisruptionTarget condition, and then deletes
+ * the pod (addConditionAndDeletePod).
+ */
 function answered(turn: Turn, key: string, task: TaintEvictionTask, response: ApiResponse | null): Result {
   if (mapGet(turn.state.evictions, key)?.isBegun !== true) return DONE;
   if (isNotFound(response)) return finished(turn, key);
@@ -165,7 +174,10 @@ function answered(turn: Turn, key: string, task: TaintEvictionTask, response: Ap
   }
 }
 
-/** Continues with the live pod. A newer pod with the same name may stay. */
+/**
+ * Continues an eviction with the pod as read from the API: adds the DisruptionTarget condition, or deletes the pod if
+ * it already has it. A newer pod with the same name is left alone.
+ */
 function decided(turn: Turn, key: string, pod: Pod): Result {
   const eviction = mapGet(turn.state.evictions, key)!;
   if (eviction.uid !== pod.metadata.uid) {
@@ -187,7 +199,7 @@ const CONDITION = {
   message: "Taint manager: deleting due to NoExecute taint",
 } as const;
 
-/** Keeps the grace period of the pod, because it may still run on a node that is cut off. */
+/** Deletes an evicted pod with its normal grace period, because it may still be running on a partitioned node. */
 function remove(turn: Turn, key: string): Result {
   turn.note(note.deleted);
   const [namespace, name] = splitKey(key);

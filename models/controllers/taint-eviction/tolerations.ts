@@ -12,8 +12,9 @@ export function tolerates(toleration: Toleration, taint: Taint): boolean {
 }
 
 /**
- * The seconds that a pod may stay under these taints: null for ever, 0 if it does not tolerate one of them. The
- * shortest of the matching tolerations counts (taint_eviction.go, getMinTolerationTime).
+ * Returns the number of seconds for which a pod tolerates these taints: the shortest time among the matching
+ * tolerations. Returns null for no limit, and 0 if some taint is not tolerated (taint_eviction.go,
+ * getMinTolerationTime).
  */
 export function secondsTolerated(pod: Pod, taints: readonly Taint[]): number | null {
   let shortest: number | null = null;

@@ -11,23 +11,23 @@ import { resourceOfKind } from "../../machinery/resources.ts";
 import { FakeApi } from "../../machinery/testing/fake-api.ts";
 import type { Controller, ControllerTurn, Outcome } from "../controller.ts";
 
-/** How a sync came to its end. */
+/** The final outcome of a sync: done, retry, or requeue after a delay. */
 export type Ending = Exclude<Outcome<unknown>, { readonly kind: "call" }>;
 
 /**
- * Tries one controller without a manager: a person sets up what its informers show, has it work on a key, and answers
- * its requests one by one; or leaves that to a small API ({@link FakeApi}) whose changes reach the informers only when
- * told to, so that a lagging informer is an ordinary case.
+ * A test harness for one controller, without a manager. A test fills the informer caches, has the controller sync a
+ * key, and answers its requests one by one. It can also let a small API ({@link FakeApi}) answer them. That API's
+ * changes reach the informers only when the test delivers them, so a lagging informer is easy to test.
  *
- * ```ts
- * const drill = new Drill(replicaset);
- * drill.show(set);                                       // its informers have it; `observe` is called
- * expect(drill.sync("default/web")).toMatchObject({ verb: "create" });   // the request it makes
- * drill.answer({ kind: "object", … });                    // and so on
+ * For example, with a `harness` for the ReplicaSet controller:
  *
- * drill.api.put(set); drill.settle();                     // or: all requests carried out until nothing is left to do
- * expect(drill.api.list("pods")).toHaveLength(3);
- * ```
+ *     harness.show(set); // puts the set into the cache, and calls `observe`
+ *     expect(harness.sync("default/web")).toMatchObject({ verb: "create" }); // the first request
+ *     harness.answer({ kind: "object", … }); // and so on
+ *
+ *     harness.api.put(set);
+ *     harness.settle(); // or: performs all requests until nothing is left to do
+ *     expect(harness.api.list("pods")).toHaveLength(3);
  */
 export class Drill<S, Task, C> {
   readonly controller: Controller<S, Task, C>;
@@ -35,25 +35,25 @@ export class Drill<S, Task, C> {
   readonly api: FakeApi;
   state: S;
   now: Micros;
-  /** The wall clock is ahead of the monotonic one by this. */
+  /** The amount by which the wall clock is ahead of the monotonic clock. */
   readonly skewUs: Micros;
   /** Keys that were enqueued, in their order, and not yet taken by {@link settle}. */
   queue: readonly string[] = [];
-  /** When a key comes, by key: local monotonic times. */
+  /** The keys that were enqueued with a delay, each with the local monotonic time at which it is due. */
   readonly delayed = new Map<string, Micros>();
-  /** Names of the notes, in their order. */
+  /** The names of the coverage notes that the controller has emitted, in order. */
   readonly notes: string[] = [];
   /** The requests so far. */
   readonly requests: ApiRequest[] = [];
-  /** How the syncs ended. */
+  /** The key and final outcome of each sync so far. */
   readonly endings: { readonly key: string; readonly ending: Ending }[] = [];
   private readonly caches = new Map<ResourceName, Map<string, KubeObject>>();
   private readonly versions = new Map<ResourceName, number>();
   protected waiting: { readonly key: string; readonly task: Task } | null = null;
 
   /**
-   * @param config settings other than the defaults
-   * @param start local monotonic time; the wall clock begins a day after its epoch
+   * @param config the settings that differ from the controller's defaults
+   * @param start the initial local monotonic time; the wall clock is one day ahead of it
    */
   constructor(controller: Controller<S, Task, C>, config: Partial<C> = {}, start: Micros = 1_000_000) {
     this.controller = controller;
@@ -79,17 +79,17 @@ export class Drill<S, Task, C> {
     this.change(resourceOf(object), keyOf(object), null);
   }
 
-  /** An informer has come to a version that none of its objects has: that of a list, or of a deletion. */
+  /** Advances an informer's resourceVersion without changing any of its objects, as a list or a deletion does. */
   reach(resource: ResourceName, version: number): void {
     this.versions.set(resource, Math.max(this.versions.get(resource) ?? 0, version));
   }
 
-  /** Has the controller's `started` called. */
+  /** Calls the controller's `started` hook. */
   start(): void {
     this.turn((turn) => this.controller.started?.(turn));
   }
 
-  /** Works on a key until the first request, or the end: what it asks for, or how it ended. */
+  /** Starts a sync of a key. Returns its first request, or its final outcome if it makes no request. */
   sync(key: string): ApiRequest | Ending {
     if (this.waiting !== null) throw new ModelBug(`a sync of ${this.waiting.key} waits for an answer`);
     return this.take(
@@ -98,7 +98,10 @@ export class Drill<S, Task, C> {
     );
   }
 
-  /** Answers the request of the sync that waits; null: no answer came in time. */
+  /**
+   * Answers the pending request of the current sync, and returns the next request or the final outcome. Pass null to
+   * simulate a timeout.
+   */
   answer(response: ApiResponse | null): ApiRequest | Ending {
     const { waiting } = this;
     if (waiting === null) throw new ModelBug("no sync waits for an answer");
@@ -109,14 +112,14 @@ export class Drill<S, Task, C> {
     return this.take(waiting.key, outcome);
   }
 
-  /** Works on a key, with all requests carried out by the API. */
+  /** Runs a whole sync of a key, with the fake API answering all its requests. */
   run(key: string): Ending {
     let next = this.sync(key);
     while ("verb" in next) next = this.answer(this.api.call(next));
     return next;
   }
 
-  /** Brings the informers up to date with the API; only those of the resources that are named, if any are. */
+  /** Brings the informer caches up to date with the fake API. If resources are given, updates only their informers. */
   deliver(...resources: readonly ResourceName[]): void {
     for (const { resource } of this.controller.informers) {
       if (resources.length > 0 && !resources.includes(resource)) continue;
@@ -128,7 +131,10 @@ export class Drill<S, Task, C> {
     }
   }
 
-  /** Delivers and works, until there is nothing to do at this time. Keys that are tried again come after all others. */
+  /**
+   * Repeatedly updates the informers and syncs the queued keys until the queue is empty, without advancing time. Keys
+   * that must be retried go to the back of the queue.
+   */
   settle(rounds = 100): void {
     for (let round = 0; round < rounds; round++) {
       this.deliver();
@@ -141,7 +147,7 @@ export class Drill<S, Task, C> {
     throw new ModelBug(`not settled after ${rounds} rounds: ${this.queue.join(", ")}`);
   }
 
-  /** Time passes; keys whose time has come are enqueued. */
+  /** Advances the clock, and enqueues the delayed keys that have become due. */
   advance(us: Micros): void {
     this.now += us;
     for (const [key, at] of [...this.delayed])
@@ -151,7 +157,7 @@ export class Drill<S, Task, C> {
       }
   }
 
-  /** What the informer of a resource shows. */
+  /** Returns the objects in the informer cache of a resource. */
   cached<O extends KubeObject>(resource: ResourceName): readonly O[] {
     return this.view<O>(resource).list();
   }

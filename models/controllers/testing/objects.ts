@@ -13,7 +13,10 @@ import type {
 } from "../../machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../machinery/well-known.ts";
 
-/** Objects for tests of controllers, as short as the API allows. All are in the namespace `default`, with `app` as label. */
+/**
+ * The namespace of the minimal objects that this file builds for tests of controllers. All of them also have the label
+ * `app`.
+ */
 const NAMESPACE = "default";
 
 export function template(app: string, image = "image:1"): PodTemplateSpec {
@@ -83,7 +86,7 @@ export function node(name: string, parts: Partial<Pick<Node, "spec" | "status">>
   return { apiVersion: "v1", kind: "Node", metadata: { name, labels: { [HOSTNAME_LABEL]: name } }, ...parts };
 }
 
-/** The pod in a phase; running ones are ready unless told otherwise. */
+/** Returns the pod with the given phase. A Running pod is also ready, unless `isReady` is false. */
 export function inPhase(pod: Pod, phase: PodPhase, now: Time, isReady = phase === "Running"): Pod {
   const ready: Condition = { type: "Ready", status: isReady ? "True" : "False" };
   return { ...pod, status: { ...pod.status, phase, conditions: withCondition(pod.status?.conditions, ready, now) } };

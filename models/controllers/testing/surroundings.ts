@@ -7,11 +7,14 @@ import type { FakeApi } from "../../machinery/testing/fake-api.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { inPhase, onNode } from "./objects.ts";
 
-/** A drill or a bench, as far as what is around a controller matters. */
+/**
+ * The parts of a controller test harness that the helpers for simulating users and kubelets need: its fake API and its
+ * clocks.
+ */
 export interface Surroundings {
   readonly api: FakeApi;
   readonly now: Micros;
-  /** Where it is not the same as `now`. */
+  /** The wall-clock time. Defaults to `now`. */
   readonly wall?: Micros;
 }
 
@@ -20,7 +23,7 @@ export const imagesOf = (of: Surroundings): (string | undefined)[] =>
   podsOf(of).map(({ spec }) => spec.containers[0]!.image);
 export const revisionsOf = ({ api }: Surroundings): readonly ControllerRevision[] => api.list("controllerrevisions");
 
-/** A person changes the spec of an object. */
+/** Changes the spec of an object in the fake API, as a user would. */
 export function changeSpec<O extends KubeObject & { readonly spec: object }>(
   { api }: Surroundings,
   resource: ResourceName,
@@ -34,15 +37,20 @@ export function changeSpec<O extends KubeObject & { readonly spec: object }>(
   }));
 }
 
-/** How kubelets find the pods. */
+/** Options for how the simulated scheduler and kubelets treat pods. */
 export interface Kubelets {
-  /** The node of a pod that has none: what a scheduler would say. */
+  /** Chooses the node for a pod that has none, as a scheduler would. */
   readonly nodeOf?: (pod: Pod) => string;
-  /** Which become ready, those that run already as well. Without it, all new ones. */
+  /**
+   * Decides which pods become ready, including pods that are already running. By default, all newly started pods do.
+   */
   readonly isReady?: (pod: Pod) => boolean;
 }
 
-/** What the scheduler and kubelets do, in short: new pods are bound and run, those that are being deleted go. */
+/**
+ * Simulates one round of the scheduler and the kubelets: binds and starts new pods, and removes those that are being
+ * deleted.
+ */
 export function kubelets(of: Surroundings, { nodeOf = () => "", isReady }: Kubelets = {}): void {
   const now = timeOf(of.wall ?? of.now);
   for (const pod of podsOf(of)) {
@@ -56,7 +64,10 @@ export function kubelets(of: Surroundings, { nodeOf = () => "", isReady }: Kubel
   }
 }
 
-/** The controller does what it can, then all others; so many times. */
+/**
+ * Alternates between running the controller until it is idle and calling `others`, which simulates the rest of the
+ * cluster, for `rounds` rounds.
+ */
 export function converge(drill: Surroundings & { settle(): void }, others: () => void, rounds = 20): void {
   for (let round = 0; round < rounds; round++) {
     drill.settle();

@@ -63,8 +63,9 @@ function classOf(turn: VolumeTurn, claim: Claim): StorageClass | null {
 }
 
 /**
- * Whether the claim waits for the scheduler to choose a node, and to say so in an annotation (IsDelayBindingMode). A
- * pod that uses the claim and has a node counts, too, for schedulers that do not annotate.
+ * Whether a WaitForFirstConsumer claim is still waiting for the scheduler to select a node and record it in an
+ * annotation (IsDelayBindingMode). A scheduled pod that uses the claim also ends the wait, to support schedulers that
+ * do not set the annotation.
  */
 function waitsForConsumer(turn: VolumeTurn, claim: Claim): boolean {
   if (classOf(turn, claim)?.volumeBindingMode !== "WaitForFirstConsumer") return false;
@@ -95,8 +96,9 @@ function claimed(volume: Volume, claim: Claim): Volume {
 }
 
 /**
- * Writes the reference of the volume first, and then that of the claim (bind). Each write names the version that was
- * read, so that only one of two claims gets the volume. After a crash in between, binding continues from there.
+ * Binds a volume and a claim: writes the volume's reference first, and then the claim's (bind). Each write carries the
+ * resourceVersion that was read, so only one of two competing claims gets the volume. After a crash between the writes,
+ * binding resumes where it stopped.
  */
 export function bind(turn: VolumeTurn, volume: Volume, claim: Claim): VolumeOutcome {
   const next = nextOfBinding(turn, volume, claim);
@@ -207,7 +209,10 @@ function provisionedNameOf({ metadata }: Claim): string {
   return `pvc-${metadata.uid ?? ""}`;
 }
 
-/** Every volume here is a CSI disk. The names of other provisioners, such as `kubernetes.io/aws-ebs`, fit no driver. */
+/**
+ * Returns the CSI driver name for a StorageClass, because the model treats every volume as a CSI disk. A provisioner
+ * name that is not a valid driver name, such as `kubernetes.io/aws-ebs`, is converted into one.
+ */
 function driverOf({ provisioner }: StorageClass): string {
   if (!/[/_]/.test(provisioner)) return provisioner;
   return provisioner

@@ -81,8 +81,8 @@ function claimChanged(turn: VolumeTurn, { type, key, object, old }: InformerEven
 }
 
 /**
- * Enqueues the volumes that refer to a claim that is gone, or has got its volume. They may be released or free now. The
- * real controller checks all volumes every 15 s.
+ * Enqueues the volumes that refer to a claim that was deleted or has been bound, because they may be released or free
+ * now. The real controller instead resyncs all volumes every 15 s.
  */
 function enqueueReferring(turn: VolumeTurn, { metadata }: Claim): void {
   for (const volume of turn.view<Volume>("persistentvolumes").list())
@@ -90,8 +90,8 @@ function enqueueReferring(turn: VolumeTurn, { metadata }: Claim): void {
 }
 
 /**
- * Enqueues the claims that name a volume: a relist may hide the version that referred to them. The real controller
- * checks all claims every 15 s.
+ * Enqueues the claims that name a volume, because a relist may skip the version of the volume that referred to them.
+ * The real controller instead resyncs all claims every 15 s.
  */
 function enqueueNaming(turn: VolumeTurn, volume: string): void {
   for (const claim of turn.view<Claim>("persistentvolumeclaims").list())
@@ -105,7 +105,7 @@ function podChanged(turn: VolumeTurn, claimKey: string): void {
   if (isDeleting(claim)) turn.enqueue(`protect-claim:${claimKey}`);
 }
 
-/** Enqueues pending claims of a class. The real controller checks all claims every 15 s. */
+/** Enqueues the pending claims of a storage class. The real controller instead resyncs all claims every 15 s. */
 function enqueuePending(turn: VolumeTurn, storageClass: string): void {
   for (const claim of turn.view<Claim>("persistentvolumeclaims").list())
     if (claim.status?.phase !== "Bound" && classOfClaim(claim) === storageClass) turn.enqueue(`claim:${keyOf(claim)}`);

@@ -18,8 +18,8 @@ export function pointsTo(volume: Volume, { metadata }: Claim): boolean {
 }
 
 /**
- * The volume that refers to the claim, or the best one that is large enough and fits. With `onlyReserved`, only the
- * former, because the claim waits for its consumer.
+ * Returns the volume that refers to the claim, or else the best matching one that is large enough. With `onlyReserved`,
+ * for a claim that waits for its first consumer, returns only a volume that refers to it.
  */
 export function findMatch(claim: Claim, volumes: readonly Volume[], onlyReserved: boolean): Volume | null {
   const wanted = value(claim.spec.resources?.requests?.["storage"] ?? 0);
@@ -35,7 +35,10 @@ export function findMatch(claim: Claim, volumes: readonly Volume[], onlyReserved
   return best;
 }
 
-/** Volumes with fewer access modes come first, and then smaller ones (persistentvolume/index.go, findByClaim). */
+/**
+ * Whether `volume` is a better match than `best`: fewer access modes win, and then the smaller size
+ * (persistentvolume/index.go, findByClaim).
+ */
 function isBetter(volume: Volume, best: Volume): boolean {
   const moreModes = (volume.spec.accessModes ?? []).length - (best.spec.accessModes ?? []).length;
   return moreModes === 0 ? sizeOf(volume) < sizeOf(best) : moreModes < 0;
@@ -59,7 +62,7 @@ function fits(volume: Volume, claim: Claim): boolean {
   return selector === undefined || matchesLabels(selectorOf(selector), volume.metadata.labels);
 }
 
-/** Checks a volume that a user has named (checkVolumeSatisfyClaim). */
+/** Whether a volume that a claim names explicitly meets the claim's requirements (checkVolumeSatisfyClaim). */
 export function satisfies(volume: Volume, claim: Claim): boolean {
   const wanted = value(claim.spec.resources?.requests?.["storage"] ?? 0);
   return (

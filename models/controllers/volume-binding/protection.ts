@@ -33,8 +33,8 @@ function uses(pod: Pod, claim: Claim): boolean {
 }
 
 /**
- * The pod waits only for its finalizers, which may themselves wait for the claim of an ephemeral volume
- * (podIsShutDown).
+ * Whether a deleted pod is waiting only for its finalizers, which may themselves wait for the claim of an ephemeral
+ * volume (podIsShutDown).
  */
 function isShutDown({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;

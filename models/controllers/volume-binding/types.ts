@@ -16,7 +16,7 @@ export type VolumeTask =
   /** Writes volume and claim in turn, until both refer to each other. */
   | { readonly step: "bind"; readonly volume: Volume; readonly claim: Claim }
   | { readonly step: "provision"; readonly claim: Claim }
-  /** Reads the existing volume with the name of the one that was to be provisioned. */
+  /** Reads the volume that already exists under the name of the one that was to be provisioned. */
   | { readonly step: "provisioned"; readonly claim: Claim }
   /** Asks the API whether the volume that was provisioned for a claim is gone. */
   | { readonly step: "volumeRead"; readonly claim: Claim }
@@ -24,7 +24,7 @@ export type VolumeTask =
   | { readonly step: "claimRead"; readonly volume: Volume }
   | { readonly step: "release"; readonly volume: Volume }
   | { readonly step: "reclaimRead" }
-  /** Asks the API for pods before the finalizer of a claim is removed. */
+  /** Lists pods from the API to check that none uses a claim, before the claim's finalizer is removed. */
   | { readonly step: "users"; readonly claim: Claim }
   | { readonly step: "write" };
 

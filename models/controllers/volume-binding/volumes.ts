@@ -55,7 +55,10 @@ function withClaim(turn: VolumeTurn, volume: Volume, claim: Claim): VolumeOutcom
   return unbind(turn, volume);
 }
 
-/** Removes the reference that the controller has written. A reference that a user has written stays (unbindVolume). */
+/**
+ * Unbinds a volume. Removes its `claimRef` if the controller has set it, but keeps the claim's name if a user has
+ * (unbindVolume).
+ */
 function unbind(turn: VolumeTurn, volume: Volume): VolumeOutcome {
   turn.note(note.unbound);
   const { claimRef, ...spec } = volume.spec;
@@ -67,7 +70,9 @@ function unbind(turn: VolumeTurn, volume: Volume): VolumeOutcome {
   return write({ ...volume, metadata: { ...volume.metadata, annotations }, spec }, "");
 }
 
-/** Marks the volume as released, after which it is reclaimed. A failed reclaim stays visible. */
+/**
+ * Marks the volume as Released, after which it is reclaimed. A volume whose reclaim has failed keeps the phase Failed.
+ */
 function release(turn: VolumeTurn, volume: Volume): VolumeOutcome {
   const { phase: now } = volume.status ?? {};
   if (now === "Released" || now === "Failed") return reclaim(volume);
@@ -89,7 +94,9 @@ function reclaim(volume: Volume): VolumeOutcome {
   return { kind: "call", request, task: { step: "reclaimRead" } };
 }
 
-/** Deletes the volume if it still has no claim (isVolumeReleased). */
+/**
+ * Handles the fresh read of a volume that is being reclaimed: deletes it if it is still released (isVolumeReleased).
+ */
 export function reclaimRead(turn: VolumeTurn, response: ApiResponse | null): VolumeOutcome {
   const volume = objectOf<Volume>(response);
   if (isNotFound(response)) return DONE;

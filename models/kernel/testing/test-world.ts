@@ -1,7 +1,7 @@
 import { assert } from "../assert.ts";
 import type { ClockReading, Effect, Input, Machine, MachineTypes, Micros, ProcessId, TimerName } from "../machine.ts";
 
-/** A message under way. */
+/** A message in flight. */
 export interface Packet<Message> {
   readonly from: ProcessId;
   readonly to: ProcessId;
@@ -15,7 +15,7 @@ export interface ArmedTimer {
   readonly earliest: Micros;
 }
 
-/** What the tests see of each step. */
+/** A callback through which tests observe each step of a process: its state before and after, and the effects. */
 export type Observer<T extends MachineTypes> = (
   member: ProcessId,
   before: T["state"] | null,
@@ -23,7 +23,10 @@ export type Observer<T extends MachineTypes> = (
   effects: readonly Effect<T>[],
 ) => void;
 
-/** One life of a process, from a boot to a crash or the end: what the contract of a machine is tried on. */
+/**
+ * The record of one incarnation of a process, from its boot until it crashes or the test ends. Serves as a test case
+ * for the machine contract.
+ */
 export interface Life<T extends MachineTypes> {
   readonly member: ProcessId;
   readonly durable: T["durable"];
@@ -33,8 +36,9 @@ export interface Life<T extends MachineTypes> {
 }
 
 /**
- * Processes of one kind: an in-memory network of which each packet is delivered, lost or doubled by hand, timers that fire
- * by hand, and disks. It exists for the tests of models; campaigns run in the simulator.
+ * A manually driven world for processes that all run the same machine. The test delivers, drops or duplicates each
+ * packet of the in-memory network, and fires each timer. Each process has a disk. This class is for the tests of
+ * models; campaigns run in the simulator.
  */
 export class TestWorld<T extends MachineTypes> {
   now: Micros = 0;
@@ -44,7 +48,7 @@ export class TestWorld<T extends MachineTypes> {
   readonly configs = new Map<ProcessId, T["config"]>();
   network: Packet<T["message"]>[] = [];
   timers: ArmedTimer[] = [];
-  /** What each process was given, from each of its boots on. Null where nobody wants to know. */
+  /** The boot arguments and inputs of each incarnation of each process. Null if recording is off. */
   lives: Life<T>[] | null = null;
   readonly #observe: Observer<T>;
   readonly #current = new Map<ProcessId, Life<T>>();
@@ -75,7 +79,7 @@ export class TestWorld<T extends MachineTypes> {
     for (const effect of effects) this.#carryOut(id, effect);
   }
 
-  /** Stops a process: its memory and timers are gone, its disk and what it has sent are not. */
+  /** Crashes a process. Its memory and timers are lost, but its disk and the messages that it has sent remain. */
   crash(id: ProcessId): void {
     this.states.delete(id);
     this.timers = this.timers.filter((timer) => timer.member !== id);
@@ -91,12 +95,15 @@ export class TestWorld<T extends MachineTypes> {
     this.take(member, { kind: "request", id, body, ...this.clock() });
   }
 
-  /** Has a message arrive that is not in the network, as from a process outside. */
+  /** Delivers a message directly, bypassing the network, as if a process outside this world had sent it. */
   receive(member: ProcessId, from: ProcessId, message: T["message"], effectsMax?: number): void {
     this.take(member, { kind: "receive", from, message, ...this.clock() }, effectsMax);
   }
 
-  /** Has a timer fire, whether or not it is set, and moves time on to when it may. */
+  /**
+   * Fires a timer, whether or not it is set. If it is set, first advances the clock to the earliest time at which it
+   * may fire.
+   */
   fire(member: ProcessId, name: TimerName, effectsMax?: number): void {
     const timer = this.timers.find((armed) => armed.member === member && armed.name === name);
     this.timers = this.timers.filter((armed) => armed !== timer);
@@ -104,7 +111,10 @@ export class TestWorld<T extends MachineTypes> {
     this.take(member, { kind: "timer", name, ...this.clock() }, effectsMax);
   }
 
-  /** Delivers a packet; it is lost if its receiver is down. `copy` leaves it in the network. */
+  /**
+   * Delivers a packet, or drops it if its receiver is down. With `copy`, the packet also stays in the network, as a
+   * duplicate.
+   */
   deliver(packet: Packet<T["message"]>, copy = false, effectsMax?: number): void {
     if (!copy) this.drop(packet);
     if (this.states.has(packet.to)) this.receive(packet.to, packet.from, packet.message, effectsMax);
@@ -115,7 +125,7 @@ export class TestWorld<T extends MachineTypes> {
     if (position >= 0) this.network.splice(position, 1);
   }
 
-  /** Delivers the oldest packet until none is left, apart from those that `hold` keeps back. */
+  /** Delivers packets, oldest first, until only those remain for which `hold` returns true. */
   settle(hold: (packet: Packet<T["message"]>) => boolean = none): void {
     for (let count = 0; count < 10_000; count++) {
       const packet = this.network.find((candidate) => !hold(candidate));
@@ -125,7 +135,9 @@ export class TestWorld<T extends MachineTypes> {
     assert(false, "the network does not come to rest");
   }
 
-  /** Takes a step; a crash lets only the first `effectsMax` effects happen. */
+  /**
+   * Runs one step of a process. If the step has more than `effectsMax` effects, the process crashes after that many.
+   */
   take(member: ProcessId, input: Input<T>, effectsMax = Number.POSITIVE_INFINITY): void {
     const before = this.state(member);
     if (this.lives !== null) this.#current.get(member)!.inputs.push(input);
@@ -138,7 +150,7 @@ export class TestWorld<T extends MachineTypes> {
       return;
     }
     this.#observe(member, before, state, effects);
-    // A message to itself arrives at once: its writes are durable.
+    // Deliver the process's messages to itself immediately, because its writes are already durable.
     for (const effect of effects)
       if (effect.kind === "send" && effect.to === member) this.receive(member, member, effect.message);
   }
@@ -146,7 +158,7 @@ export class TestWorld<T extends MachineTypes> {
   #carryOut(member: ProcessId, effect: Effect<T>): void {
     switch (effect.kind) {
       case "send":
-        // Whoever is no process of this world is heard by the observer.
+        // Messages to processes outside this world do not enter the network. Only the observer sees them.
         if (effect.to !== member && this.configs.has(effect.to))
           this.network.push({ from: member, to: effect.to, message: effect.message });
         return;

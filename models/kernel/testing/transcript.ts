@@ -2,16 +2,16 @@ import { assert } from "../assert.ts";
 import type { MachineTypes } from "../machine.ts";
 import type { Packet, TestWorld } from "./test-world.ts";
 
-/** What runs the commands of a transcript, one by one, and writes lines for what they do. */
+/** An interpreter that runs the commands of a transcript one by one, and appends their output to `lines`. */
 export interface TranscriptRun {
   readonly lines: string[];
   command(words: readonly string[]): void;
 }
 
 /**
- * Runs a transcript and renders what happened: blocks of commands, `----`, and what their effects were. What stands behind
- * `----` in the given text is not read; the text that is returned has it written anew. `quiet` before a command leaves out
- * its effects.
+ * Runs a transcript and returns it with the actual output. Each block consists of commands, a `----` line, and the
+ * effects of the commands. Any text after `----` in the input is ignored and regenerated. The prefix `quiet` hides the
+ * effects of a command.
  */
 export function renderTranscript(text: string, run: TranscriptRun): string {
   const out: string[] = [];
@@ -44,9 +44,9 @@ function withoutComment(line: string): string {
 }
 
 /**
- * The commands about the world that are the same for all machines: `deliver a->b [kind] [copy]`, `drop a->b [kind]`,
- * `settle`, `isolate a` (from now on `settle` leaves its packets where they are), `lose` (them), `heal`, `fire a timer`,
- * `wait 100` (ms), `crash a`, `restart a`.
+ * The transcript commands that work for every machine: `deliver a->b [kind] [copy]`, `drop a->b [kind]`, `settle`,
+ * `isolate a` (from then on, `settle` does not deliver the packets of `a`), `lose` (drops the packets of isolated
+ * processes), `heal`, `fire a timer`, `wait 100` (ms), `crash a`, `restart a`.
  */
 export class WorldCommands<T extends MachineTypes & { readonly message: { readonly kind: string } }> {
   readonly #world: TestWorld<T>;
@@ -57,8 +57,10 @@ export class WorldCommands<T extends MachineTypes & { readonly message: { readon
   }
 
   /**
-   * @param effectsMax the process that takes a step crashes after so many effects of it
-   * @returns whether it is one of these
+   * Runs a transcript command, if it is one of the commands that all machines share.
+   *
+   * @param effectsMax the number of effects after which the process that takes the step crashes
+   * @returns whether the command was recognized
    */
   command([name, ...words]: readonly string[], effectsMax?: number): boolean {
     const world = this.#world;

@@ -9,8 +9,8 @@ import { kubectl } from "../index.ts";
 import type { Command, KubectlConfig, KubectlResponse, KubectlState, KubectlTypes } from "../types.ts";
 
 /**
- * Answers a request: `api` lets the fake API do it, `lost` does so too but drops the answer, and a response replaces
- * it.
+ * Decides how a test answers a request: `api` passes it to the fake API, `lost` passes it on but drops the response,
+ * and an explicit response is returned without asking the fake API.
  */
 type Answering = (request: ApiRequest, number: number) => ApiResponse | "api" | "lost";
 

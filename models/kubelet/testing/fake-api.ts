@@ -28,7 +28,7 @@ export class FakeApi {
   readonly requests: ApiRequest[] = [];
   out: ApiServerMessage[] = [];
   wall = 0;
-  /** The server ignores all messages. */
+  /** Whether the server is down, and ignores all messages. */
   isDown = false;
   #revision = 1;
 

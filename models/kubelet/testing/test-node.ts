@@ -172,7 +172,7 @@ export class TestNode {
     return this.notes.get(name) ?? 0;
   }
 
-  /** All inputs of a process since its last boot. */
+  /** Returns a contract test case with all inputs that a process has received since its last boot. */
   contractCase(name: Name): ContractCase<KubeletTypes> | ContractCase<RuntimeTypes> {
     const { config, life } = this[name];
     return { durable: life.durable, config, clock: life.clock, inputs: life.inputs } as never;

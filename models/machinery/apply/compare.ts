@@ -17,7 +17,10 @@ const ADDED: Comparison = { ...SAME, added: MEMBER };
 const MODIFIED: Comparison = { ...SAME, modified: MEMBER };
 const REMOVED: Comparison = { ...SAME, removed: MEMBER };
 
-/** Compares two values of a type. Undefined: there is none. */
+/**
+ * Returns the fields that were added, modified and removed between two values of a type. An undefined argument means
+ * that the value is absent.
+ */
 export function compare(type: FieldType, from: Json | undefined, to: Json | undefined): Comparison {
   if (from === to) return SAME;
   const relation = relationOf(type, to ?? from ?? null);
@@ -66,7 +69,10 @@ function has(object: JsonObject | undefined, name: string): boolean {
   return object !== undefined && Object.hasOwn(object, name);
 }
 
-/** V8 has to look up a new text before it can be a key. Each entry depends on nothing but the tables of types. */
+/**
+ * Caches the interned `f:NAME` path element for each field name, because V8 has to look up a new string before it can
+ * use it as a key. The entries depend only on the static type tables.
+ */
 const ELEMENTS = new Map<string, string>();
 
 function fieldElement(type: FieldType, name: string): string {
@@ -115,7 +121,10 @@ function grouped(type: FieldType, list: readonly Json[]): ReadonlyMap<string, re
   return groups;
 }
 
-/** The comparison of a value, made of those of its parts. A value that is new or gone is so itself, too. */
+/**
+ * Combines the comparisons of a value's children into the comparison of the value. If the value is absent on one side,
+ * it also counts as added or removed itself.
+ */
 function joined(from: Json | undefined, to: Json | undefined, parts: Parts): Comparison {
   if (parts.length === 0 && from !== undefined && to !== undefined) return SAME;
   return {
@@ -166,7 +175,10 @@ function asMember(set: FieldSet | undefined): FieldSet {
   return fieldWith(true, parts)!;
 }
 
-/** The set with all fields that the type lists and of which the set has parts (fieldpath/set.go, EnsureNamedFieldsAreMembers). */
+/**
+ * Returns the field set with each declared struct field made a member if any of its subfields is in the set
+ * (fieldpath/set.go, EnsureNamedFieldsAreMembers).
+ */
 export function withListed(type: FieldType, set: FieldSet | undefined): FieldSet | undefined {
   if (set === undefined) return undefined;
   const result: Record<string, FieldSet> = {};

@@ -3,7 +3,10 @@ import type { FieldType } from "../types/index.ts";
 import { stepOf } from "./sets.ts";
 import { elementOf, type JsonObject, relationOf, typeOfElement, typeOfField } from "./values.ts";
 
-/** The first two elements of a list that have the same keys, in the words of the API, or null (structured-merge-diff typed/validate.go). */
+/**
+ * Returns the API's error message for the first list in a value that has two elements with the same keys, or null
+ * (structured-merge-diff typed/validate.go).
+ */
 export function duplicateIn(type: FieldType, value: Json, path = ""): string | null {
   const relation = relationOf(type, value);
   if (relation === "map") {

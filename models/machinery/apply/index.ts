@@ -14,16 +14,22 @@ export { duplicateIn } from "./duplicates.ts";
 export type { FieldSet } from "./sets.ts";
 export { DEDUCED, structType } from "./values.ts";
 
-/** Who changes an object, and how. */
+/** A write to an object, as field management sees it: the manager, the API version, the subresource and the time. */
 export interface Operation {
   readonly type: FieldType;
   readonly manager: string;
   readonly apiVersion: string;
   readonly subresource: string;
   readonly now: Time;
-  /** The fields that this kind of request cannot change, such as the status. Nobody gets to manage them by it. */
+  /**
+   * The fields that this kind of request cannot change, such as the status. The request never makes its manager their
+   * owner.
+   */
   readonly ignored: FieldSet;
-  /** An object of the kind before it is created, with the fields that it always has. Left out: there are none. */
+  /**
+   * Returns the empty object of the kind, which has only the fields that are always present. If omitted, the kind has
+   * no such fields.
+   */
   readonly empty?: () => Json;
 }
 
@@ -44,13 +50,13 @@ const META: FieldSet = {
   },
 };
 
-/** An object before it is created. */
+/** The empty value that stands for an object before it is created. */
 const NOTHING: Json = Object.freeze({});
 
 /**
- * The object after an update, with its managers. Whoever changes a field manages it from then on, and nobody else does.
+ * Returns the object with its `managedFields` after an update. The manager that changes a field becomes its only owner.
  *
- * @param live the object before; null: it is created
+ * @param live the object before the update, or null for a create
  */
 export function withUpdater(operation: Operation, live: KubeObject | null, object: KubeObject): KubeObject {
   const given = managersOf(object);
@@ -77,7 +83,7 @@ function updated(
   return capped([...others, { ...own, fields: union(fields, before?.fields) }]);
 }
 
-/** The value of an object, without what describes its managers. */
+/** Returns an object's value without `metadata.managedFields`. */
 function bare({ metadata: { managedFields: _, ...metadata }, ...rest }: KubeObject): Json {
   return { ...rest, metadata } as unknown as Json;
 }
@@ -96,7 +102,7 @@ function isManaging({ fields }: Manager): boolean {
 
 // ---- Apply
 
-/** A field that another manager has, with another value. */
+/** A server-side apply conflict: a field that another manager owns, and that has a different value. */
 export interface Conflict {
   readonly manager: Manager;
   readonly path: string;
@@ -110,10 +116,10 @@ export type Applied =
 const BEFORE = "before-first-apply";
 
 /**
- * Applies a configuration to an object. Its manager gets all fields that it names; those that it named before, and does not name any
- * more, are removed, unless somebody else manages them.
+ * Performs a server-side apply of `config`. The applying manager owns all fields in the configuration. Fields that it
+ * applied before and now omits are removed, unless another manager owns them.
  *
- * @param live null: there is no such object yet
+ * @param live the current object, or null if it does not exist yet
  */
 export function applied(operation: Operation, live: KubeObject | null, config: KubeObject, force: boolean): Applied {
   const { type, manager, apiVersion, subresource, ignored, now } = operation;
@@ -146,7 +152,10 @@ export function applied(operation: Operation, live: KubeObject | null, config: K
 
 const KUBECTL = "kubectl";
 
-/** The fields that kubectl has applied by itself, and that are as it has left them: it may take them over (internal/lastappliedmanager.go). */
+/**
+ * Returns the fields that kubectl has set by client-side apply and that have not changed since. kubectl's server-side
+ * apply may take them over without a conflict (internal/lastappliedmanager.go).
+ */
 function appliedByClient(type: FieldType, live: KubeObject): FieldSet | undefined {
   const config = parsed(live.metadata.annotations?.[LAST_APPLIED] ?? "");
   if (config === undefined || (config as unknown as KubeObject).apiVersion !== live.apiVersion) return undefined;
@@ -162,7 +171,10 @@ function parsed(text: string): Json | undefined {
   }
 }
 
-/** An object that has the annotation keeps it up to date (internal/lastappliedupdater.go). */
+/**
+ * Updates the last-applied-configuration annotation to `config`, if the object already has that annotation
+ * (internal/lastappliedupdater.go).
+ */
 function withLastApplied(object: KubeObject, config: KubeObject): KubeObject {
   if (!object.metadata.annotations?.[LAST_APPLIED]) return object;
   const { [LAST_APPLIED]: _, ...annotations } = config.metadata.annotations ?? {};
@@ -186,7 +198,7 @@ function pruned(type: FieldType, value: Json, last: FieldSet | undefined, manage
   const remove = (fields: FieldSet | undefined) =>
     fields === undefined ? value : (withoutFields(type, value, fields) ?? NOTHING);
   const listed = withListed(type, last);
-  // What somebody else manages comes back, and so does what nobody manages.
+  // Restore the fields that another manager owns, and those that no manager owns.
   const managed = managers.reduce<FieldSet | undefined>((sum, { fields }) => union(sum, fields), undefined);
   const owned = union(fieldsLeft(remove(listed)), withListed(type, managed));
   const kept = remove(difference(all, owned));

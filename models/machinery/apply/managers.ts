@@ -1,18 +1,21 @@
 import type { Json, KubeObject, Time } from "../kinds/index.ts";
 import { type FieldSet, fieldWith, sorted, union } from "./sets.ts";
 
-/** Who manages which fields of an object: one entry of `metadata.managedFields`. */
+/** An entry of `metadata.managedFields`: a field manager and the fields that it owns. */
 export interface Manager {
   readonly manager: string;
   readonly operation: "Apply" | "Update";
   readonly apiVersion: string;
-  /** Empty: the object itself. */
+  /** The subresource through which the manager wrote, or empty for the object itself. */
   readonly subresource: string;
   readonly time: Time | undefined;
   readonly fields: FieldSet | undefined;
 }
 
-/** Whether two entries are those of the same manager. Someone who applies may change the version (BuildManagerIdentifier). */
+/**
+ * Whether two `managedFields` entries belong to the same manager. For an Apply, the API version may differ
+ * (BuildManagerIdentifier).
+ */
 export function isSameManager(one: Manager, two: Manager): boolean {
   return (
     one.manager === two.manager &&
@@ -32,7 +35,10 @@ interface Entry {
   readonly subresource?: string;
 }
 
-/** The managers of an object. Entries that make no sense count as none at all (managedfields.go, DecodeManagedFields). */
+/**
+ * Parses the `managedFields` of an object. If any entry is malformed, returns no managers at all (managedfields.go,
+ * DecodeManagedFields).
+ */
 export function managersOf({ metadata }: KubeObject): readonly Manager[] {
   const entries = metadata.managedFields as readonly Entry[] | undefined;
   if (!Array.isArray(entries)) return [];
@@ -50,7 +56,7 @@ export function managersOf({ metadata }: KubeObject): readonly Manager[] {
   }));
 }
 
-/** The object with these managers. */
+/** Returns the object with its `managedFields` replaced by these managers. */
 export function withManagers<O extends KubeObject>(object: O, managers: readonly Manager[]): O {
   const { managedFields: _, ...metadata } = object.metadata;
   if (managers.length === 0) return { ...object, metadata };
@@ -69,7 +75,10 @@ function entryOf({ manager, operation, apiVersion, subresource, time, fields }: 
   };
 }
 
-/** managedfields.go, sortEncodedManagedFields. */
+/**
+ * Orders `managedFields` entries by operation, time, manager, API version and subresource (managedfields.go,
+ * sortEncodedManagedFields).
+ */
 function inOrder(one: Manager, two: Manager): number {
   for (const key of ["operation", "time", "manager", "apiVersion", "subresource"] as const) {
     const [a, b] = [one[key] ?? "", two[key] ?? ""];
@@ -78,10 +87,13 @@ function inOrder(one: Manager, two: Manager): number {
   return 0;
 }
 
-/** The most entries of updates that an object keeps (internal/fieldmanager.go, DefaultMaxUpdateManagers). */
+/**
+ * The maximum number of Update entries in an object's `managedFields` (internal/fieldmanager.go,
+ * DefaultMaxUpdateManagers).
+ */
 const UPDATERS_MAX = 10;
 
-/** Joins the oldest updates if there are too many (internal/capmanagers.go). */
+/** Merges the oldest Update entries into one if there are too many (internal/capmanagers.go). */
 export function capped(managers: readonly Manager[]): readonly Manager[] {
   const updaters = managers.filter(({ operation }) => operation === "Update").toSorted(inOrder);
   const surplus = updaters.length - UPDATERS_MAX;

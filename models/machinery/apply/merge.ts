@@ -3,7 +3,10 @@ import type { FieldType } from "../types/index.ts";
 import { type FieldSet, isMember } from "./sets.ts";
 import { elementOf, type JsonObject, relationOf, typeOfElement, typeOfField } from "./values.ts";
 
-/** The stored value with what a configuration says (structured-merge-diff typed/merge.go). It shares all parts that stay as they are. */
+/**
+ * Merges an applied configuration into the stored value (structured-merge-diff typed/merge.go). The result shares all
+ * unchanged parts with the stored value.
+ */
 export function merged(type: FieldType, live: Json | undefined, config: Json): Json {
   if (live === undefined || live === config) return config;
   const relation = relationOf(type, config);
@@ -16,8 +19,8 @@ export function merged(type: FieldType, live: Json | undefined, config: Json): J
 }
 
 /**
- * The elements of both lists. Those that both have are in the order of the configuration; those that only the stored list has stay
- * behind the same neighbour.
+ * Merges the elements of a stored list and an applied list. Elements in both lists follow the order of the
+ * configuration; elements only in the stored list stay behind the same neighbour.
  */
 function mergedList(type: FieldType, live: readonly Json[], config: readonly Json[]): Json {
   const elements = live.map((item) => elementOf(type, item));
@@ -40,7 +43,7 @@ function mergedList(type: FieldType, live: readonly Json[], config: readonly Jso
         at++;
         continue;
       }
-      // It is in both lists, but its turn comes later.
+      // Skip a stored element that is in both lists but comes later in the configuration.
       if (wanted.includes(elements[at]!) && shared.length > 0 && shared[0] !== elements[at]) {
         at++;
         continue;
@@ -58,7 +61,10 @@ function mergedList(type: FieldType, live: readonly Json[], config: readonly Jso
   return result;
 }
 
-/** The value without the fields of a set (structured-merge-diff typed/remove.go). Undefined: nothing is left. */
+/**
+ * Returns the value without the fields in a field set, or undefined if nothing is left (structured-merge-diff
+ * typed/remove.go).
+ */
 export function withoutFields(type: FieldType, value: Json, fields: FieldSet): Json | undefined {
   const relation = relationOf(type, value);
   if (relation === "whole") return undefined;

@@ -1,18 +1,22 @@
 /**
- * A set of fields, as `managedFields` has it (FieldsV1): `{"f:spec": {"f:replicas": {}}}`. The names are elements of paths: `f:NAME` a
- * field, `k:KEYS` the element of a list with these keys, `v:VALUE` an element of a set. A field without parts belongs to the set; one
- * with parts does if "." is among them. A set that has no fields at all is `undefined`, apart from the outermost one.
+ * A set of fields in the format of `managedFields` (FieldsV1): `{"f:spec": {"f:replicas": {}}}`. Each key is a path
+ * element: `f:NAME` is a field, `k:KEYS` is the list element with these keys, and `v:VALUE` is an element of a set. A
+ * leaf is a member of the set; a field with children is a member only if "." is among them. An empty set is represented
+ * by `undefined`, except at the top level.
  */
 export interface FieldSet {
   readonly [element: string]: FieldSet;
 }
 
-/** The mark of a field that belongs to the set itself, and not only some of its parts. */
+/** The key that marks a field with children as being a member of the set itself. */
 const SELF = ".";
 
 export const MEMBER: FieldSet = Object.freeze({});
 
-/** A field of a set, with those of its parts that belong to the set. */
+/**
+ * Builds a node of a field set from its children, and from whether the field itself is a member. Returns undefined if
+ * the node would be empty.
+ */
 export function fieldWith(isMember: boolean, parts: Readonly<Record<string, FieldSet>>): FieldSet | undefined {
   for (const _ in parts) return isMember ? { [SELF]: MEMBER, ...parts } : parts;
   return isMember ? MEMBER : undefined;
@@ -27,7 +31,7 @@ export function isMember(set: FieldSet | undefined): boolean {
 type Choice = (inOne: boolean, inTwo: boolean) => boolean;
 
 function combined(one: FieldSet | undefined, two: FieldSet | undefined, keeps: Choice): FieldSet | undefined {
-  // What only one set has is kept or dropped as a whole.
+  // A subtree that only one of the sets has is kept or dropped as a whole.
   if (two === undefined) return keeps(true, false) ? one : undefined;
   if (one === undefined) return keeps(false, true) ? two : undefined;
   const parts: Record<string, FieldSet> = {};
@@ -50,7 +54,7 @@ export function intersection(one: FieldSet | undefined, two: FieldSet | undefine
   return combined(one, two, (inOne, inTwo) => inOne && inTwo);
 }
 
-/** The fields of the first set that are not in the second one. Parts of a field stay, even if the field itself goes. */
+/** Returns the fields of the first set that are not in the second. Removing a field does not remove its children. */
 export function difference(one: FieldSet | undefined, two: FieldSet | undefined): FieldSet | undefined {
   if (one === undefined || two === undefined) return one;
   return combined(one, two, (inOne, inTwo) => inOne && !inTwo);
@@ -92,7 +96,7 @@ function partsOf(set: FieldSet): FieldSet | undefined {
   return Object.keys(parts).length === 0 ? undefined : parts;
 }
 
-/** An element of a path, as messages have it. */
+/** Formats one path element for an error message, such as `.spec` or `[name="a"]`. */
 export function stepOf(element: string): string {
   const content = element.slice(2);
   if (element.startsWith("f:")) return `.${content}`;

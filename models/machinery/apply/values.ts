@@ -5,14 +5,16 @@ import { basic, type FieldType, type Struct } from "../types/index.ts";
 
 export type JsonObject = { readonly [key: string]: Json };
 
-/** The type of a value about which nothing is known: maps are merged, everything else is replaced as a whole. */
+/** The type of a value without a schema: maps are merged, and everything else is replaced as a whole. */
 export const DEDUCED: FieldType = { kind: "basic", name: "deduced", accepts: () => true };
 
 export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** How two values of a type are merged: part by part, or as a whole. */
+/**
+ * Returns how a value of a type is merged: key by key (`map`), element by element (`list`), or atomically (`whole`).
+ */
 export function relationOf(type: FieldType, value: Json): "whole" | "map" | "list" {
   switch (type.kind) {
     case "basic":
@@ -32,7 +34,7 @@ export function typeOfField(type: FieldType, name: string): FieldType {
   return type.kind === "map" ? type.of : DEDUCED;
 }
 
-/** Whether the type lists the field: it is no key of a map. */
+/** Whether `name` is a declared field of a struct type, as opposed to a key of a map. */
 export function isListed(type: FieldType, name: string): boolean {
   return type.kind === "struct" && type.of.fields.has(name);
 }
@@ -41,7 +43,10 @@ export function typeOfElement(type: FieldType): FieldType {
   return type.kind === "list" ? type.of : DEDUCED;
 }
 
-/** The element of a path for an element of a list: its keys, or itself (keyedAssociativeListItemToPathElement). */
+/**
+ * Returns the path element that identifies a list item: its key fields or, in a list without keys, its value
+ * (keyedAssociativeListItemToPathElement).
+ */
 export function elementOf(type: FieldType, item: Json): string {
   if (type.kind !== "list" || type.keys === null || type.keys.length === 0 || !isObject(item))
     return `v:${JSON.stringify(item)}`;
@@ -53,7 +58,10 @@ export function elementOf(type: FieldType, item: Json): string {
   return `k:${JSON.stringify(keys)}`;
 }
 
-/** A key that is left out has its default, or the empty value of a required field. */
+/**
+ * Returns the value assumed for a key field that a list item omits: the field's default, or the zero value if the field
+ * is required.
+ */
 function presetOf(type: FieldType, key: string): Json | undefined {
   const field = type.kind === "struct" ? type.of.fields.get(key) : undefined;
   if (field === undefined) return undefined;

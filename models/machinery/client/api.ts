@@ -68,8 +68,8 @@ const NO_NEWS: News = Object.freeze({
 });
 
 /**
- * A component's client of the API during one step: it makes calls, and runs informers, which list and watch. A
- * component makes it at the start of each step from the state that it has kept, and keeps its `state` at the end.
+ * A component's API client for the duration of one step. It makes calls, and runs informers, which list and watch. The
+ * component constructs it from its saved client state at the start of each step, and saves `state` at the end.
  */
 export class Api<T extends ApiClientTypes = ApiClientTypes> implements Client {
   readonly config: ApiConfig;
@@ -144,8 +144,8 @@ export class Api<T extends ApiClientTypes = ApiClientTypes> implements Client {
   }
 
   /**
-   * Takes an input that is for the client: a message of the API, or {@link API_TIMER}. Null: the input is not for the
-   * client.
+   * Handles an input that is meant for the client: an API message, or {@link API_TIMER}. Returns the resulting events
+   * and answers, or null if the input is not for the client.
    */
   take(input: Input<T>): News | null {
     if (input.kind === "timer") {
@@ -199,7 +199,7 @@ export class Api<T extends ApiClientTypes = ApiClientTypes> implements Client {
     else this.answers.push({ tag: call.tag, request: call.request, response });
   }
 
-  /** The call or the watch with this id has reached no server. */
+  /** Handles a refused connection for the call or the watch with this id. */
   #refused(id: string): void {
     const call = callRefused(this, id);
     if (call === null) watchConnectionRefused(this, id);

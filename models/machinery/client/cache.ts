@@ -66,7 +66,10 @@ function indexesOf(names: readonly IndexName[], entries: readonly (readonly [str
   return indexes;
 }
 
-/** The indexes after a change of one object. Returns the same indexes if none of its values has changed. */
+/**
+ * Returns the indexes after a change to one object, or the same indexes if none of the object's indexed values has
+ * changed.
+ */
 function indexesWith(
   indexes: Indexes,
   names: readonly IndexName[],

@@ -14,7 +14,7 @@ import { isServiceUnavailable } from "../status.ts";
 import { note } from "./notes.ts";
 import type { Answer, ApiConfig, ApiState, InformerEvent, PendingCall, Tag } from "./types.ts";
 
-/** The one timer of a client of the API. */
+/** The name of an API client's only timer. */
 export const API_TIMER = "api";
 
 /** The part of a component's step that its client of the API needs. */
@@ -27,7 +27,8 @@ export interface ApiTurn {
 }
 
 /**
- * A client of the API during one step. Its rules replace the state, and collect events and answers for the component.
+ * An API client during one step, as its helper functions see it. They replace `state`, and collect events and answers
+ * for the component.
  */
 export interface Client {
   readonly config: ApiConfig;
@@ -92,7 +93,9 @@ export function makeCall(
   wakeBy(client, deadline);
 }
 
-/** Takes the answer to a call, and returns the call. Null: nobody waits for the answer any more. */
+/**
+ * Handles the response to a call, and returns the pending call. Returns null if nobody waits for the response any more.
+ */
 export function takeAnswer(client: Client, id: string, response: ApiResponse): PendingCall | null {
   const call = mapGet(client.state.calls, id);
   if (call === undefined) {
@@ -108,7 +111,8 @@ export function takeAnswer(client: Client, id: string, response: ApiResponse): P
 }
 
 /**
- * The server does not run, so the call has not reached it. Returns the call, or null if nobody waits for its answer.
+ * Handles a refused connection: the server is not running, so the call has not reached it. Returns the call, or null if
+ * nobody waits for its response.
  */
 export function callRefused(client: Client, id: string): PendingCall | null {
   const call = mapGet(client.state.calls, id);
@@ -123,8 +127,8 @@ export function callRefused(client: Client, id: string): PendingCall | null {
 const READ_AGAIN_US: Micros = 1_000_000;
 
 /**
- * A server has ended. Its reads are made again after a second. Its other calls may have happened, and are returned in
- * the order of their ids (client-go rest/request.go, request).
+ * Handles the connection reset when a server stops. Pending reads are retried after a second. Returns the other pending
+ * calls, which may have taken effect, ordered by id (client-go rest/request.go, request).
  */
 export function callsReset(client: Client, server: ProcessId): readonly PendingCall[] {
   const broken: PendingCall[] = [];
@@ -148,7 +152,7 @@ function isRead({ request }: PendingCall): boolean {
   return request.verb === "get" || request.verb === "list";
 }
 
-/** Makes the reads again whose wait is over. They keep their deadline. */
+/** Resends the reads whose retry delay is over. They keep their original deadline. */
 export function resumeReads(client: Client): void {
   const { now } = client.turn;
   const due: PendingCall[] = [];
@@ -162,7 +166,7 @@ export function resumeReads(client: Client): void {
   }
 }
 
-/** Gives up the calls whose time is over, and returns them in the order of their ids. They may have happened. */
+/** Removes the calls that have timed out, and returns them ordered by id. They may have taken effect. */
 export function giveUpCalls(client: Client): readonly PendingCall[] {
   const { now } = client.turn;
   const due: PendingCall[] = [];
@@ -177,7 +181,7 @@ export function giveUpCalls(client: Client): readonly PendingCall[] {
   return due;
 }
 
-/** When the next call is given up or made again, if that is before `latest`; else `latest`. */
+/** Returns the earliest time at which a call times out or is retried, or `latest` if that is earlier. */
 export function nextCallDue({ state }: Client, latest: Micros): Micros {
   let earliest = latest;
   mapEach(state.calls, "", null, (call) => {
@@ -187,7 +191,7 @@ export function nextCallDue({ state }: Client, latest: Micros): Micros {
   return earliest;
 }
 
-/** The same function under the name that some components import. */
+/** An alias of `nextCallDue`, which some components import. */
 export { nextCallDue as earliestDeadline };
 
 /** Switches from this server to the next one, unless the client has already left it. */
@@ -207,7 +211,8 @@ export function wakeBy(client: Client, due: Micros): void {
 }
 
 /**
- * A number from 0 up to 1 that takes the place of a random one. It differs between clients, and changes with each call.
+ * Returns a deterministic pseudo-random number from 0 up to 1, for jitter. It differs between clients, and changes with
+ * each API call.
  */
 export function spread({ config, state }: Client, salt: string): number {
   return (fnv32a(`${config.id}/${state.bootedAt}/${state.ids}/${salt}`) % 1024) / 1024;

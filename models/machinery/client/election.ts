@@ -24,7 +24,7 @@ import { note } from "./notes.ts";
 import { createRequest, getRequest, updateRequest } from "./requests.ts";
 import type { Answer } from "./types.ts";
 
-/** The one timer of an election. */
+/** The name of a leader election's only timer. */
 export const ELECTION_TIMER = "election";
 
 export interface ElectionConfig {
@@ -39,7 +39,10 @@ export interface ElectionConfig {
   readonly retryPeriodUs: Micros;
 }
 
-/** component-base config/v1alpha1/defaults.go, RecommendedDefaultLeaderElectionConfiguration. */
+/**
+ * The default durations of a leader election (component-base config/v1alpha1/defaults.go,
+ * RecommendedDefaultLeaderElectionConfiguration).
+ */
 export const ELECTION_DEFAULTS = Object.freeze({
   leaseDurationUs: 15_000_000,
   renewDeadlineUs: 10_000_000,
@@ -49,7 +52,7 @@ export const ELECTION_DEFAULTS = Object.freeze({
 type Spec = NonNullable<Lease["spec"]>;
 
 export interface ElectionState {
-  /** Different after each start of the process. */
+  /** The candidate's holder identity, which is different after each start of the process. */
   readonly identity: string;
   /** Whether the process leads: from when it acquires the lease until it gives up or loses it. */
   readonly leading: boolean;
@@ -81,13 +84,16 @@ export function bootElection(id: string, clock: { readonly now: Micros; readonly
   };
 }
 
-/** A candidate during one step. A component makes it at the start of each step, and keeps its `state` at the end. */
+/**
+ * A leader election candidate for the duration of one step. A component constructs it at the start of each step, and
+ * saves its `state` at the end.
+ */
 export class Election<T extends ApiClientTypes = ApiClientTypes> {
   readonly config: ElectionConfig;
   readonly turn: StepEffects<T>;
   readonly api: Api<T>;
   state: ElectionState;
-  /** What has happened in this step. */
+  /** Whether the candidate was elected or has lost its leadership in this step. */
   change: "none" | "elected" | "lost" = "none";
 
   constructor(config: ElectionConfig, state: ElectionState, api: Api<T>, turn: StepEffects<T>) {
@@ -105,7 +111,7 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
     if (this.state.phase === "idle") this.#tryAcquireOrRenew();
   }
 
-  /** Takes the timer of the election. False: the input is not for the election. */
+  /** Handles the election's timer. Returns false if the input is not for the election. */
   take(input: Input<T> | Input<MachineTypes>): boolean {
     if (input.kind !== "timer" || input.name !== ELECTION_TIMER) return false;
     if (this.state.leading && this.#renewalIsOver()) this.#lose();
@@ -114,7 +120,7 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
     return true;
   }
 
-  /** Takes the answer to a call of the election. False: the answer is not for the election. */
+  /** Handles the answer to one of the election's API calls. Returns false if the answer is not for the election. */
   answered(answer: Answer): boolean {
     const attempt = (answer.tag as ElectionTag | null)?.election;
     if (attempt === undefined) return false;
@@ -130,7 +136,8 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
   }
 
   /**
-   * A leader that cannot renew its lease in time gives up, even if the lease is still valid (leaderelection.go, renew).
+   * Whether the renew deadline has passed. A leader then gives up, even if its lease is still valid (leaderelection.go,
+   * renew).
    */
   #renewalIsOver(): boolean {
     return this.turn.now >= this.state.renewBy;
@@ -142,7 +149,8 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
   }
 
   /**
-   * A leader whose lease is valid updates it without reading it first (leaderelection.go, tryAcquireOrRenew, step 1).
+   * Starts an attempt to acquire or renew the lease. A leader whose lease is valid updates it without reading it first
+   * (leaderelection.go, tryAcquireOrRenew, step 1).
    */
   #tryAcquireOrRenew(): void {
     const { lease, leading, identity } = this.state;
@@ -176,7 +184,10 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
     }
   }
 
-  /** A valid lease of another holder is left alone (tryAcquireOrRenew, step 3). */
+  /**
+   * Handles the lease that was read: tries to take or renew it, unless another holder's lease is still valid
+   * (tryAcquireOrRenew, step 3).
+   */
   #got(lease: Lease): void {
     this.#observe(lease);
     const holder = lease.spec?.holderIdentity ?? "";
@@ -241,7 +252,7 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
   }
 
   /**
-   * A request of an election waits for at most half the renewal deadline (kube-controller-manager,
+   * Sends an API request for the election, with a timeout of half the renew deadline (kube-controller-manager,
    * createClientBuilders).
    */
   #call(request: Parameters<Api["call"]>[0], phase: ElectionState["phase"]): void {
@@ -251,8 +262,8 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
   }
 
   /**
-   * The next attempt follows after the retry period, and then has the whole renewal deadline (leaderelection.go,
-   * renew).
+   * Records that the lease was acquired or renewed. The next attempt starts after the retry period, and then has the
+   * whole renew deadline (leaderelection.go, renew).
    */
   #succeed(lease: Lease): void {
     const { now } = this.turn;

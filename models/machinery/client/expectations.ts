@@ -78,12 +78,15 @@ export function raiseExpectations(
   });
 }
 
-/** A created object was seen, or its creation has failed (CreationObserved). */
+/**
+ * Lowers the expected creations by one, because a created object was seen or its creation has failed
+ * (CreationObserved).
+ */
 export function creationObserved(expectations: Expectations, key: string): Expectations {
   return lowerCreations(expectations, key, 1);
 }
 
-/** Some of the expected creations will not happen (LowerExpectations). */
+/** Lowers the expected creations by `count`, because those creations will not happen (LowerExpectations). */
 export function lowerCreations(expectations: Expectations, key: string, count: number): Expectations {
   const old = mapGet(expectations, key);
   if (old === undefined || count === 0) return expectations;
@@ -96,7 +99,7 @@ export function lowerCreations(expectations: Expectations, key: string, count: n
 }
 
 /**
- * A deletion was seen. It counts once, and only if it was expected
+ * Records that the deletion of an object was seen. It counts only once, and only if it was expected
  * (UIDTrackingControllerExpectations.DeletionObserved).
  */
 export function deletionObserved(expectations: Expectations, key: string, object: string): Expectations {

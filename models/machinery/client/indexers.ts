@@ -3,12 +3,12 @@ import { controllerOf } from "../meta.ts";
 import { SERVICE_NAME_LABEL } from "../well-known.ts";
 import type { IndexName } from "./types.ts";
 
-/** `byController` has objects without a controller under this prefix and their namespace. */
+/** The index `byController` stores objects without a controller under this prefix, followed by their namespace. */
 export const ORPHAN_PREFIX = "orphan/";
 
 const NONE: readonly string[] = [];
 
-/** The values under which an index has an object. */
+/** Returns the values under which an object is stored in an index. */
 export function indexValues(index: IndexName, object: KubeObject): readonly string[] {
   switch (index) {
     case "byNode":

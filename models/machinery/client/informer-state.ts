@@ -29,7 +29,7 @@ export function informerAt(client: Client, at: number): Informer {
   return client.state.informers[at]!;
 }
 
-/** Puts a copy in the place of an informer, for the caller to change. */
+/** Replaces the informer at index `at` by a mutable copy, and returns the copy. */
 export function changeInformer(client: Client, at: number): Draft<Informer> {
   const copy = copyOf(informerAt(client, at));
   const informers = client.state.informers.slice();

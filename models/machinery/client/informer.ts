@@ -21,8 +21,9 @@ export { informerOfWatch, stopWatch, takeEnd, takeEvents, takePong, watch } from
 // ---- List
 
 /**
- * The version that a list asks for (reflector.go, relistResourceVersion). The first list takes any version. Later ones
- * ask for at least the last version that was seen, because a server may be behind the one before.
+ * Returns the resource version that a list requests (reflector.go, relistResourceVersion). The first list accepts any
+ * version. Later lists require at least the last version seen, because the current server may lag behind the previous
+ * one.
  */
 export function relistResourceVersion(informer: Informer): ResourceVersion {
   if (informer.versionUnavailable) return "";
@@ -45,7 +46,8 @@ export function list(client: Client, at: number): void {
 }
 
 /**
- * If the server does not have the version that was asked for, the latest one is listed at once (reflector.go, list).
+ * Handles the response to an informer's list: replaces the cache and starts a watch, or backs off after a failure. If
+ * the server does not have the requested version, lists the latest version at once (reflector.go, list).
  */
 export function listAnswered(client: Client, at: number, response: ApiResponse | null): void {
   const informer = informerAt(client, at);
@@ -68,8 +70,9 @@ export function listAnswered(client: Client, at: number, response: ApiResponse |
 }
 
 /**
- * Replaces the cache by a list. An object that the list lacks was deleted, though the informer has not seen that (a
- * tombstone; shared_informer.go, OnReplace). An informer with a resync period also reports the unchanged ones (OnUpdate).
+ * Replaces the cache by the result of a list. A cached object that the list lacks is reported as deleted, although the
+ * informer has not seen the deletion (a tombstone; shared_informer.go, OnReplace). An informer with a resync period
+ * also reports the unchanged objects (OnUpdate).
  */
 function replace(client: Client, at: number, items: readonly KubeObject[], resourceVersion: ResourceVersion): void {
   const before = informerAt(client, at);
@@ -103,7 +106,7 @@ function replace(client: Client, at: number, items: readonly KubeObject[], resou
 
 // ---- Time
 
-/** When the informer has something to do, if that is before `latest`; else `latest`. */
+/** Returns the time at which the informer next has something to do, or `latest` if that is earlier. */
 export function informerDue(client: Client, informer: Informer, latest: Micros): Micros {
   const { phase, heardAt, wakeAt, resyncAt } = informer;
   const own = phase === "watching" ? heardAt + client.config.pingAfterUs : wakeAt;
@@ -111,7 +114,7 @@ export function informerDue(client: Client, informer: Informer, latest: Micros):
   return resyncAt > 0 && resyncAt < due ? resyncAt : due;
 }
 
-/** Does everything that is due. */
+/** Runs an informer's timed work that is due, such as a resync, a ping, or a retry after a backoff. */
 export function wakeInformer(client: Client, at: number): void {
   const { now } = client.turn;
   const informer = informerAt(client, at);

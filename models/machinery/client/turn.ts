@@ -8,13 +8,13 @@ export interface ApiComponentTypes extends ApiClientTypes {
 }
 
 /**
- * One step of a component that talks to API servers: a {@link Turn} with the component's client, `turn.api`. At the end
- * of the step, the state of the client becomes a part of the component's state.
+ * The context of one step of a component that talks to API servers: a {@link Turn} with the component's API client,
+ * `turn.api`. At the end of the step, the client's state is saved in the component's state.
  */
 export class ApiClientTurn<T extends ApiComponentTypes> extends Turn<T> {
   declare readonly api: Api<T>;
 
-  /** @param state a copy, which the rules change, as for every {@link Turn} */
+  /** @param state a mutable copy of the component's state, as for every {@link Turn} */
   constructor(clock: ClockReading, state: T["state"], config: ApiConfig) {
     super(clock, state);
     this.api = new Api<T>(config, state.api, this);

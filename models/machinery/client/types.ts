@@ -18,9 +18,9 @@ export interface ApiConfig {
   readonly servers: ApiEndpoints;
   /** A call without an answer fails after this time, and its outcome is unknown [30 s and more]. */
   readonly requestTimeoutUs: Micros;
-  /** After this much silence on a watch, the client asks the server for a sign of life [30 s]. */
+  /** After this much silence on a watch, the client pings the server [30 s]. */
   readonly pingAfterUs: Micros;
-  /** Without a sign of life within this time, the watch counts as broken [15 s]. */
+  /** If the ping is not answered within this time, the watch counts as broken [15 s]. */
   readonly pingTimeoutUs: Micros;
   /** The wait after a failed list or watch [800 ms, doubling up to 30 s]. */
   readonly backoffUs: Micros;
@@ -33,7 +33,7 @@ export interface ApiConfig {
 /** An index of an informer's objects. `indexers.ts` says what each one contains. */
 export type IndexName = "byNode" | "byController" | "byOwner" | "byClaim" | "byService";
 
-/** The keys of the objects that have a value, by value. */
+/** An index, which maps each indexed value to the keys of the objects that have it. */
 export type Index = OrderedMap<OrderedMap<true>>;
 export type Indexes = Readonly<Partial<Record<IndexName, Index>>>;
 
@@ -58,17 +58,17 @@ export interface PendingCall {
   readonly server: ProcessId;
   readonly request: ApiRequest;
   readonly tag: Tag;
-  /** The informer that lists: an index into those of the config. -1: the component itself made the call. */
+  /** The index in the config of the informer that made this list call, or -1 if the component itself made the call. */
   readonly informer: number;
-  /** Local monotonic time. */
+  /** The local monotonic time at which the call times out. */
   readonly deadline: Micros;
-  /** When a read is made again after its connection was reset; 0: it waits for its answer. */
+  /** The time at which a read is retried after its connection was reset, or 0 while it waits for its answer. */
   readonly resumeAt: Micros;
 }
 
 /**
- * `idle`: not started. `opening`: the server has not answered the watch yet. `probing`: the server was silent, and is
- * asked for a sign of life. `waiting…`: for the end of a backoff.
+ * The phase of an informer. `idle`: it has not started. `opening`: the server has not answered the watch request yet.
+ * `probing`: the server was silent, and has been pinged. `waiting…`: the informer waits for the end of a backoff.
  */
 export type InformerPhase =
   | "idle"
@@ -83,26 +83,29 @@ export type InformerPhase =
 export interface Informer {
   readonly spec: InformerSpec;
   readonly phase: InformerPhase;
-  /** By `namespace/name`, or `name` for cluster-scoped objects. */
+  /** The cached objects, keyed by `namespace/name`, or by `name` for cluster-scoped objects. */
   readonly objects: OrderedMap<KubeObject>;
   readonly indexes: Indexes;
-  /** Whether it has its first list. */
+  /** Whether the informer has completed its first list. */
   readonly synced: boolean;
-  /** The last version that it has seen; empty: none yet. */
+  /** The last resource version that the informer has seen, or empty if there is none yet. */
   readonly resourceVersion: ResourceVersion;
-  /** Whether the server no longer has that version, or not yet. Then the next list asks for the latest. */
+  /**
+   * Whether the server no longer has, or does not yet have, the informer's last seen version. The next list then asks
+   * for the latest version.
+   */
   readonly versionUnavailable: boolean;
-  /** The server that it lists from or watches. */
+  /** The server that the informer lists from or watches. */
   readonly server: ProcessId;
-  /** Empty: there is no watch. */
+  /** The id of the informer's current watch, or empty if there is none. */
   readonly watchId: WatchId;
-  /** The number that the next message of the watch must have. */
+  /** The sequence number that the watch's next message must have. */
   readonly sequence: number;
   /** When the server last sent something on the watch. Local monotonic time. */
   readonly heardAt: Micros;
-  /** When every object is reported again; 0: never. */
+  /** The time of the next resync, which reports every object again, or 0 if there is none. */
   readonly resyncAt: Micros;
-  /** When the wait of its phase ends; 0: the phase has no such wait. */
+  /** The time at which the timeout or backoff of the current phase ends, or 0 if the phase has none. */
   readonly wakeAt: Micros;
   /** Failed lists and watches in a row. */
   readonly failures: number;
@@ -115,9 +118,9 @@ export interface ApiState {
   readonly ids: number;
   /** The server that gets the calls: an index into those of the config. */
   readonly server: number;
-  /** By id. */
+  /** The pending calls, by id. */
   readonly calls: OrderedMap<PendingCall>;
-  /** In the order of the config. */
+  /** The informers, in the order of the config. */
   readonly informers: readonly Informer[];
   /** When the timer fires; 0: it is not set. */
   readonly wakeAt: Micros;
@@ -147,7 +150,7 @@ export interface Answer {
   readonly response: ApiResponse | null;
 }
 
-/** What a component learns from an input, in order. */
+/** The informer events and call answers that a component receives from one input, in order. */
 export interface News {
   readonly events: readonly InformerEvent[];
   readonly answers: readonly Answer[];

@@ -62,7 +62,10 @@ export function takePong(client: Client, message: PongMessage): void {
   heard(client, at, informerAt(client, at).sequence);
 }
 
-/** Whether messages before this one are missing. Then the connection is broken, and the watch is opened again. */
+/**
+ * Whether the watch has missed messages before `sequence`. If so, treats the connection as broken, and opens the watch
+ * again.
+ */
 function hasGap(client: Client, at: number, sequence: number): boolean {
   if (sequence <= informerAt(client, at).sequence) return false;
   client.turn.note(note.watchGap);
@@ -71,7 +74,7 @@ function hasGap(client: Client, at: number, sequence: number): boolean {
   return true;
 }
 
-/** The server has sent a message of the watch. `sequence` is the number of the next one. */
+/** Records that the server has sent a message on the watch. `sequence` is the number of the next expected message. */
 function heard(client: Client, at: number, sequence: number): void {
   const { now } = client.turn;
   const informer = changeInformer(client, at);
@@ -116,8 +119,8 @@ function applyEvents(client: Client, at: number, events: readonly WatchEvent[]):
 }
 
 /**
- * The server has ended a watch (reflector.go, watch). If its time was over, the next watch follows at once. After a
- * failure, the informer lists again; but if the server was only busy, it tries to watch again.
+ * Handles the end of a watch by the server (reflector.go, watch). After a timeout, the next watch starts at once. After
+ * a failure, the informer lists again, unless the server was only busy, in which case it retries the watch.
  */
 export function takeEnd(client: Client, message: EndMessage): void {
   const at = informerOfWatch(client, message.watchId);
@@ -137,12 +140,15 @@ export function takeEnd(client: Client, message: EndMessage): void {
   }
 }
 
-/** reflector.go: after TooManyRequests and InternalError, the watch is tried again without a new list. */
+/**
+ * Whether a watch has failed with TooManyRequests or InternalError, after which it is retried without a new list
+ * (reflector.go).
+ */
 function isBusy(status: Status | null): boolean {
   return status?.reason === "TooManyRequests" || status?.reason === "InternalError";
 }
 
-/** The server was silent for too long: the informer watches at the next server. */
+/** Closes a watch whose server has been silent for too long, and watches at the next server. */
 export function watchBroken(client: Client, at: number): void {
   client.turn.note(note.watchSilent);
   const { server } = informerAt(client, at);
@@ -152,7 +158,8 @@ export function watchBroken(client: Client, at: number): void {
 }
 
 /**
- * The server of a watch does not run. The watch is tried again after a backoff (reflector.go, isWatchErrorRetriable).
+ * Handles a watch whose server is not running: the watch is retried after a backoff (reflector.go,
+ * isWatchErrorRetriable).
  */
 export function watchConnectionRefused(client: Client, watchId: WatchId): void {
   const at = informerOfWatch(client, watchId);
@@ -197,7 +204,7 @@ export function stopWatch(client: Client, at: number): void {
   informer.sequence = 0;
 }
 
-/** Asks a silent server for a sign of life (golang.org/x/net/http2, ReadIdleTimeout and PingTimeout). */
+/** Pings a server that has been silent on a watch (golang.org/x/net/http2, ReadIdleTimeout and PingTimeout). */
 export function probe(client: Client, at: number): void {
   const { watchId, server } = informerAt(client, at);
   client.turn.send(server, { kind: "apiPing", watchId });

@@ -17,20 +17,20 @@ import {
 import { exponentialBackoff } from "./backoff.ts";
 
 export interface WorkQueue {
-  /** Waiting keys, by their number in the line. */
+  /** The keys that wait to be processed, in FIFO order by their sequence number. */
   readonly line: OrderedMap<string>;
-  /** The last number that was given out. */
+  /** The last sequence number that was assigned to a waiting key. */
   readonly places: number;
   /** Keys that need to be processed: those in the line, and those that were added while they are being processed. */
   readonly dirty: OrderedMap<true>;
   readonly processing: OrderedMap<true>;
   /** Keys that will be added later, by time and key. */
   readonly delayed: OrderedMap<string>;
-  /** When these keys will be added, by key. */
+  /** The time at which each delayed key will be added, by key. */
   readonly dueOf: OrderedMap<Micros>;
   /** Failures in a row, by key. */
   readonly failures: OrderedMap<number>;
-  /** When the token bucket of the retries is full again. */
+  /** The time at which the token bucket that rate-limits retries is full again. */
   readonly bucketFullAt?: Micros;
 }
 
@@ -38,7 +38,7 @@ export interface WorkQueue {
 export interface RateLimits {
   readonly baseUs: Micros;
   readonly maxUs: Micros;
-  /** Leaves out the token bucket that all keys share: after a burst of 100 retries, it allows 10 a second. */
+  /** If set, disables the token bucket that all keys share, which allows 10 retries a second after a burst of 100. */
   readonly perKeyOnly?: true;
 }
 
@@ -58,7 +58,10 @@ export const EMPTY_QUEUE: WorkQueue = Object.freeze({
   bucketFullAt: 0,
 });
 
-/** Adds a key, unless it already waits. A key that is being processed gets into the line afterwards (queue.go, Add). */
+/**
+ * Adds a key, unless it is already waiting. A key that is being processed is queued again when that is done (queue.go,
+ * Add).
+ */
 export function queueAdd(queue: WorkQueue, key: string): WorkQueue {
   if (mapHas(queue.dirty, key)) return queue;
   const dirty = mapSet(queue.dirty, key, true);
@@ -66,8 +69,8 @@ export function queueAdd(queue: WorkQueue, key: string): WorkQueue {
 }
 
 /**
- * Takes the first key, or returns null if none waits. The key counts as processed until {@link queueDone} (queue.go,
- * Get).
+ * Takes the first key, or returns null if none is waiting. The key counts as being processed until {@link queueDone}
+ * (queue.go, Get).
  */
 export function queueTake(queue: WorkQueue): readonly [queue: WorkQueue, key: string] | null {
   const first = mapFirst(queue.line, "");
@@ -86,7 +89,7 @@ export function queueTake(queue: WorkQueue): readonly [queue: WorkQueue, key: st
   return [taken, key];
 }
 
-/** The key is no longer being processed. If it was added meanwhile, it gets into the line (queue.go, Done). */
+/** Marks a key as no longer being processed. If it was added in the meantime, it is queued again (queue.go, Done). */
 export function queueDone(queue: WorkQueue, key: string): WorkQueue {
   const done = changed(queue, { processing: mapDelete(queue.processing, key) });
   return mapHas(queue.dirty, key) ? inLine(done, key) : done;
@@ -151,12 +154,15 @@ export function queueNextDue(queue: WorkQueue): Micros | null {
   return firstDelayed(queue)?.due ?? null;
 }
 
-/** The number of keys in the line (queue.go, Len). */
+/** Returns the number of keys that wait to be processed (queue.go, Len). */
 export function queueLength(queue: WorkQueue): number {
   return queue.line.size;
 }
 
-/** The copy is one object literal, so that all queues have the same shape. */
+/**
+ * Returns a copy of the queue with `changes` applied. The copy is built from one object literal, so that all queues
+ * have the same object shape.
+ */
 function changed(queue: WorkQueue, changes: Partial<WorkQueue>): WorkQueue {
   const { line, places, dirty, processing, delayed, dueOf, failures, bucketFullAt = 0 } = queue;
   return Object.assign({ line, places, dirty, processing, delayed, dueOf, failures, bucketFullAt }, changes);

@@ -162,9 +162,9 @@ export interface PodFailurePolicyRule {
   readonly onPodConditions?: readonly { readonly type: string; readonly status?: string }[];
 }
 
-/** Names at least one of the two. */
+/** A rule of a Job's success policy. At least one of its two fields is set. */
 export interface JobSuccessRule {
-  /** `0,2-4` */
+  /** The indexes that must succeed, such as `0,2-4`. */
   readonly succeededIndexes?: string;
   readonly succeededCount?: number;
 }

@@ -41,7 +41,7 @@ export interface Probe {
   readonly terminationGracePeriodSeconds?: number;
 }
 
-/** What a hook of a container does: one of these. */
+/** The action of a container's lifecycle hook. Exactly one field is set. */
 export interface LifecycleHandler {
   readonly exec?: { readonly command?: readonly string[] };
   readonly httpGet?: { readonly path?: string; readonly port?: IntOrString; readonly scheme?: string };
@@ -193,7 +193,7 @@ export interface ContainerStateTerminated {
   readonly containerID?: string;
 }
 
-/** Exactly one of the three is set. */
+/** The state of a container. Exactly one of the three fields is set. */
 export interface ContainerState {
   readonly waiting?: { readonly reason?: string; readonly message?: string };
   readonly running?: ContainerStateRunning;

@@ -30,7 +30,7 @@ export interface OwnerReference {
 export interface ObjectMeta {
   readonly name: string;
   readonly generateName?: string;
-  /** Left out for cluster-scoped objects. */
+  /** The object's namespace. Absent for cluster-scoped objects. */
   readonly namespace?: string;
   readonly uid?: Uid;
   readonly resourceVersion?: ResourceVersion;
@@ -42,7 +42,10 @@ export interface ObjectMeta {
   readonly annotations?: StringMap;
   readonly ownerReferences?: readonly OwnerReference[];
   readonly finalizers?: readonly string[];
-  /** Who manages which fields. Only objects that clients from outside have created or applied have it; see `apply/managers.ts`. */
+  /**
+   * The field managers and the fields that they own. Only objects that external clients have created or applied have
+   * this field; see `apply/managers.ts`.
+   */
   readonly managedFields?: readonly Json[];
 }
 

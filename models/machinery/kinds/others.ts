@@ -17,7 +17,7 @@ import type {
   Uid,
 } from "./meta.ts";
 
-/** coordination.k8s.io/v1 */
+/** A Lease of coordination.k8s.io/v1. */
 export interface Lease extends KubeObject {
   readonly kind: "Lease";
   readonly spec?: {
@@ -42,7 +42,7 @@ export interface Endpoint {
   };
 }
 
-/** discovery.k8s.io/v1 */
+/** An EndpointSlice of discovery.k8s.io/v1. */
 export interface EndpointSlice extends KubeObject {
   readonly kind: "EndpointSlice";
   readonly addressType: "IPv4" | "IPv6" | "FQDN";
@@ -62,7 +62,7 @@ export interface EndpointAddress {
   readonly targetRef?: ObjectReference;
 }
 
-/** Each of these addresses has each of these ports. */
+/** A group of endpoint addresses that all expose the same ports. */
 export interface EndpointSubset {
   readonly addresses?: readonly EndpointAddress[];
   readonly notReadyAddresses?: readonly EndpointAddress[];
@@ -75,7 +75,7 @@ export interface Endpoints extends KubeObject {
   readonly subsets?: readonly EndpointSubset[];
 }
 
-/** policy/v1 */
+/** A PodDisruptionBudget of policy/v1. */
 export interface PodDisruptionBudget extends KubeObject {
   readonly kind: "PodDisruptionBudget";
   readonly spec: {
@@ -108,7 +108,7 @@ export interface DeleteOptions {
   readonly propagationPolicy?: "Orphan" | "Background" | "Foreground";
 }
 
-/** scheduling.k8s.io/v1 */
+/** A PriorityClass of scheduling.k8s.io/v1. */
 export interface PriorityClass extends KubeObject {
   readonly kind: "PriorityClass";
   readonly value: number;
@@ -117,7 +117,7 @@ export interface PriorityClass extends KubeObject {
   readonly description?: string;
 }
 
-/** storage.k8s.io/v1 */
+/** A StorageClass of storage.k8s.io/v1. */
 export interface StorageClass extends KubeObject {
   readonly kind: "StorageClass";
   readonly provisioner: string;
@@ -184,7 +184,7 @@ export interface ScalingRules {
   readonly tolerance?: Quantity;
 }
 
-/** autoscaling/v2 */
+/** A HorizontalPodAutoscaler of autoscaling/v2. */
 export interface HorizontalPodAutoscaler extends KubeObject {
   readonly kind: "HorizontalPodAutoscaler";
   readonly spec: {

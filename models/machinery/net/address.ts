@@ -122,7 +122,7 @@ export function addressPlus({ family, bits }: Address, by: number | bigint): Add
   return sum < 0n || sum >> BigInt(bitLength(family)) !== 0n ? null : { family, bits: sum };
 }
 
-/** How many steps the second address follows after the first. */
+/** Returns the numeric difference between two addresses, `to` minus `from`. */
 export function distance(from: Address, to: Address): bigint {
   assert(from.family === to.family, "the addresses are of different families");
   return to.bits - from.bits;

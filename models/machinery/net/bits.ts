@@ -56,8 +56,8 @@ export function bitsOf({ words }: Bits): readonly number[] {
 }
 
 /**
- * The first number that is not in the set. The search covers `from` to `to` (excluded), begins at `start`, and wraps
- * around. -1: all are in the set.
+ * Returns the first number that is not in the set, or -1 if there is none. The search covers `from` to `to`
+ * (exclusive), begins at `start`, and wraps around.
  */
 export function firstFree(bits: Bits, from: number, to: number, start: number): number {
   const size = to - from;

@@ -1,5 +1,5 @@
 /**
- * The blocks of a cluster's address range, of which each node gets one (kubernetes
+ * Allocates a pod CIDR to each node from the cluster's address range (kubernetes
  * pkg/controller/nodeipam/ipam/cidrset/cidr_set.go).
  */
 import { bitLength } from "./address.ts";
@@ -27,8 +27,8 @@ export interface CidrSet {
 }
 
 /**
- * The most bits by which the blocks of an IPv6 range may be longer, so that the bitmap stays small
- * (clusterSubnetMaxDiff).
+ * The maximum difference between the prefix lengths of a node's CIDR and an IPv6 cluster range, which keeps the bitmap
+ * small (clusterSubnetMaxDiff).
  */
 const IPV6_DIFFERENCE_MAX = 16;
 
@@ -46,8 +46,8 @@ export function blockCount({ cluster, prefix }: CidrSet): number {
 }
 
 /**
- * Takes the next free block after the last one taken, and wraps around. Null: "there are no remaining CIDRs left to
- * allocate" (AllocateNext).
+ * Allocates the next free CIDR block after the last allocated one, wrapping around. Returns null if none is free, which
+ * upstream reports as "there are no remaining CIDRs left to allocate" (AllocateNext).
  */
 export function allocateNext(set: CidrSet): { readonly set: CidrSet; readonly block: string } | null {
   const count = blockCount(set);
@@ -60,12 +60,15 @@ export function allocateNext(set: CidrSet): { readonly set: CidrSet; readonly bl
   };
 }
 
-/** Marks a block as used. It may be used already, and is not counted twice. Null: it is outside the range (Occupy). */
+/**
+ * Marks a CIDR block as used; a block that is already used is not counted twice. Returns null if the block is outside
+ * the cluster's range (Occupy).
+ */
 export function occupy(set: CidrSet, block: string): CidrSet | null {
   return changed(set, block, withBits);
 }
 
-/** Frees a block. Null: it is outside the range (Release). */
+/** Frees a CIDR block. Returns null if the block is outside the cluster's range (Release). */
 export function release(set: CidrSet, block: string): CidrSet | null {
   return changed(set, block, withoutBits);
 }
@@ -78,8 +81,8 @@ function changed(set: CidrSet, block: string, change: (bits: Bits, from: number,
 }
 
 /**
- * The positions that a block covers. It may be smaller or larger than a node's block, and larger than the range
- * (getBeginningAndEndIndices).
+ * Returns the first and last index of the node blocks that a CIDR covers, or null if it is outside the cluster's range.
+ * The CIDR may be smaller or larger than a node's block, or larger than the whole range (getBeginningAndEndIndices).
  */
 function indexesOf(set: CidrSet, block: Cidr): readonly [begin: number, end: number] | null {
   const cluster = cidrOf(set.cluster);

@@ -18,7 +18,7 @@ export interface Cidr {
   readonly prefix: number;
 }
 
-/** A block, and the address with which it was written. */
+/** A parsed CIDR block, and the address as it was written, with its host bits. */
 export interface WrittenCidr {
   readonly address: Address;
   readonly cidr: Cidr;

@@ -4,7 +4,7 @@ import { parseAddressSloppy, unmapped } from "./address.ts";
 import { cidrAround, formatCidr, parseCidrSloppy } from "./cidr.ts";
 
 export interface Routes {
-  /** The node that has a block, by block. */
+  /** The node that owns each CIDR block, keyed by the block. */
   readonly byBlock: OrderedMap<string>;
   /** The prefix lengths of the blocks, longest first, with the number of blocks of each. */
   readonly lengths: readonly { readonly prefix: number; readonly count: number }[];
@@ -41,7 +41,7 @@ function counted(lengths: Routes["lengths"], prefix: number, by: number): Routes
   return count === 0 ? others : [...others, { prefix, count }].toSorted((one, other) => other.prefix - one.prefix);
 }
 
-/** The node with the longest block that contains an address, or null. */
+/** Returns the node whose CIDR block is the longest prefix match for an address, or null. */
 export function routeTo(routes: Routes, address: string): string | null {
   const parsed = parseAddressSloppy(address);
   if (parsed === null) return null;

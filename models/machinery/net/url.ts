@@ -3,13 +3,13 @@ import { parseAddress } from "./address.ts";
 
 /** The parts of a URL, as they are written: escapes are checked, but not replaced. */
 export interface Url {
-  /** In lower case. */
+  /** The scheme, in lower case. */
   readonly scheme: string;
-  /** What follows the scheme if that is no path, as in `mailto:a@b`. */
+  /** The text after the scheme if it is not a path, such as `a@b` in `mailto:a@b`. */
   readonly opaque: string;
   /** The user and the password; null: there is no `@`. */
   readonly user: string | null;
-  /** With its port. */
+  /** The host, including its port. */
   readonly host: string;
   readonly path: string;
   readonly query: string;

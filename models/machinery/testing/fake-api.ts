@@ -20,7 +20,10 @@ export class FakeApi {
   private readonly wall: () => Micros;
   private readonly objects = new Map<string, Loose>();
   private version = 0;
-  /** May answer a request in place of the API. Undefined: the API answers. */
+  /**
+   * An optional hook that can answer a request in place of the fake API. If it returns undefined, the fake API answers
+   * as usual.
+   */
   intercept: ((request: ApiRequest) => ApiResponse | null | undefined) | null = null;
 
   constructor(wall: () => Micros) {

@@ -137,7 +137,7 @@ export class FakeServer {
     }
   }
 
-  /** Closes all watches. `quietly`: clients are not told, as after a crash. */
+  /** Closes all watches. If `quietly` is true, the clients are not told, as after a crash. */
   cut(quietly: boolean): void {
     const { watches } = this;
     this.watches = [];

@@ -16,7 +16,10 @@ import { GROUPS } from "./groups.generated.ts";
 export type FieldType =
   | { readonly kind: "basic"; readonly name: string; readonly accepts: (value: unknown) => boolean }
   | { readonly kind: "struct"; readonly of: Struct }
-  /** `keys` null: the list is replaced as a whole; empty: it is a set. */
+  /**
+   * A list whose elements are identified by the fields in `keys`. If `keys` is null, the list is replaced as a whole;
+   * if it is empty, the list is a set.
+   */
   | { readonly kind: "list"; readonly of: FieldType; readonly keys: readonly string[] | null }
   | { readonly kind: "map"; readonly of: FieldType; readonly isAtomic: boolean };
 
@@ -24,9 +27,12 @@ export interface Field {
   readonly name: string;
   readonly type: FieldType;
   readonly isRequired: boolean;
-  /** Whether Go tells a value that is missing from one that is empty. */
+  /** Whether the field is a pointer in Go, which distinguishes a missing value from an empty one. */
   readonly isPointer: boolean;
-  /** When Go leaves it out of JSON, if not when it is empty (`omitempty`): never, or as a zero value (`omitzero`). */
+  /**
+   * When Go omits the field from JSON: `never`, or when it is the zero value (`omitzero`). If unset, Go omits the field
+   * when it is empty (`omitempty`).
+   */
   readonly omitted?: "never" | "zero";
   readonly default: string | number | undefined;
   readonly patch: Patch;
@@ -34,9 +40,9 @@ export interface Field {
 
 /** How a strategic merge patch changes a field (`patchStrategy` and `patchMergeKey` of a struct tag). */
 export interface Patch {
-  /** Empty: the default, which merges structs and maps, and replaces lists. */
+  /** The patch strategy. Empty means the default, which merges structs and maps, and replaces lists. */
   readonly strategy: string;
-  /** Empty for sets. */
+  /** The field that identifies the elements of a merged list. Empty for a list that is merged as a set. */
   readonly mergeKey: string;
 }
 
@@ -44,16 +50,25 @@ export interface Struct {
   readonly name: string;
   /** The name in OpenAPI: `io.k8s.api.core.v1.Pod`. */
   readonly model: string;
-  /** Whether server-side apply replaces it as a whole. */
+  /** Whether server-side apply replaces the struct as a whole. */
   readonly isAtomic: boolean;
   readonly fields: ReadonlyMap<string, Field>;
-  /** By their numbers in protobuf. A struct: in JSON, its fields are among those of this one; in protobuf, it is a message of its own. */
+  /**
+   * The fields by their protobuf numbers. An entry that is a `Struct` is an embedded struct: its fields are inlined in
+   * JSON, but it is a separate message in protobuf.
+   */
   readonly numbers: ReadonlyMap<number, Field | Struct>;
-  /** Structs that are no pointers in Go, and lists and maps that it never leaves out: they are always there, if only empty. */
+  /**
+   * The names of the fields that are always present in Go, even if empty: structs that are not pointers, and lists and
+   * maps that Go never omits.
+   */
   readonly solid: readonly string[];
-  /** Those of them on which the models rely: an object gets them if it does not have them. */
+  /**
+   * The names of the `solid` fields that the models rely on, such as `spec`. Decoding adds them to an object that lacks
+   * them.
+   */
   readonly always: readonly string[];
-  /** The type of fields that are not listed. Left out: there are none. */
+  /** The type of fields that `fields` does not list. If omitted, the struct has no such fields. */
   readonly others?: FieldType;
 }
 
@@ -65,7 +80,7 @@ interface Row {
 }
 
 interface Section {
-  /** `core.v1` */
+  /** The group and version of this section of the type tables, such as `core.v1`. */
   readonly name: string;
   readonly prefix: string;
   readonly apiVersion: string;
@@ -95,7 +110,10 @@ const KINDS: ReadonlyMap<string, string> = new Map(
     .map(([key, { name, section }]) => [`${section.apiVersion}/${name}`, key]),
 );
 
-/** The structs that somebody has asked for. Each is read once, and depends on nothing but the tables. */
+/**
+ * Caches the structs that have been parsed so far. Each is parsed once, on first use, and depends only on the static
+ * tables.
+ */
 const READ = new Map<string, Struct>();
 
 /** The struct of a built-in kind, or undefined. */
@@ -124,7 +142,7 @@ export function structNamed(key: string): Struct {
     solid,
     always,
   };
-  // Its fields may have its own type.
+  // Cache the struct before parsing its fields, because a field may refer to the struct itself.
   READ.set(key, struct);
   if (marks.includes("kind")) for (const one of ["kind", "apiVersion"]) fields.set(one, plainField(one));
   let last = 0;
@@ -150,10 +168,10 @@ export function structNamed(key: string): Struct {
   return struct;
 }
 
-/** Fields that are structs, on which the models rely. */
+/** The names of the struct-typed fields that the models expect to be present. */
 const RELIED_ON: readonly string[] = ["spec", "template", "jobTemplate"];
 
-/** Kinds that the models also know without a spec. */
+/** The kinds whose objects the models can handle without a `spec`. */
 const BARE: readonly string[] = ["Namespace", "Node", "ResourceQuota", "LimitRange", "Lease"];
 
 const FIELD =
@@ -224,7 +242,7 @@ const BASIC: ReadonlyMap<string, FieldType> = new Map(
   }).map(([name, accepts]) => [name, { kind: "basic", name, accepts }]),
 );
 
-/** The type of values without parts that has this name, or undefined. */
+/** Returns the scalar field type with this name, or undefined. */
 export function basic(name: string): FieldType | undefined {
   return BASIC.get(name);
 }

@@ -79,7 +79,7 @@ function membersOf(words: readonly string[]): readonly string[] {
   return words.filter((word) => !word.includes("=")).map((word) => word.replace("*", ""));
 }
 
-/** Learners have a mark: `d*`. */
+/** Returns the learners among the member names of a transcript command. Learners are marked with an asterisk: `d*`. */
 function learnersOf(words: readonly string[]): readonly string[] {
   return words.filter((word) => word.endsWith("*")).map((word) => word.replace("*", ""));
 }

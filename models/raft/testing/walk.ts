@@ -16,9 +16,9 @@ import { type Observer, TestCluster, type Types, testConfig } from "./cluster.ts
 /** The parameters of a walk. */
 export interface WalkSetup {
   readonly members: number;
-  /** The features that are on: {@link featuresOf}. */
+  /** A bit mask of the enabled Raft features: see {@link featuresOf}. */
   readonly features: number;
-  /** Each number decides one event. */
+  /** The random numbers that drive the walk. Each number selects one event. */
   readonly choices: readonly number[];
 }
 
@@ -45,7 +45,7 @@ function newCluster(observe: Observer): TestCluster {
   return new TestCluster(observe);
 }
 
-/** The features that are on. Each bit of the number stands for one. */
+/** Decodes a bit mask into Raft configuration options. Each bit switches one feature on. */
 export function featuresOf(bits: number): Partial<RaftConfig> {
   const on = (bit: number): boolean => ((bits >>> bit) & 1) === 1;
   return {
@@ -67,7 +67,10 @@ class Walk {
   readonly #cluster: TestCluster;
   readonly #ids: readonly MemberId[];
   readonly #leaderOf = new Map<number, MemberId>();
-  /** The committed entries, and the chain's state after each; null if only a snapshot has shown them. */
+  /**
+   * The committed entries, and the chain's hash after each of them. An element is null if the entry was only seen as
+   * part of a snapshot.
+   */
   readonly #committed: (Entry | null)[] = [];
   readonly #hashes: (number | null)[] = [];
   readonly #readsFrom = new Map<string, number>();
@@ -92,7 +95,10 @@ class Walk {
     };
   }
 
-  /** A choice is a number of 32 bits: the low bits say what happens, the others to whom. */
+  /**
+   * Performs the event that the 32-bit number `choice` selects: `choice % 100` selects the kind of event, and the rest
+   * selects its target.
+   */
   take(choice: number): void {
     const what = choice % 100;
     const which = Math.floor(choice / 100);
@@ -150,7 +156,7 @@ class Walk {
     this.#cluster.request(member, id, { kind: "read" });
   }
 
-  /** A member crashes between two effects of a step. The step takes a message or a timer. */
+  /** Crashes a member between two effects of a step in which it handles a message or a timer. */
   #crash(which: number): void {
     const running = [...this.#cluster.states.keys()];
     // At most a minority is down, so the walk can go on.
@@ -201,7 +207,7 @@ class Walk {
     checkOrder(member, effects);
   }
 
-  /** Raft fig. 3, Election Safety and Leader Completeness. */
+  /** Checks Election Safety and Leader Completeness (Raft fig. 3) for a member that is the leader. */
   #checkLeader(member: MemberId, before: RaftState<ChainState> | null, after: RaftState<ChainState>): void {
     const { currentTerm, log } = after;
     const other = this.#leaderOf.get(currentTerm);
@@ -217,7 +223,7 @@ class Walk {
     }
   }
 
-  /** Raft fig. 3, State Machine Safety. */
+  /** Checks State Machine Safety (Raft fig. 3) for an entry that a member has applied. */
   #checkApplied(member: MemberId, index: number, entry: Entry | undefined): void {
     if (index > this.#committed.length) {
       const hash = index === 1 ? 0 : this.#hashes[index - 2]!;
@@ -231,7 +237,10 @@ class Walk {
     assert(differs === null, differs ?? "");
   }
 
-  /** A member's disk holds everything that it would need to restart with its present memory. */
+  /**
+   * Checks that a member's disk holds everything needed to restore its current in-memory term, vote, snapshot and log
+   * after a restart.
+   */
   #checkDisk(member: MemberId, after: RaftState<ChainState>): void {
     const { hardState, snapshot, log } = this.#cluster.disks.get(member)!;
     const { currentTerm, votedFor } = after;
@@ -246,7 +255,10 @@ class Walk {
   }
 }
 
-/** Raft fig. 2: what a message promises is "updated on stable storage before responding to RPCs". */
+/**
+ * Checks that a step persists its state before it sends any message that relies on that state. Raft fig. 2: the state
+ * is "updated on stable storage before responding to RPCs".
+ */
 function checkOrder(member: MemberId, effects: readonly Effect<Types>[]): void {
   let promised: string | null = null;
   let committed = 0;

@@ -5,7 +5,8 @@ export const containerd: RuntimePlugin = {
   name: "containerd",
   restartUnit: "container",
   /**
-   * Each container runs under its own shim, which a restarted daemon finds again (containerd runtime/v2, loadShims).
+   * Containers survive a daemon restart, because each runs under its own shim, which the restarted daemon finds again
+   * (containerd runtime/v2, loadShims).
    */
   survivesDaemon: () => true,
   /** A failed call undoes its reservation (containerd internal/cri/server/container_create.go; containerd#4604). */

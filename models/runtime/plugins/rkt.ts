@@ -5,10 +5,10 @@ export const rkt: RuntimePlugin = {
   name: "rkt",
   /** To restart a container, the kubelet restarts its pod (rkt.go, SyncPod). */
   restartUnit: "pod",
-  /** The pods belong to systemd. */
+  /** Pods keep running, because systemd manages them. */
   survivesDaemon: () => true,
   releasesNameOnCancel: true,
-  /** Each run of a pod has its own UUID, so equal names do not conflict. */
+  /** Equal container names do not conflict, because each run of a pod has its own UUID. */
   onNameTaken: () => "replace",
   nameTakenMessage: (name) => `app ${name} exists`,
   lostExitCode: 254,

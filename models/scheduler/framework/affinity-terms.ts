@@ -5,12 +5,12 @@ import type { Lister } from "./listers.ts";
 import { isEmptySelector, selectorFlaw } from "./selectors.ts";
 
 export interface AffinityTerm {
-  /** Sorted, without duplicates. */
+  /** The namespaces that the term applies to, sorted and without duplicates. */
   readonly namespaces: readonly string[];
   readonly namespaceSelector: Selector;
   readonly selector: Selector;
   readonly topologyKey: string;
-  /** 0 for a required term. */
+  /** The weight of a preferred term; 0 for a required term. */
   readonly weight: number;
 }
 
@@ -31,7 +31,8 @@ export const NO_TERMS: AffinityTerms = Object.freeze({
 });
 
 /**
- * Parses the terms of a pod (types.go, PodInfo.Update). If a list cannot be parsed, it is empty, and `flaw` says why.
+ * Parses the affinity terms of a pod (types.go, PodInfo.Update). A list that cannot be parsed becomes empty, and the
+ * result includes the parse error.
  */
 export function affinityTermsOf(pod: Pod): { readonly terms: AffinityTerms; readonly flaw: string | null } {
   const { affinity } = pod.spec;
@@ -78,8 +79,8 @@ export function affinityTermsOf(pod: Pod): { readonly terms: AffinityTerms; read
 }
 
 /**
- * A term without namespaces and without a namespace selector is about the namespace of the pod (types.go,
- * newAffinityTerm).
+ * Parses one affinity term. Without namespaces and without a namespace selector, it applies to the pod's own namespace
+ * (types.go, newAffinityTerm).
  */
 function affinityTermOf(pod: Pod, term: PodAffinityTerm, weight: number): AffinityTerm {
   const { namespaces, namespaceSelector, topologyKey } = term;

@@ -1,6 +1,7 @@
 /**
- * Numbers as Go computes them. IEEE 754 makes sums, products, quotients and roots of doubles equal on every machine.
- * Products of integers beyond 2^53 and logarithms are not, so this file computes them itself.
+ * Arithmetic that gives the same results as Go. IEEE 754 makes sums, products, quotients and roots of doubles equal on
+ * every machine. That does not hold for integer products beyond 2^53 or for logarithms, so this file computes those
+ * itself.
  */
 
 /** The integer part of `a * b / c`, exact even if the product is too large for a double. */

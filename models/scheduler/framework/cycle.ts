@@ -22,9 +22,12 @@ import { indexed, nodeNamed, type Snapshot } from "./snapshot.ts";
 import { codeOf, type Status } from "./status.ts";
 
 export interface CycleOptions {
-  /** Where the search for nodes begins. */
+  /** The index of the node at which the search for feasible nodes begins. */
   readonly start: number;
-  /** Picks one of several best nodes, and determines where the search for victims begins. */
+  /**
+   * A number that picks one of several equally good nodes, and determines where the search for preemption victims
+   * begins.
+   */
   readonly tieBreak: number;
   readonly nominations: Nominations;
   /** Whether to ask every filter about every node, and to score all nodes that fit. */
@@ -42,17 +45,17 @@ export interface CycleResult {
   /** The given snapshot with the indexes that this cycle has built, which make the next one faster. */
   readonly snapshot: Snapshot;
   readonly node: NodeInfo | null;
-  /** Why there is no node, or null. */
+  /** The reason why no node was found, or null if one was. */
   readonly message: string | null;
   readonly preFiltered: PreFiltered | null;
   readonly filtered: Filtered | null;
-  /** Null if there were not several nodes to choose from. */
+  /** The scores of the feasible nodes; null unless there were several to choose from. */
   readonly scored: Scored | null;
-  /** A node with victims; null if preemption was not tried, or found none. */
+  /** The node and victims that preemption has chosen; null if it was not tried, or found none. */
   readonly preemption: Candidate | null;
-  /** Preemption was tried in vain, so the pod gives up its nomination. */
+  /** Whether preemption was tried and failed, so that the pod loses its nomination. */
   readonly isNominationVoid: boolean;
-  /** Null without `allPlugins`. */
+  /** The answers of every filter for all nodes; null unless `allPlugins` is set. */
   readonly answers: readonly OwnAnswer[] | null;
   readonly nextStart: number;
 }
@@ -124,7 +127,10 @@ function nominatedNode(cycle: Cycle, { filters }: PreFiltered, nominations: Nomi
   return info !== null && rejectionOf(cycle, filters, info, nominations) === null ? info : null;
 }
 
-/** A cycle whose snapshot has the tallies that the plugins will read. */
+/**
+ * Creates the input of a scheduling cycle, and builds the tallies (pod counts by topology domain) that the plugins will
+ * read from its snapshot.
+ */
 export function cycleOf(profile: Profile, listers: Listers, snapshot: Snapshot, pod: PodInfo): Cycle {
   const asked: Cycle = { pod, snapshot, listers };
   const requests = profile.filters.flatMap((plugin) => plugin.tallies?.(asked) ?? []);
@@ -139,7 +145,7 @@ function errorMessage({ plugin, status }: PreFiltered): string {
 
 /**
  * Tries preemption for a pod that fits nowhere (schedule_one.go, schedulingAlgorithm; runtime/framework.go,
- * RunPostFilterPlugins). The messages of the PostFilter plugins follow the reasons of the nodes.
+ * RunPostFilterPlugins). In the failure message, the PostFilter plugins' messages come after the reasons for the nodes.
  */
 function withPreemption(
   profile: Profile,

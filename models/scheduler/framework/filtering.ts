@@ -17,12 +17,12 @@ export interface ActiveFilter {
 export interface PreFiltered {
   /** Why no node can take the pod; null if some may. */
   readonly status: Status | null;
-  /** The plugin that has given this status. */
+  /** The plugin that returned `status`. */
   readonly plugin: string | null;
   readonly filters: readonly ActiveFilter[];
-  /** The only nodes that come into question; null for all. */
+  /** The names of the only nodes to consider; null for all nodes. */
   readonly nodeNames: ReadonlySet<string> | null;
-  /** The plugins that have limited the nodes, sorted. */
+  /** The plugins that have restricted `nodeNames`, sorted. */
   readonly narrowedBy: readonly string[];
 }
 
@@ -38,18 +38,18 @@ export interface Filtered {
   readonly rejections: readonly Rejection[];
   /** The status of the nodes that were ruled out before the filters; null if there are none. */
   readonly absent: Status | null;
-  /** Where the next search begins. */
+  /** The index of the node at which the next search begins. */
   readonly nextStart: number;
 }
 
-/** Pods for which others make room on a node, by the name of the node. */
+/** The pods that are nominated to each node after a preemption, by node name. */
 export type Nominations = ReadonlyMap<string, readonly PodInfo[]>;
 
 export const NO_NOMINATIONS: Nominations = new Map();
 
 /**
- * Asks the preFilters (runtime/framework.go, RunPreFilterPlugins). A plugin that answers Skip is not asked again in
- * this cycle.
+ * Runs the PreFilter plugins (runtime/framework.go, RunPreFilterPlugins). A plugin that returns Skip does not run as a
+ * filter in this cycle.
  */
 export function preFiltered(profile: Profile, cycle: Cycle): PreFiltered {
   const states = new Map<string, unknown>();
@@ -100,7 +100,10 @@ function noneLeft(plugins: readonly string[]): string {
 const NODES_MIN = 100;
 const PERCENTAGE_MIN = 5;
 
-/** How many fitting nodes are enough: all of them in a small cluster (schedule_one.go, numFeasibleNodesToFind). */
+/**
+ * Returns the number of feasible nodes after which the search stops. In a small cluster, that is all nodes
+ * (schedule_one.go, numFeasibleNodesToFind).
+ */
 export function feasibleWanted(nodes: number, percentage: number): number {
   if (nodes < NODES_MIN) return nodes;
   const share = percentage === 0 ? Math.max(PERCENTAGE_MIN, 50 - Math.trunc(nodes / 125)) : percentage;
@@ -108,8 +111,8 @@ export function feasibleWanted(nodes: number, percentage: number): number {
 }
 
 /**
- * Asks the filters about one node after the other, from where the last search ended, until enough nodes are found
- * (schedule_one.go, findNodesThatPassFilters).
+ * Runs the filters on one node after the other, starting where the last search ended, until enough feasible nodes are
+ * found (schedule_one.go, findNodesThatPassFilters).
  */
 export function filtered(
   profile: Profile,
@@ -142,8 +145,9 @@ export function filtered(
 }
 
 /**
- * Asks the filters about a node, first with the pods that are nominated to it and then without them, because they may
- * or may not come (runtime/framework.go, RunFilterPluginsWithNominatedPods).
+ * Runs the filters on a node, and returns the rejection or null. Runs them first with the pods that are nominated to
+ * the node and then without them, because those may or may not end up there (runtime/framework.go,
+ * RunFilterPluginsWithNominatedPods).
  */
 export function rejectionOf(
   cycle: Cycle,
@@ -194,12 +198,12 @@ function firstRejection(cycle: Cycle, filters: readonly ActiveFilter[], info: No
 }
 
 /**
- * The answers of one filter about all nodes, in their order, whatever other filters say. A plugin that answers Skip
- * refuses no node.
+ * The results of one filter for all nodes, in node order, regardless of the other filters. A plugin that returns Skip
+ * rejects no node.
  */
 export interface OwnAnswer {
   readonly plugin: string;
-  /** The answer of its preFilter; null for success. */
+  /** The status from the plugin's preFilter; null for success. */
   readonly preFilter: Status | null;
   readonly nodeNames: readonly string[] | null;
   readonly statuses: readonly (Status | null)[];

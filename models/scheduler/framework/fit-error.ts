@@ -5,7 +5,7 @@ export interface Diagnosis {
   readonly nodes: number;
   /** The statuses of the nodes that the filters have refused. */
   readonly statuses: readonly Status[];
-  /** The status of the other nodes; null if there are none. */
+  /** The status of the nodes that were ruled out before the filters ran; null if there are none. */
   readonly absent: Status | null;
   /** The message of the preFilter that refused the pod, or null. */
   readonly preFilter: string | null;
@@ -13,7 +13,10 @@ export interface Diagnosis {
   readonly postFilter: string | null;
 }
 
-/** For example `0/5 nodes are available: 3 Insufficient cpu, 2 node(s) were unschedulable.` */
+/**
+ * Formats the message for a pod that fits on no node, for example `0/5 nodes are available: 3 Insufficient cpu, 2
+ * node(s) were unschedulable.`
+ */
 export function fitError({ nodes, statuses, absent, preFilter, postFilter }: Diagnosis): string {
   let message = `0/${nodes} nodes are available:`;
   if (preFilter !== null && preFilter !== "") message += ` ${preFilter}.`;

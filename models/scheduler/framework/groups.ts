@@ -5,11 +5,11 @@ import type { PodInfo } from "./pod-info.ts";
 export interface PodGroup {
   /** Any pod of the group. */
   readonly sample: PodInfo;
-  /** The slot of each pod's node. */
+  /** For each pod of the group, the slot of its node: the node's index in the snapshot. */
   readonly slots: readonly number[];
 }
 
-/** Groups by key. The key begins with the namespace. */
+/** The pod groups by key. A key begins with the namespace. */
 export type PodGroups = OrderedMap<PodGroup>;
 
 /** Adds a pod to its group, or removes it. */
@@ -25,7 +25,7 @@ export function withGrouped(groups: PodGroups, pod: PodInfo, slot: number, chang
     : mapSet(groups, pod.group, { sample: before!.sample, slots });
 }
 
-/** Visits the groups of these namespaces; null for all. */
+/** Visits the pod groups in these namespaces, or in all namespaces if `namespaces` is null. */
 export function eachGroup(
   groups: PodGroups,
   namespaces: readonly string[] | null,

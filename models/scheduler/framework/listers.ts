@@ -21,7 +21,7 @@ export interface Lister<O extends KubeObject> {
   list(namespace?: string): readonly O[];
 }
 
-/** storage.k8s.io/v1. Says how many volumes each driver can attach to a node. */
+/** A CSINode (storage.k8s.io/v1), which says how many volumes each driver can attach to a node. */
 export interface CSINode extends KubeObject {
   readonly spec?: {
     readonly drivers?: readonly {
@@ -33,12 +33,12 @@ export interface CSINode extends KubeObject {
   };
 }
 
-/** storage.k8s.io/v1 */
+/** The fields of a CSIDriver (storage.k8s.io/v1) that the scheduler reads. */
 export interface CSIDriver extends KubeObject {
   readonly spec?: { readonly storageCapacity?: boolean };
 }
 
-/** storage.k8s.io/v1 */
+/** The fields of a CSIStorageCapacity (storage.k8s.io/v1) that the scheduler reads. */
 export interface CSIStorageCapacity extends KubeObject {
   readonly storageClassName?: string;
   readonly nodeTopology?: LabelSelector;
@@ -46,7 +46,7 @@ export interface CSIStorageCapacity extends KubeObject {
   readonly maximumVolumeSize?: string | number;
 }
 
-/** storage.k8s.io/v1 */
+/** The fields of a VolumeAttachment (storage.k8s.io/v1) that the scheduler reads. */
 export interface VolumeAttachment extends KubeObject {
   readonly spec?: {
     readonly attacher?: string;
@@ -55,7 +55,7 @@ export interface VolumeAttachment extends KubeObject {
   };
 }
 
-/** v1 */
+/** The fields of a ReplicationController (v1) that the scheduler uses. */
 export interface ReplicationController extends KubeObject {
   readonly spec?: { readonly selector?: StringMap; readonly replicas?: number; readonly template?: Json };
 }
@@ -114,7 +114,7 @@ const KINDS: Readonly<Record<string, keyof Listers>> = {
   PriorityClass: "priorityClasses",
 };
 
-/** Listers of objects of different kinds. Kinds that do not matter to the scheduler are left out. */
+/** Sorts objects of mixed kinds into listers. Kinds that do not matter to the scheduler are ignored. */
 export function listersOf(objects: readonly KubeObject[]): Listers {
   const of = (name: keyof Listers): Lister<never> =>
     listerOf(objects.filter(({ kind }) => KINDS[kind] === name) as never[]);

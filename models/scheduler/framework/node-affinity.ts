@@ -10,13 +10,19 @@ import type {
 import { meets, type Requirement } from "../../machinery/selectors.ts";
 import { requirementFlaw } from "./selectors.ts";
 
-/** A parsed term. Null stands for requirements that cannot be parsed, which match nothing. */
+/**
+ * A parsed node selector term. A term whose requirements cannot be parsed is represented by null instead, and matches
+ * nothing.
+ */
 export interface NodeTerm {
   readonly labels: readonly Requirement[];
   readonly fields: readonly Requirement[];
 }
 
-/** A node matches if it matches one of the terms. Empty terms, and terms that cannot be parsed, match nothing. */
+/**
+ * The parsed terms of a node selector. A node matches if it matches any of them. Empty terms, and terms that cannot be
+ * parsed, match nothing.
+ */
 export type NodeTerms = readonly NodeTerm[];
 
 /** The node selector of a pod, and the terms of its required node affinity. */
@@ -43,14 +49,17 @@ function requirementOf({ key, operator, values }: NodeSelectorRequirement): Requ
 }
 
 /**
- * A requirement on a field must be In or NotIn with one value (nodeaffinity.go,
+ * Whether a requirement is valid in `matchFields`: it must be In or NotIn with one value (nodeaffinity.go,
  * nodeSelectorRequirementsAsFieldSelector).
  */
 function isFieldRequirement({ operator, values }: Requirement): boolean {
   return (operator === "In" || operator === "NotIn") && values.length === 1;
 }
 
-/** The name is the only field that a term can select by (nodeaffinity.go, nodeSelectorTerm.match). */
+/**
+ * Whether a node matches all label and field requirements of a term. The only selectable field is `metadata.name`
+ * (nodeaffinity.go, nodeSelectorTerm.match).
+ */
 export function matchesNodeTerm({ labels, fields }: NodeTerm, node: Node): boolean {
   for (const requirement of labels) if (!meets(requirement, node.metadata.labels)) return false;
   for (const { key, operator, values } of fields) {

@@ -11,7 +11,7 @@ export interface NodeInfo {
   readonly allocatable: PodRequests;
   readonly allowedPods: number;
   readonly requested: PodRequests;
-  /** What is left of the most common resources. Most filtering needs only these. */
+  /** The remaining capacity for pods, followed by that for CPU and memory. Most filtering needs only these three. */
   readonly podsLeft: number;
   readonly milliCpuLeft: number;
   readonly memoryBytesLeft: number;
@@ -88,7 +88,7 @@ export function withPodAdded(info: NodeInfo, pod: PodInfo): NodeInfo {
   return withPods(info, pod, 1, [...info.pods, pod], usedPorts);
 }
 
-/** Returns the same value if the pod is not on the node. */
+/** Returns the node info without the pod of this id, or the same object if the pod is not on the node. */
 export function withPodRemoved(info: NodeInfo, id: string): NodeInfo {
   const index = info.pods.findIndex((pod) => pod.id === id);
   if (index < 0) return info;

@@ -15,8 +15,8 @@ export function zoneOf({ metadata: { labels } }: Node): string {
 }
 
 /**
- * Takes a node from each zone in turn (kubernetes pkg/scheduler/backend/cache/node_tree.go). Zones, and the nodes of a
- * zone, stay in the order of their creation.
+ * Orders nodes round-robin across zones (kubernetes pkg/scheduler/backend/cache/node_tree.go). The zones, and the nodes
+ * within a zone, stay in the order of their creation.
  */
 export function inTurnByZone(nodes: readonly Node[]): readonly Node[] {
   const zones = new Map<string, Node[]>();

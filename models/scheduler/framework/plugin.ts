@@ -19,11 +19,11 @@ export interface Cycle {
   readonly listers: Listers;
 }
 
-/** `state` is passed to the filter of the plugin. */
+/** The result of a plugin's preFilter. Its `state` is passed to the same plugin's filter. */
 export interface PreFilterAnswer<F> {
   readonly status: Status | null;
   readonly state: F | null;
-  /** The only nodes that come into question; null for all. */
+  /** The names of the only nodes to consider; null for all nodes. */
   readonly nodeNames: ReadonlySet<string> | null;
 }
 
@@ -32,7 +32,7 @@ export interface PreScoreAnswer<S> {
   readonly state: S | null;
 }
 
-/** What a plugin wants to have written before the pod is bound to its node. */
+/** The objects that a plugin needs to have written before the pod is bound to its node. */
 export interface Reservation {
   /** The objects with their new content. */
   readonly writes: readonly KubeObject[];
@@ -46,9 +46,15 @@ export interface Reservation {
  */
 export interface Plugin<F = unknown, S = unknown> {
   readonly name: string;
-  /** The tallies that the plugin will read. The snapshot keeps them up to date between cycles. */
+  /**
+   * Returns the tallies (pod counts by topology domain) that the plugin will read. The snapshot keeps them up to date
+   * between cycles.
+   */
   tallies?(cycle: Cycle): readonly TallyRequest[];
-  /** Whether its filter can refuse any node at all. Only for plugins without a preFilter; by default, it can. */
+  /**
+   * Whether the plugin's filter can reject any node at all in this cycle. Only for plugins without a preFilter;
+   * defaults to true.
+   */
   canRefuse?(cycle: Cycle): boolean;
   preEnqueue?(pod: PodInfo): Status | null;
   preFilter?(cycle: Cycle): PreFilterAnswer<F>;
@@ -62,7 +68,7 @@ export interface Plugin<F = unknown, S = unknown> {
   reserve?(state: F | null, cycle: Cycle, info: NodeInfo): Reservation;
 }
 
-/** The plugin has no state and no objection. */
+/** The preFilter result of a plugin that has no state and does not reject the pod. */
 export const NO_ANSWER: PreFilterAnswer<never> = Object.freeze({ status: null, state: null, nodeNames: null });
 
 export function refusal(status: Status): PreFilterAnswer<never> {

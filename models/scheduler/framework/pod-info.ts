@@ -21,14 +21,14 @@ export interface PodInfo {
   readonly nonzeroMemoryBytes: number;
   readonly ports: readonly HostPort[];
   /**
-   * Selectors cannot tell pods of the same group apart: they have the same namespace and labels, and all or none are
-   * being deleted.
+   * The key of the pod's group. Selectors cannot tell the pods of one group apart: they have the same namespace and
+   * labels, and either all or none are being deleted.
    */
   readonly group: string;
   /** The claims of the pod and of its ephemeral volumes, `namespace/name`. */
   readonly claims: readonly string[];
   readonly terms: AffinityTerms;
-  /** Why its affinity cannot be parsed, or null. */
+  /** The reason why the pod's affinity terms cannot be parsed, or null. */
   readonly termsFlaw: string | null;
 }
 
@@ -57,7 +57,10 @@ export function podInfoOf(pod: Pod): PodInfo {
   };
 }
 
-/** The claim of an ephemeral volume is named after the pod and the volume. */
+/**
+ * Returns `namespace/name` for each claim that a pod uses. The claim of an ephemeral volume is named after the pod and
+ * the volume.
+ */
 function claimKeysOf({ spec, metadata }: Pod): readonly string[] {
   if (spec.volumes === undefined) return NO_NAMES;
   const keys: string[] = [];
@@ -78,7 +81,10 @@ export function isTerminating(pod: Pod): boolean {
   return pod.metadata.deletionTimestamp !== undefined;
 }
 
-/** A pod that has not started counts as starting now (pkg/scheduler/util, GetPodStartTime). */
+/**
+ * Returns a pod's start time. A pod that has not started counts as starting now, later than all others
+ * (pkg/scheduler/util, GetPodStartTime).
+ */
 export function startTimeOf(pod: Pod): number {
   const time = pod.status?.startTime;
   return time === undefined ? Number.MAX_SAFE_INTEGER : wallOf(time);

@@ -17,7 +17,7 @@ import { type Status, unresolvable } from "./status.ts";
 /** A node that can take the pod after the victims are deleted. */
 export interface Candidate {
   readonly info: NodeInfo;
-  /** The most important victim first. */
+  /** The pods to delete, the most important one first. */
   readonly victims: readonly PodInfo[];
   /** How many deletions would violate a disruption budget. */
   readonly violations: number;
@@ -25,10 +25,13 @@ export interface Candidate {
 
 export type Preemption =
   | { readonly kind: "nomination"; readonly candidate: Candidate; readonly candidates: readonly Candidate[] }
-  /** `message` goes into the condition of the pod. `isEligible` tells whether candidates were searched for. */
+  /**
+   * No node was found. `message` goes into the pod's condition. `isEligible` says whether the pod was allowed to
+   * preempt, so that candidates were searched for.
+   */
   | { readonly kind: "none"; readonly message: string; readonly isEligible: boolean };
 
-/** What a cycle without a node has found out. */
+/** The filtering results of a cycle that found no feasible node. */
 export interface Failure {
   readonly filters: readonly ActiveFilter[];
   readonly rejections: readonly Rejection[];
@@ -42,7 +45,7 @@ const NOT_HELPFUL = unresolvable("Preemption is not helpful for scheduling");
 /**
  * Chooses a node and victims (preemption.go, Preempt).
  *
- * @param offset where the search for candidates begins; the real scheduler draws it
+ * @param offset the index at which the search for candidates begins; the real scheduler picks it at random
  */
 export function preempt(
   cycle: Cycle,
@@ -129,9 +132,10 @@ function dryRun(
 }
 
 /**
- * The victims on a node, or null (default_preemption.go, SelectVictimsOnNode). The pod must fit without any pod of
- * lower priority. Then as many of these as possible are spared: first those whose deletion violates a budget, and the
- * most important ones first.
+ * Selects the victims on a node, or returns the status that says why preemption does not help there
+ * (default_preemption.go, SelectVictimsOnNode). The pod must fit once all pods of lower priority are removed. Then as
+ * many of these as possible are spared: first those whose deletion would violate a disruption budget, and the most
+ * important ones first.
  */
 function victimsOn(
   cycle: Cycle,
@@ -187,7 +191,7 @@ function byBudgets(pods: readonly PodInfo[], budgets: readonly PodDisruptionBudg
       const selector = selectors[i]!;
       if (metadata.namespace !== pod.namespace || isEmptySelector(selector) || !matchesLabels(selector, labels))
         continue;
-      // This pod was evicted already, and its budget counts it as disrupted.
+      // The pod was already evicted, and its budget already counts it as disrupted.
       if (status?.disruptedPods !== undefined && Object.hasOwn(status.disruptedPods, name)) continue;
       allowed[i]!--;
       if (allowed[i]! < 0) isViolated = true;
@@ -197,7 +201,10 @@ function byBudgets(pods: readonly PodInfo[], budgets: readonly PodDisruptionBudg
   return { violating, others };
 }
 
-/** Added to each priority, so that no summand is negative (preemption.go, pickOneNodeForPreemption). */
+/**
+ * The offset that is added to each victim's priority, so that no term of their sum is negative (preemption.go,
+ * pickOneNodeForPreemption).
+ */
 const PRIORITY_OFFSET = 2 ** 31;
 
 /**

@@ -8,11 +8,11 @@ export type Point = (typeof POINTS)[number];
 export interface ScoringPlugin {
   readonly plugin: Plugin;
   readonly weight: number;
-  /** Whether its preScore is asked, too. */
+  /** Whether the plugin is also enabled for preScore. */
   readonly prepares: boolean;
 }
 
-/** DefaultPreemptionArgs. */
+/** The arguments of the DefaultPreemption plugin (DefaultPreemptionArgs). */
 export interface PreemptionArgs {
   readonly minCandidateNodesPercentage: number;
   readonly minCandidateNodesAbsolute: number;
@@ -20,7 +20,10 @@ export interface PreemptionArgs {
 
 export interface Profile {
   readonly schedulerName: string;
-  /** 0 lets the number of nodes decide. */
+  /**
+   * The percentage of nodes that must be found feasible before the search stops. With 0, it is derived from the number
+   * of nodes.
+   */
   readonly percentageOfNodesToScore: number;
   readonly preEnqueue: readonly Plugin[];
   readonly preFilters: readonly Plugin[];
@@ -29,6 +32,6 @@ export interface Profile {
   readonly reserves: readonly Plugin[];
   /** The plugins that are asked when a pod fits nowhere, in this order. */
   readonly postFilters: readonly string[];
-  /** Null if pods do not preempt others. */
+  /** The preemption settings, or null if preemption is disabled. */
   readonly preemption: PreemptionArgs | null;
 }

@@ -9,7 +9,7 @@ export interface PluginScores {
   readonly plugin: string;
   readonly weight: number;
   readonly raw: readonly number[];
-  /** From 0 to 100. */
+  /** The scores after normalisation, from 0 to 100. */
   readonly normalised: readonly number[];
 }
 
@@ -20,7 +20,7 @@ export interface Scored {
   readonly skipped: readonly string[];
   /** The weighted sums, in the order of the nodes. */
   readonly totals: readonly number[];
-  /** Set if a preScore has failed; the pod is not scheduled then. */
+  /** The error status if a preScore has failed, in which case the pod is not scheduled; otherwise null. */
   readonly error: Status | null;
 }
 
@@ -53,8 +53,8 @@ export function scored(profile: Profile, cycle: Cycle, nodes: readonly NodeInfo[
 }
 
 /**
- * One of the nodes with the highest score (schedule_one.go, selectHost). The real scheduler draws it; here `tieBreak`,
- * which is not negative, picks it in the order of the nodes.
+ * Returns a node with the highest total score (schedule_one.go, selectHost). The real scheduler breaks ties at random.
+ * Here the non-negative `tieBreak` picks among the tied nodes in their order.
  */
 export function bestOf(nodes: readonly NodeInfo[], totals: readonly number[], tieBreak: number): NodeInfo {
   let most = totals[0]!;

@@ -60,12 +60,12 @@ function keyFlaw(key: string): string | null {
   return NAME.test(name) ? null : NAME_FLAW;
 }
 
-/** Whether it selects everything (Selector.Empty). A selector of nothing is not empty. */
+/** Whether a selector selects everything (Selector.Empty). A selector that selects nothing is not empty. */
 export function isEmptySelector({ nothing, requirements }: Selector): boolean {
   return !nothing && requirements.length === 0;
 }
 
-/** A selector that demands both. If one selects nothing, so does the result. */
+/** Returns the conjunction of two selectors. If either selects nothing, so does the result. */
 export function bothSelectors(one: Selector, two: Selector): Selector {
   if (one.nothing || two.nothing) return { nothing: true, requirements: [] };
   return { nothing: false, requirements: [...one.requirements, ...two.requirements] };

@@ -15,7 +15,7 @@ import { hasTerms, type TermTallies, withTermsOf } from "./term-tallies.ts";
 import { type Topology, topologyOf } from "./topology.ts";
 
 export interface Snapshot {
-  /** One node of each zone in turn. */
+  /** The nodes, ordered round-robin across zones. */
   readonly nodes: Grid<NodeInfo>;
   readonly slots: Readonly<Record<string, number>>;
   /** The names of the nodes in the order of their creation. */
@@ -24,19 +24,21 @@ export interface Snapshot {
   readonly images: Readonly<Record<string, number>>;
   /** The number of pods that use a claim, by `namespace/name`. */
   readonly claims: OrderedMap<number>;
-  /** By topology key, as needed so far. Dropped when nodes are created, deleted or relabelled. */
+  /**
+   * The topologies computed so far, by topology key. They are dropped when nodes are created, deleted or relabelled.
+   */
   readonly topologies: Readonly<Record<string, Topology>>;
   readonly tallies: OrderedMap<Tally>;
-  /** Null until first needed. */
+  /** The index of the affinity terms of all pods on nodes; null until it is first needed. */
   readonly terms: TermTallies | null;
-  /** Null until first needed. */
+  /** The pods, in groups that selectors cannot tell apart; null until first needed. */
   readonly groups: PodGroups | null;
-  /** Whether any node has a taint; and whether any is cordoned. */
+  /** Whether any node has a taint (`isTainted`), and whether any node is cordoned (`isCordoned`). */
   readonly isTainted: boolean;
   readonly isCordoned: boolean;
 }
 
-/** When there are more tallies than this, all are dropped. */
+/** The maximum number of cached tallies. When there are more, all are dropped. */
 const TALLIES_MAX = 5_000;
 
 export const EMPTY_SNAPSHOT: Snapshot = Object.freeze({
@@ -79,7 +81,10 @@ export function nodesOf({ nodes }: Snapshot): readonly NodeInfo[] {
   return gridItems(nodes);
 }
 
-/** Whether no pod can tell the two versions of a node apart. Heartbeats change only other fields. */
+/**
+ * Whether two versions of a node have the same labels, taints, cordon state and images. Heartbeats change only other
+ * fields.
+ */
 function isSamePlace(one: Node, two: Node): boolean {
   return (
     deepEqual(one.metadata.labels, two.metadata.labels) &&
@@ -147,7 +152,10 @@ function withPodsOn(snapshot: Snapshot, name: string, pods: readonly PodInfo[]):
   return result;
 }
 
-/** Whether two versions of a pod count alike everywhere, as they do if only its status has changed. */
+/**
+ * Whether two versions of a pod contribute equally to all counts of the snapshot, as they do if only the status has
+ * changed.
+ */
 function isAlike(one: PodInfo, two: PodInfo): boolean {
   return (
     one === two ||
@@ -228,7 +236,7 @@ function withClaims(claims: OrderedMap<number>, pod: PodInfo, change: 1 | -1): O
   return result;
 }
 
-/** Sorts the nodes, and drops the indexes that depend on the order. */
+/** Rebuilds the snapshot's node list, round-robin across zones, and drops the indexes that depend on its order. */
 function listed(snapshot: Snapshot, order: readonly string[], infos: ReadonlyMap<string, NodeInfo>): Snapshot {
   const list = inTurnByZone(order.map((name) => infos.get(name)!.node));
   const slots: Record<string, number> = {};
@@ -273,7 +281,10 @@ export function indexed(snapshot: Snapshot, requests: readonly TallyRequest[]): 
   return result;
 }
 
-/** A tally from the snapshot; counted now if the snapshot does not have it. */
+/**
+ * Returns a tally (pod counts by topology domain) from the snapshot, or computes it now if the snapshot does not have
+ * it.
+ */
 export function tallied(snapshot: Snapshot, request: TallyRequest): Tally {
   const kept = mapGet(snapshot.tallies, tallyKey(request));
   if (kept !== undefined) return kept;

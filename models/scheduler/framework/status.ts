@@ -2,21 +2,21 @@
 
 export type Code = "Success" | "Error" | "Unschedulable" | "UnschedulableAndUnresolvable" | "Skip";
 
-/** Any answer but success, which is null, as in Go. */
+/** A plugin's result other than success. Success is represented by null, like nil in Go. */
 export interface Status {
   readonly code: Exclude<Code, "Success">;
   readonly reasons: readonly string[];
 }
 
-/** The plugin does not care about this pod. */
+/** The status with which a plugin says that it does not apply to this pod. */
 export const SKIP: Status = Object.freeze({ code: "Skip", reasons: Object.freeze([]) });
 
-/** Deleting other pods may help. */
+/** Creates an Unschedulable status: a rejection that preempting other pods may resolve. */
 export function unschedulable(...reasons: readonly string[]): Status {
   return Object.freeze({ code: "Unschedulable", reasons: Object.freeze([...reasons]) });
 }
 
-/** Deleting other pods cannot help. */
+/** Creates an UnschedulableAndUnresolvable status: a rejection that preemption cannot resolve. */
 export function unresolvable(...reasons: readonly string[]): Status {
   return Object.freeze({ code: "UnschedulableAndUnresolvable", reasons: Object.freeze([...reasons]) });
 }

@@ -22,7 +22,10 @@ export function isTolerated(taint: Taint, tolerations: readonly Toleration[] | u
   return false;
 }
 
-/** Only NoSchedule and NoExecute taints count (FindMatchingUntoleratedTaint with DoNotScheduleTaintsFilterFunc). */
+/**
+ * Whether there is a NoSchedule or NoExecute taint that the tolerations do not cover (FindMatchingUntoleratedTaint with
+ * DoNotScheduleTaintsFilterFunc).
+ */
 export function hasUntoleratedTaint(
   taints: readonly Taint[] | undefined,
   tolerations: readonly Toleration[] | undefined,

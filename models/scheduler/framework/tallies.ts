@@ -1,6 +1,7 @@
 /**
- * Counts of pods by topology domain, so that a decision does not have to visit all pods of all nodes. A tally is built
- * when first needed, and kept up to date as pods come and go. Its counts are those of a loop over all pods.
+ * Tallies: counts of pods by topology domain, so that a decision does not have to visit all pods of all nodes. A tally
+ * is built when first needed, and updated as pods are added and removed. Its counts equal those of a loop over all
+ * pods.
  */
 import { mapEach, type OrderedMap } from "../../kernel/index.ts";
 import type { Pod } from "../../machinery/kinds/index.ts";
@@ -14,25 +15,25 @@ import { matchesEach } from "./selectors.ts";
 import { hasUntoleratedTaint } from "./taints.ts";
 import type { Topology } from "./topology.ts";
 
-/** Selects the nodes whose pods count. */
+/** The criteria for the nodes whose pods a tally counts. */
 export interface Population {
   /** Labels that a node must have. */
   readonly labels: readonly string[];
   /** Nodes must match the node selector and affinity of this pod; null for any node. */
   readonly affinityOf: Pod | null;
-  /** This pod must tolerate the taints of the nodes; null for any node. */
+  /** The pod that must tolerate a node's taints for the node to count; null to ignore taints. */
   readonly tolerationsOf: Pod | null;
 }
 
 export interface TallyRequest {
   /** The namespaces of the pods that count; null for all. */
   readonly namespaces: readonly string[] | null;
-  /** A pod counts if all of these select it. */
+  /** A pod is counted only if it matches all of these selectors. */
   readonly selectors: readonly Selector[];
   /** Whether to leave out pods that are being deleted. */
   readonly livingOnly: boolean;
   readonly topologyKey: string;
-  /** Null for every node that has the label. */
+  /** The criteria for the nodes that count; null for every node that has the topology label. */
   readonly population: Population | null;
 }
 
@@ -41,7 +42,7 @@ export interface Tally {
   readonly selectors: readonly Selector[];
   readonly livingOnly: boolean;
   readonly topology: Topology;
-  /** Whether the node of each slot counts; null if all do. */
+  /** For each node, by its index in the snapshot, whether it counts; null if all do. */
   readonly counted: readonly boolean[] | null;
   /** Whether each domain has a node that counts. */
   readonly exists: readonly boolean[];
@@ -50,13 +51,16 @@ export interface Tally {
   /** The number of pods in each domain. */
   readonly counts: Grid<number>;
   readonly total: number;
-  /** The number of domains with each count; null if there are few domains. */
+  /** For each pod count, the number of domains that have it; null if there are few domains. */
   readonly histogram: readonly number[] | null;
 }
 
-/** With more domains than this, a histogram of their counts gives the minimum without a loop. */
+/**
+ * The largest number of domains for which the minimum count is found by a loop. With more, a histogram of the counts is
+ * kept.
+ */
 const DOMAINS_LOOPED_MAX = 32;
-/** Stands for the namespace in the keys of tallies that count pods of several namespaces. */
+/** The placeholder for the namespace in the keys of tallies that count pods of several namespaces. */
 const SEVERAL = "*";
 
 /**
@@ -178,7 +182,7 @@ export function isCounted(
   return matchesEach(selectors, pod.pod.metadata.labels);
 }
 
-/** Adds a counted pod to a node, or removes it. */
+/** Returns the tally with one counted pod added to or removed from the node at `slot`. */
 export function talliedOn(tally: Tally, slot: number, change: 1 | -1): Tally {
   const domain = tally.topology.domainOf[slot]!;
   if (domain < 0 || (tally.counted !== null && !tally.counted[slot])) return tally;
@@ -198,7 +202,7 @@ function moved(histogram: readonly number[], from: number, to: number): readonly
   return copy;
 }
 
-/** The minimum over the domains that exist; null if there are none. */
+/** Returns the lowest pod count among the domains that have a counted node, or null if there is no such domain. */
 export function leastOf({ histogram, exists, counts, domains }: Tally): number | null {
   if (domains === 0) return null;
   if (histogram !== null) return histogram.findIndex((number) => number > 0);

@@ -26,14 +26,14 @@ export interface TermTally {
   readonly total: number;
 }
 
-/** By kind, a line feed, and the term as JSON. */
+/** The tallies of affinity terms, keyed by the term's kind, a line feed, and the term as JSON. */
 export type TermTallies = OrderedMap<TermTally>;
 
 export function hasTerms({ terms }: PodInfo): boolean {
   return KINDS.some((kind) => terms[kind].length > 0);
 }
 
-/** Counts the terms of a pod on a node, or stops counting them. */
+/** Adds the affinity terms of a pod on a node to the tallies, or removes them if `change` is -1. */
 export function withTermsOf(
   tallies: TermTallies,
   pod: PodInfo,

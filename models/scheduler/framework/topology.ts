@@ -5,7 +5,7 @@ import type { NodeInfo } from "./node-info.ts";
 
 export interface Topology {
   readonly key: string;
-  /** The number of the domain of each slot; -1 if the node does not have the label. */
+  /** For each node, by its index in the snapshot, the number of its domain; -1 if the node does not have the label. */
   readonly domainOf: readonly number[];
   /** The value of the label for each domain. */
   readonly values: readonly string[];

@@ -1,4 +1,7 @@
-/** Which changes may help a pod that a plugin has rejected (EventsToRegister and queueing hints of plugins). */
+/**
+ * Decides which cluster changes may help a pod that a plugin has rejected (EventsToRegister and queueing hints of
+ * plugins).
+ */
 import type { KubeObject, Pod } from "../../machinery/kinds/index.ts";
 import type { Listers } from "../framework/listers.ts";
 import type { ClusterEvent, EventAction, EventResource } from "../types.ts";
@@ -17,11 +20,11 @@ export interface Interest {
   readonly plugin: string;
   readonly resource: EventResource;
   readonly actions: readonly EventAction[];
-  /** Null if every such event may help. */
+  /** The queueing hint that filters these events, or null if every such event may help. */
   readonly hint: Hint | null;
 }
 
-/** By `resource/action`. */
+/** The plugins' event registrations, by `resource/action`. */
 const BY_EVENT: Readonly<Record<string, readonly Interest[]>> = byEvent(
   withTaintUpdates([...NODE_HINTS, ...POD_HINTS, ...STORAGE_HINTS]),
 );
@@ -29,8 +32,8 @@ const BY_EVENT: Readonly<Record<string, readonly Interest[]>> = byEvent(
 const NONE: readonly Interest[] = Object.freeze([]);
 
 /**
- * A plugin that registers for new nodes but not for changes of taints is registered for those too, without a hint
- * (scheduler.go, buildQueueingHintMap; kubernetes#109437).
+ * Adds a registration for taint changes, without a hint, for each plugin that registers for new nodes but not for taint
+ * changes (scheduler.go, buildQueueingHintMap; kubernetes#109437).
  */
 function withTaintUpdates(interests: readonly Interest[]): readonly Interest[] {
   const pluginsFor = (action: EventAction) =>

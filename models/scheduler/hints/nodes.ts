@@ -10,31 +10,46 @@ import type { Hint, Interest } from "./index.ts";
 
 const CORDONED: Taint = Object.freeze({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" });
 
-/** The node is new or was cordoned, and takes pods (node_unschedulable.go, isSchedulableAfterNodeChange). */
+/**
+ * Requeues the pod if the node is schedulable, and is either new or was cordoned before (node_unschedulable.go,
+ * isSchedulableAfterNodeChange).
+ */
 const uncordoned: Hint = (_, old, object) => {
   const wasOpen = old !== null && (old as Node).spec?.unschedulable !== true;
   return !wasOpen && (object as Node).spec?.unschedulable !== true;
 };
 
-/** The pod itself tolerates cordoned nodes (node_unschedulable.go, isSchedulableAfterPodTolerationChange). */
+/**
+ * Requeues the pod if it was itself updated and now tolerates cordoned nodes (node_unschedulable.go,
+ * isSchedulableAfterPodTolerationChange).
+ */
 const toleratesCordon: Hint = (pod, _, object) =>
   isSame(pod, object) && isTolerated(CORDONED, (object as Pod).spec.tolerations);
 
-/** No untolerated taint is left on the node (taint_toleration.go, isSchedulableAfterNodeChange). */
+/**
+ * Requeues the pod if it now tolerates all taints of the node, and did not before (taint_toleration.go,
+ * isSchedulableAfterNodeChange).
+ */
 const taintGone: Hint = (pod, old, object) => {
   const { tolerations } = pod.spec;
   const wasUntolerated = old === null || hasUntoleratedTaint((old as Node).spec?.taints, tolerations);
   return wasUntolerated && !hasUntoleratedTaint((object as Node).spec?.taints, tolerations);
 };
 
-/** The tolerations of the pod itself have changed (taint_toleration.go, isSchedulableAfterPodTolerationChange). */
+/**
+ * Requeues the pod if it is the one whose tolerations have changed (taint_toleration.go,
+ * isSchedulableAfterPodTolerationChange).
+ */
 const isItself: Hint = (pod, _, object) => isSame(pod, object);
 
 function isSame(pod: Pod, object: KubeObject | null): boolean {
   return object !== null && object.metadata.uid === pod.metadata.uid;
 }
 
-/** The node matches the affinity of the pod, and did not before (node_affinity.go, isSchedulableAfterNodeChange). */
+/**
+ * Requeues the pod if the node now matches its node affinity, and did not before (node_affinity.go,
+ * isSchedulableAfterNodeChange).
+ */
 const matchesNow: Hint = (pod, old, object) => {
   const affinity = requiredNodeAffinityOf(pod);
   if (!matchesRequiredNodeAffinity(affinity, object as Node)) return false;
@@ -42,8 +57,8 @@ const matchesNow: Hint = (pod, old, object) => {
 };
 
 /**
- * The pod would fit into the empty node, which has more of a resource that the pod wants (fit.go,
- * isSchedulableAfterNodeChange).
+ * Requeues the pod if it would fit on the node when that is empty, and the node is new or has gained a resource that
+ * the pod requests (fit.go, isSchedulableAfterNodeChange).
  */
 const hasMoreRoom: Hint = (pod, old, object) => {
   const requests = podRequests(pod);
@@ -70,7 +85,10 @@ function hasMore(requests: PodRequests, before: PodRequests, now: PodRequests): 
   return wantedNames(requests).some((name) => requestOf(now, name) > requestOf(before, name));
 }
 
-/** The domains that the constraints count have changed (podtopologyspread/plugin.go, isSchedulableAfterNodeChange). */
+/**
+ * Requeues the pod if a node change affects the topology domains of its spread constraints
+ * (podtopologyspread/plugin.go, isSchedulableAfterNodeChange).
+ */
 const domainsChanged: Hint = (pod, old, object) => {
   const keys = hardConstraints(pod).map(({ topologyKey }) => topologyKey);
   const before = old as Node | null;

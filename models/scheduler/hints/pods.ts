@@ -13,16 +13,19 @@ import { hardConstraints } from "./constraints.ts";
 import type { Hint, Interest } from "./index.ts";
 
 /**
- * The gates of the pod itself were removed (scheduling_gates.go, isSchedulableAfterUpdatePodSchedulingGatesEliminated).
+ * Requeues the pod if it is the one whose scheduling gates were removed (scheduling_gates.go,
+ * isSchedulableAfterUpdatePodSchedulingGatesEliminated).
  */
 const gatesGone: Hint = (pod, _, object) => object !== null && object.metadata.uid === pod.metadata.uid;
 
-/** Whether a pod took room on a node, bound or nominated to it. */
+/** Whether a pod used capacity on a node, by being bound or nominated to it. */
 function hadPlace({ spec, status }: Pod): boolean {
   return (spec.nodeName ?? "") !== "" || (status?.nominatedNodeName ?? "") !== "";
 }
 
-/** A deleted pod has freed a port that this pod wants (node_ports.go, isSchedulableAfterPodDeleted). */
+/**
+ * Requeues the pod if a deleted pod has freed a host port that it needs (node_ports.go, isSchedulableAfterPodDeleted).
+ */
 const portsFree: Hint = (pod, old) => {
   const gone = old as Pod;
   if (!hadPlace(gone)) return false;
@@ -31,8 +34,8 @@ const portsFree: Hint = (pod, old) => {
 };
 
 /**
- * A pod was deleted from its node, or requests less of a resource that this pod wants (fit.go,
- * isSchedulableAfterPodEvent).
+ * Requeues the pod if another pod was deleted from its node, or now requests less of a resource that this pod needs, or
+ * if the pod itself was scaled down (fit.go, isSchedulableAfterPodEvent).
  */
 const roomFree: Hint = (pod, old, object) => {
   if (object === null) return hadPlace(old as Pod);
@@ -47,7 +50,8 @@ const roomFree: Hint = (pod, old, object) => {
 };
 
 /**
- * The change affects the pods that the constraints count (podtopologyspread/plugin.go, isSchedulableAfterPodChange).
+ * Requeues the pod if a pod change affects the pods that its spread constraints count (podtopologyspread/plugin.go,
+ * isSchedulableAfterPodChange).
  */
 const countsChanged: Hint = (pod, old, object) => {
   const before = old as Pod | null;
@@ -64,8 +68,8 @@ const countsChanged: Hint = (pod, old, object) => {
 };
 
 /**
- * The pod tolerates other taints, so other nodes may count in its domains (podtopologyspread/plugin.go,
- * isSchedulableAfterPodChange).
+ * Requeues the pod if its own tolerations have changed and a spread constraint honours taints, because different nodes
+ * may now count in its domains (podtopologyspread/plugin.go, isSchedulableAfterPodChange).
  */
 const toleratesMore: Hint = (pod, old, object) =>
   object !== null &&
@@ -74,8 +78,8 @@ const toleratesMore: Hint = (pod, old, object) =>
   !deepEqual((old as Pod).spec.tolerations, (object as Pod).spec.tolerations);
 
 /**
- * A pod that this one wants near has come, or one that it avoids has gone, or a label has changed to that effect
- * (interpodaffinity/plugin.go, isSchedulableAfterPodChange).
+ * Requeues the pod if a pod that matches its affinity has appeared, or one that matches its anti-affinity has gone, or
+ * a label has changed to that effect (interpodaffinity/plugin.go, isSchedulableAfterPodChange).
  */
 const neighboursChanged: Hint = (pod, old, object) => {
   const before = old as Pod | null;
@@ -91,25 +95,31 @@ const neighboursChanged: Hint = (pod, old, object) => {
   return now === null && isAvoided(affinityTermsOf(before).terms.requiredAntiAffinity, pod);
 };
 
-/** One pod must meet all terms (podMatchesAllAffinityTerms). */
+/** Whether a pod matches all of these affinity terms. False if there are none (podMatchesAllAffinityTerms). */
 function isWanted(terms: readonly AffinityTerm[], pod: Pod): boolean {
   return terms.length > 0 && terms.every((term) => isMet(term, pod));
 }
 
-/** As in 1.36, a pod has to meet all terms of an anti-affinity, although the filter keeps pods apart by any one of them. */
+/**
+ * Whether a pod matches all of these anti-affinity terms. As in Kubernetes 1.36, the hint requires all of them,
+ * although the filter keeps pods apart if any one matches.
+ */
 function isAvoided(terms: readonly AffinityTerm[], pod: Pod): boolean {
   return terms.length > 0 && terms.every((term) => isMet(term, pod));
 }
 
-/** As in 1.36, hints do not look up the labels of namespaces: a namespaceSelector other than {} finds none. */
+/**
+ * Whether a pod matches an affinity term. As in Kubernetes 1.36, hints do not look up namespace labels, so a
+ * namespaceSelector other than {} matches no namespace.
+ */
 function isMet(term: AffinityTerm, pod: Pod): boolean {
   return matchesTerm(term, pod, undefined);
 }
 
 /**
- * A node has another domain for the affinity of the pod, or another one or none for its anti-affinity
- * (interpodaffinity/plugin.go, isSchedulableAfterNodeChange). As in 1.36, a pod that only the anti-affinity of others
- * keeps away is not tried again.
+ * Requeues the pod if a node has moved to a different topology domain of its affinity, or has left a domain of its
+ * anti-affinity (interpodaffinity/plugin.go, isSchedulableAfterNodeChange). As in Kubernetes 1.36, a pod that is
+ * blocked only by the anti-affinity of other pods is not requeued.
  */
 const domainChanged: Hint = (pod, old, object) => {
   const { requiredAffinity, requiredAntiAffinity } = affinityTermsOf(pod).terms;
@@ -120,7 +130,10 @@ const domainChanged: Hint = (pod, old, object) => {
   return requiredAntiAffinity.some((term) => old === null || (isMoved(term) && domain(old, term) !== undefined));
 };
 
-/** A deleted pod used a disk or a claim that this pod wants (volume_restrictions.go, isSchedulableAfterPodDeleted). */
+/**
+ * Requeues the pod if a deleted pod used a disk or a claim that it needs (volume_restrictions.go,
+ * isSchedulableAfterPodDeleted).
+ */
 const disksFree: Hint = (pod, old) => {
   const gone = old as Pod;
   if (gone.metadata.namespace !== pod.metadata.namespace) return false;
@@ -132,7 +145,8 @@ const disksFree: Hint = (pod, old) => {
 };
 
 /**
- * A deleted pod used a volume that may count against a limit (nodevolumelimits/csi.go, isSchedulableAfterPodDeleted).
+ * Requeues the pod if a deleted pod used a volume that may count against a node's attachment limit
+ * (nodevolumelimits/csi.go, isSchedulableAfterPodDeleted).
  */
 const attachmentsFree: Hint = (_, old) => {
   const gone = old as Pod;

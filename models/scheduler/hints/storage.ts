@@ -10,35 +10,50 @@ import { driverOfInline, isInlineMigratable } from "../plugins/csi-migration.ts"
 import { placesOfVolume } from "../plugins/volume-zone.ts";
 import type { Hint, Interest } from "./index.ts";
 
-/** The pod uses the claim, by name or for an ephemeral volume. */
+/** Requeues the pod if it uses the changed claim, by name or through an ephemeral volume. */
 const isItsClaim: Hint = (pod, _, object) => {
   const { namespace, name } = (object as PersistentVolumeClaim).metadata;
   const names = (pod.spec.volumes ?? []).map((volume) => claimNameOf(pod.metadata.name, volume));
   return namespace === pod.metadata.namespace && names.includes(name);
 };
 
-/** The pod names the claim. Claims of ephemeral volumes do not count (volume_restrictions.go, volume_zone.go). */
+/**
+ * Requeues the pod if it names the changed claim. Claims of ephemeral volumes do not count (volume_restrictions.go,
+ * volume_zone.go).
+ */
 const isNamedClaim: Hint = (pod, _, object) => {
   const { namespace, name } = (object as PersistentVolumeClaim).metadata;
   if (namespace !== pod.metadata.namespace) return false;
   return (pod.spec.volumes ?? []).some((volume) => volume.persistentVolumeClaim?.claimName === name);
 };
 
-/** The class is new, or has other allowed topologies (volume_binding.go, isSchedulableAfterStorageClassChange). */
+/**
+ * Requeues the pod if the StorageClass is new, or its `allowedTopologies` have changed (volume_binding.go,
+ * isSchedulableAfterStorageClassChange).
+ */
 const classUsable: Hint = (_, old, object) =>
   old === null || !deepEqual((old as StorageClass).allowedTopologies, (object as StorageClass).allowedTopologies);
 
-/** A new class binds claims when they have a consumer (volume_zone.go, isSchedulableAfterStorageClassAdded). */
+/**
+ * Requeues the pod if a new StorageClass has the binding mode WaitForFirstConsumer (volume_zone.go,
+ * isSchedulableAfterStorageClassAdded).
+ */
 const classWaits: Hint = (_, __, object) => (object as StorageClass).volumeBindingMode === "WaitForFirstConsumer";
 
-/** The volume can be used in other zones or regions (volume_zone.go, isSchedulableAfterPersistentVolumeChange). */
+/**
+ * Requeues the pod if the volume is new, or its zones or regions have changed (volume_zone.go,
+ * isSchedulableAfterPersistentVolumeChange).
+ */
 const placesChanged: Hint = (_, old, object) => {
   const places = (volume: KubeObject) =>
     placesOfVolume(volume as PersistentVolume).map(({ key, values }) => [key, [...new Set(values)].sort()]);
   return old === null || !deepEqual(places(old), places(object!));
 };
 
-/** A driver can attach more volumes (nodevolumelimits/csi.go, isSchedulableAfterCSINodeUpdated). */
+/**
+ * Requeues the pod if a CSI driver's volume limit on the node has increased (nodevolumelimits/csi.go,
+ * isSchedulableAfterCSINodeUpdated).
+ */
 const limitRaised: Hint = (_, old, object) => {
   const limits = new Map((old as CSINode).spec?.drivers?.map(({ name, allocatable }) => [name, allocatable?.count]));
   return ((object as CSINode).spec?.drivers ?? []).some(
@@ -46,7 +61,10 @@ const limitRaised: Hint = (_, old, object) => {
   );
 };
 
-/** Other in-tree plugins of the node are migrated to CSI (volume_binding.go, isSchedulableAfterCSINodeChange). */
+/**
+ * Requeues the pod if the CSINode is new, or its list of in-tree plugins that are migrated to CSI has changed
+ * (volume_binding.go, isSchedulableAfterCSINodeChange).
+ */
 const migrated: Hint = (_, old, object) =>
   old === null || migratedPlugins(old) !== migratedPlugins(object as KubeObject);
 
@@ -54,7 +72,10 @@ function migratedPlugins(object: KubeObject): string | null {
   return annotationOf(object, MIGRATED_PLUGINS_ANNOTATION);
 }
 
-/** The driver has stopped publishing its free capacity (volume_binding.go, isSchedulableAfterCSIDriverChange). */
+/**
+ * Requeues the pod if the CSI driver of one of its inline volumes has stopped publishing its storage capacity
+ * (volume_binding.go, isSchedulableAfterCSIDriverChange).
+ */
 const capacityIgnored: Hint = (pod, old, object) =>
   (old as CSIDriver | null)?.spec?.storageCapacity === true &&
   (object as CSIDriver).spec?.storageCapacity !== true &&
@@ -62,7 +83,10 @@ const capacityIgnored: Hint = (pod, old, object) =>
     ({ csi }) => (csi as { driver?: string } | undefined)?.driver === object!.metadata.name,
   );
 
-/** A driver has published capacity, or more of it (volume_binding.go, isSchedulableAfterCSIStorageCapacityChange). */
+/**
+ * Requeues the pod if a CSI driver has published new or increased storage capacity (volume_binding.go,
+ * isSchedulableAfterCSIStorageCapacityChange).
+ */
 const capacityGrew: Hint = (_, old, object) => {
   if (old === null) return true;
   const before = limitOf(old as CSIStorageCapacity);
@@ -75,8 +99,8 @@ function limitOf({ capacity, maximumVolumeSize }: CSIStorageCapacity) {
 }
 
 /**
- * A volume was detached, and the pod has a claim or an inline volume of that driver (nodevolumelimits/csi.go,
- * isSchedulableAfterVolumeAttachmentDeleted).
+ * Requeues the pod if a volume was detached, and the pod has any claim, or an inline volume of the same driver
+ * (nodevolumelimits/csi.go, isSchedulableAfterVolumeAttachmentDeleted).
  */
 const detached: Hint = (pod, old) => {
   const attacher = (old as VolumeAttachment).spec?.attacher;

@@ -21,7 +21,7 @@ export interface PodClaims {
   readonly immediate: readonly PersistentVolumeClaim[];
 }
 
-/** The message of the API and its listers for a missing object. */
+/** Returns the error message that the API and its listers give for a missing object. */
 export function notFound(resource: string, name: string): string {
   return `${resource} "${name}" not found`;
 }
@@ -33,8 +33,8 @@ export function isClaimBound(claim: PersistentVolumeClaim): boolean {
 }
 
 /**
- * Why no node can take the pod yet because of its claims (volume_binding.go, podHasPVCs). Null if the claims are in
- * order, "none" if the pod has none.
+ * Checks a pod's claims before filtering (volume_binding.go, podHasPVCs). Returns a status if they keep the pod from
+ * running on any node, null if they are usable, and "none" if the pod has no claims.
  */
 export function claimsFlaw(pod: Pod, { claims }: Listers): Status | null | "none" {
   let hasClaims = false;
@@ -63,8 +63,8 @@ export function claimsFlaw(pod: Pod, { claims }: Listers): Status | null | "none
 }
 
 /**
- * Why the claim does not belong to an ephemeral volume of the pod, or null (component-helpers storage/ephemeral,
- * VolumeIsForPod).
+ * Returns an error message if the claim of an ephemeral volume is not owned by the pod, or else null (component-helpers
+ * storage/ephemeral, VolumeIsForPod).
  */
 export function ownershipFlaw({ metadata }: Pod, claim: PersistentVolumeClaim): string | null {
   const { uid, namespace = "", name } = metadata;
@@ -72,7 +72,10 @@ export function ownershipFlaw({ metadata }: Pod, claim: PersistentVolumeClaim): 
   return `PVC ${namespace}/${claim.metadata.name} was not created for pod ${namespace}/${name} (pod is not owner)`;
 }
 
-/** Sorts the claims of a pod (binder.go, GetPodVolumeClaims). Returns a message if a claim is missing. */
+/**
+ * Classifies a pod's claims as bound, delayed or immediate (binder.go, GetPodVolumeClaims). Returns an error message if
+ * a claim is missing.
+ */
 export function podClaimsOf(pod: Pod, { claims, classes }: Listers): PodClaims | string {
   const bound: PersistentVolumeClaim[] = [];
   const delayed: PersistentVolumeClaim[] = [];

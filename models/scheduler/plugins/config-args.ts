@@ -84,7 +84,10 @@ function strategyIn(fields: Fields, defaults: ScoringStrategy): ScoringStrategy 
   return { type, resources, requestedToCapacityRatio: { shape: shapeIn(ratio) } };
 }
 
-/** A missing weight, or 0, becomes 1 (apis/config/v1/defaults.go; validateResources). */
+/**
+ * Reads and validates the list `resources` of a plugin's arguments. A missing weight, or 0, becomes 1
+ * (apis/config/v1/defaults.go; validateResources).
+ */
 function resourcesIn(fields: Fields, defaults: readonly ResourceSpec[], weightMax: number): readonly ResourceSpec[] {
   const names = new Set<string>();
   const resources = fields.list("resources").map((one) => {

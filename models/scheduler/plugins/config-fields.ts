@@ -1,10 +1,13 @@
-/** A flaw in a field, for example `profiles[0].schedulerName`. */
+/** A validation error in a field of the configuration, such as `profiles[0].schedulerName`. */
 export interface FieldFlaw {
   readonly field: string;
   readonly message: string;
 }
 
-/** Reads the fields of a mapping. It records each flaw, and returns a usable value in its place. */
+/**
+ * Reads the fields of a mapping in the configuration. For an invalid field, it records a validation error and returns a
+ * usable value instead.
+ */
 export class Fields {
   readonly path: string;
   readonly flaws: FieldFlaw[];
@@ -22,12 +25,12 @@ export class Fields {
     return Object.hasOwn(this.#value, name) && this.#value[name] !== null;
   }
 
-  /** The unchecked value, or undefined. */
+  /** Returns the unvalidated value of a field, or undefined if it is absent. */
   raw(name: string): unknown {
     return this.has(name) ? this.#value[name] : undefined;
   }
 
-  /** Records all other fields as unknown (strict decoding). */
+  /** Records a validation error for every field that is not in `names` (strict decoding). */
   only(...names: readonly string[]): void {
     for (const name of Object.keys(this.#value))
       if (!names.includes(name))

@@ -36,7 +36,7 @@ const POINTS = [
   "postBind",
   "multiPoint",
 ];
-/** Fields that concern the process, and do not influence decisions. */
+/** The configuration fields that concern the scheduler's process, and do not influence scheduling decisions. */
 const OTHERS = [
   "parallelism",
   "leaderElection",
@@ -95,7 +95,10 @@ function percentageIn(fields: Fields, otherwise: number): number {
   return percentage;
 }
 
-/** Without profiles there is the default one, and a single profile needs no name (defaults.go). */
+/**
+ * Reads the profiles of a configuration. If there are none, returns the default one. A single profile needs no name
+ * (defaults.go).
+ */
 function profilesIn(fields: Fields, percentage: number): readonly Profile[] {
   const given = fields.list("profiles");
   const list = given.length === 0 ? [new Fields({}, "profiles[0]", fields.flaws)] : given;

@@ -15,14 +15,17 @@ interface Migration {
   /** The name of the in-tree plugin, which is also the provisioner of its storage classes. */
   readonly plugin: string;
   readonly driver: string;
-  /** The field of a Volume or a PersistentVolume that describes it. */
+  /** The name of the field of a Volume or a PersistentVolume that holds this plugin's volume source. */
   readonly source: string;
   readonly handleOf: (fields: Fields, zone: string) => string;
 }
 
 const textOf = (value: Json | undefined): string => (typeof value === "string" ? value : "");
 
-/** Takes the last part of `aws://zone/vol-1` (aws_ebs.go, KubernetesVolumeIDToEBSVolumeID). */
+/**
+ * Returns the CSI handle of an EBS volume: the last part of an id such as `aws://zone/vol-1` (aws_ebs.go,
+ * KubernetesVolumeIDToEBSVolumeID).
+ */
 function awsHandle({ volumeID }: Fields): string {
   const text = textOf(volumeID);
   return text.startsWith("aws://") ? text.slice(text.lastIndexOf("/") + 1) : text;
@@ -63,8 +66,8 @@ const MIGRATIONS: readonly Migration[] = [
 ];
 
 /**
- * A node with a CSINode uses CSI for all of these plugins, whichever its annotation lists (nodevolumelimits/utils.go,
- * isCSIMigrationOn).
+ * Whether a node uses CSI for the migrated in-tree plugins. Any node with a CSINode does so for all of them, regardless
+ * of which ones its annotation lists (nodevolumelimits/utils.go, isCSIMigrationOn).
  */
 function isMigrated(csiNode: CSINode | null): boolean {
   return csiNode !== null;

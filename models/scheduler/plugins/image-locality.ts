@@ -40,8 +40,8 @@ function scoreOf(bytes: number, containers: number): number {
 }
 
 /**
- * The images of init containers, containers and image volumes. Image volumes do not raise the bounds of the score
- * (image_locality.go, sumImageScores).
+ * Returns the images of a pod's init containers, containers and image volumes. Image volumes are not counted as
+ * containers, so they do not raise the bounds of the score (image_locality.go, sumImageScores).
  */
 function imagesOf({ spec }: Pod): Images {
   const names: string[] = [];

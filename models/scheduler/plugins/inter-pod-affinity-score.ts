@@ -9,7 +9,10 @@ import type { Topology } from "../framework/topology.ts";
 import { termTally } from "./affinity-tallies.ts";
 import type { InterPodAffinityArgs } from "./inter-pod-affinity.ts";
 
-/** The weight of each pod that a tally counts in the domain of a node. */
+/**
+ * The scoring state of InterPodAffinity: pod counts by topology domain, each with the weight that one counted pod adds
+ * to the score of a node in its domain.
+ */
 export type AffinityScore = readonly {
   readonly weight: number;
   readonly topology: Topology;
@@ -17,7 +20,7 @@ export type AffinityScore = readonly {
 }[];
 
 /**
- * Collects the preferences of the pod, and those of running pods about it (scoring.go, PreScore and
+ * Collects the pod's preferred affinity terms, and the terms of running pods that match it (scoring.go, PreScore and
  * processExistingPod).
  */
 export function preScoreAffinity(

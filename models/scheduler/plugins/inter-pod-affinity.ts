@@ -17,14 +17,14 @@ export interface InterPodAffinityArgs {
   readonly ignorePreferredTermsOfExistingPods: boolean;
 }
 
-/** A term of the pod, and where the pods are that match it. */
+/** An affinity term of the pod being scheduled, with the number of matching pods in each topology domain. */
 interface TermCount {
   readonly term: AffinityTerm;
   readonly tally: Tally;
   readonly changes: ReadonlyMap<number, number> | null;
 }
 
-/** A term of running pods that keeps this pod away. */
+/** An anti-affinity term of running pods that matches the pod being scheduled. */
 interface ExistingTerm {
   readonly key: string;
   readonly tally: TermTally;
@@ -116,8 +116,9 @@ function against(state: InterPodAffinityState | null, { slot }: NodeInfo): Statu
 }
 
 /**
- * Whether the node is near pods that the affinity terms want (filtering.go, satisfyPodAffinity). If no pod matches them
- * yet and the pod matches them itself, it is the first of its group, and may go to any node that has the topology keys.
+ * Whether the node at `slot` satisfies the pod's required affinity terms (filtering.go, satisfyPodAffinity). If no pod
+ * matches the terms yet and the pod matches them itself, it is the first of its group, and may go to any node that has
+ * the topology keys.
  */
 function isAmongAffine({ affinity, affinityTotal, matchesItself }: InterPodAffinityState, slot: number): boolean {
   let all = true;
@@ -160,7 +161,10 @@ function changedBy(
   };
 }
 
-/** Counts the terms of another pod that keep this one away. A pod that is added may bring new terms. */
+/**
+ * Updates the counts of existing anti-affinity terms that match this pod when another pod is added to a node or
+ * removed. An added pod may bring new terms.
+ */
 function withExisting(
   { existing, namespaceLabels }: InterPodAffinityState,
   { pod, snapshot }: Cycle,

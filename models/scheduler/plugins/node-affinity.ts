@@ -31,7 +31,10 @@ const NOT_MATCHED = unresolvable("node(s) didn't match Pod's node affinity/selec
 const NOT_ENFORCED = unresolvable("node(s) didn't match scheduler-enforced node affinity");
 const CONFLICT = unresolvable("pod affinity terms conflict");
 
-/** A pod goes to nodes that match its selector and its affinity (plugins/nodeaffinity/node_affinity.go). */
+/**
+ * The NodeAffinity plugin: a pod may run only on nodes that match its node selector and required affinity, and nodes
+ * that match its preferred affinity score higher (plugins/nodeaffinity/node_affinity.go).
+ */
 export function nodeAffinity({ addedAffinity }: NodeAffinityArgs): Plugin<RequiredNodeAffinity, WeightedTerms> {
   const addedRequired = addedAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const addedPreferred = addedAffinity?.preferredDuringSchedulingIgnoredDuringExecution;
@@ -63,7 +66,9 @@ export function nodeAffinity({ addedAffinity }: NodeAffinityArgs): Plugin<Requir
   };
 }
 
-/** If each term names nodes, only these come into question (node_affinity.go, PreFilter). */
+/**
+ * Restricts the search to the named nodes, if every required term selects nodes by name (node_affinity.go, PreFilter).
+ */
 function namedNodes(pod: Pod, required: NodeSelector | undefined): PreFilterAnswer<RequiredNodeAffinity> {
   const state = requiredNodeAffinityOf(pod);
   const terms = required?.nodeSelectorTerms ?? [];
@@ -79,7 +84,10 @@ function namedNodes(pod: Pod, required: NodeSelector | undefined): PreFilterAnsw
   return names.size === 0 ? refusal(CONFLICT) : found(state, names);
 }
 
-/** Leaves out terms that are empty or have no weight (nodeaffinity.go, NewPreferredSchedulingTerms). */
+/**
+ * Parses preferred node affinity terms, skipping those that are empty or have weight 0 (nodeaffinity.go,
+ * NewPreferredSchedulingTerms).
+ */
 function weightedTermsOf(preferred: readonly PreferredTerm[]): WeightedTerms {
   return preferred.flatMap(({ weight, preference }) => {
     const term = weight === 0 ? null : termOf(preference);

@@ -31,8 +31,8 @@ export function nodeResourcesBalancedAllocation({
 }
 
 /**
- * 100 times (1 - standard deviation) of the requested fractions of the resources, without the pod or with it
- * (balanced_allocation.go, balancedResourceScore).
+ * Returns the balance score of a node: 100 times (1 - standard deviation) of the requested fractions of its resources.
+ * `pods` is 1 to include the new pod, and 0 to exclude it (balanced_allocation.go, balancedResourceScore).
  */
 function balanceOf(info: NodeInfo, wanted: readonly WantedResource[], pods: 0 | 1): number {
   let count = 0;
@@ -61,7 +61,10 @@ function balanceOf(info: NodeInfo, wanted: readonly WantedResource[], pods: 0 | 
   return Math.trunc((1 - deviation) * SCORE_MAX);
 }
 
-/** At most 1. Returns -1 if the node does not have the resource. */
+/**
+ * Returns the requested fraction of a resource on a node, at most 1, including the new pod if `pods` is 1. Returns -1
+ * if the node does not have the resource.
+ */
 function fractionOf(info: NodeInfo, { name, amount }: WantedResource, pods: 0 | 1): number {
   const capacity = capacityOf(info, name);
   if (capacity === 0) return -1;

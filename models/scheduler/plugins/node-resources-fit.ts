@@ -13,14 +13,14 @@ export interface NodeResourcesFitArgs {
   readonly scoringStrategy: ScoringStrategy;
 }
 
-/** A resource of which a node has too little. CPU is in thousandths. */
+/** A resource of which a node has too little for a pod. CPU is in millicores. */
 export interface InsufficientResource {
   readonly resource: string;
   readonly reason: string;
   readonly requested: number;
   readonly used: number;
   readonly capacity: number;
-  /** Whether even the empty node has too little. */
+  /** Whether the node would have too little even without any pods, so that preemption cannot help. */
   readonly unresolvable: boolean;
 }
 
@@ -43,7 +43,7 @@ export function nodeResourcesFit(args: NodeResourcesFitArgs): Plugin<never, read
   };
 }
 
-/** Whether the pod fits, if it requests only CPU and memory. A shortcut for the common case. */
+/** A fast path for the common case: true if the pod requests only CPU and memory, and fits on the node. */
 function isPlainFit({ requests, others }: PodInfo, { podsLeft, milliCpuLeft, memoryBytesLeft }: NodeInfo): boolean {
   return (
     podsLeft > 0 &&

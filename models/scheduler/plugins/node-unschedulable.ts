@@ -7,7 +7,10 @@ import { isTolerated } from "../framework/taints.ts";
 const CORDONED: Taint = Object.freeze({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" });
 const UNSCHEDULABLE = unresolvable("node(s) were unschedulable");
 
-/** Only pods that tolerate it go to a cordoned node (plugins/nodeunschedulable/node_unschedulable.go). */
+/**
+ * The NodeUnschedulable plugin: a cordoned node accepts only pods that tolerate its unschedulable taint
+ * (plugins/nodeunschedulable/node_unschedulable.go).
+ */
 export const nodeUnschedulable: Plugin = {
   name: "NodeUnschedulable",
   canRefuse: ({ snapshot }) => snapshot.isCordoned,

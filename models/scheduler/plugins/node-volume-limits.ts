@@ -12,7 +12,10 @@ const TOO_MANY = unschedulable("node(s) exceed max volume count");
 /** The driver of each volume, by a unique name of the volume. */
 type Volumes = ReadonlyMap<string, string>;
 
-/** Each CSI driver can attach a limited number of volumes to a node (plugins/nodevolumelimits/csi.go). */
+/**
+ * The NodeVolumeLimits plugin: rejects a node if a CSI driver would exceed the number of volumes that it can attach
+ * there (plugins/nodevolumelimits/csi.go).
+ */
 export const nodeVolumeLimits: Plugin<never> = {
   name: "NodeVolumeLimits",
   preFilter: ({ pod }) => (usesVolumes(pod.pod, pod.claims) ? NO_ANSWER : refusal(SKIP)),
@@ -89,8 +92,8 @@ function attachable(pod: Pod, csiNode: CSINode | null, listers: Listers, isNew: 
 }
 
 /**
- * A claim that is not bound yet, or whose volume is gone, counts as what its class would provision (csi.go,
- * getCSIDriverInfo).
+ * Returns the CSI driver and a unique volume name for a claim. An unbound claim, or one whose volume is gone, counts as
+ * the volume that its class would provision (csi.go, getCSIDriverInfo).
  */
 function volumeOfClaim(claim: PersistentVolumeClaim, csiNode: CSINode | null, { volumes, classes }: Listers) {
   const { volumeName = "" } = claim.spec;

@@ -28,10 +28,12 @@ import {
 /** A constraint, and the number of pods in each domain that it counts. */
 export interface SpreadCount {
   readonly constraint: Constraint;
-  /** 1 if the pod itself will count, otherwise 0. */
+  /** 1 if the pod being scheduled matches the constraint's own selector, otherwise 0. */
   readonly self: 0 | 1;
   readonly tally: Tally;
-  /** The pods that preemption has added to each domain, or removed; null if there are none. */
+  /**
+   * The change in each domain's pod count from the pods that preemption has added or removed; null if there are none.
+   */
   readonly changes: ReadonlyMap<number, number> | null;
   readonly least: number;
 }

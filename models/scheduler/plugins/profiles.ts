@@ -6,7 +6,7 @@ import type { Plugin } from "../framework/plugin.ts";
 import type { Profile } from "../framework/profile.ts";
 import { DEFAULT_ARGS, isAskedAt, type PluginArgs, pluginNamed } from "./registry.ts";
 
-/** A `weight` of 0 means that none is given. */
+/** A reference to a plugin in a profile, with its score weight. A `weight` of 0 means that none is given. */
 export interface PluginRef {
   readonly name: string;
   readonly weight: number;
@@ -17,7 +17,7 @@ export interface PluginSet {
   readonly disabled: readonly string[];
 }
 
-/** By extension point; `multiPoint` stands for all of them. */
+/** The enabled and disabled plugins, by extension point. The key `multiPoint` stands for all points. */
 export type PluginSets = Readonly<Record<string, PluginSet>>;
 
 /** The default plugins with their weights (apis/config/v1/default_plugins.go, getDefaultPlugins). */
@@ -126,7 +126,7 @@ function enabledAt(
   ];
 }
 
-/** A missing weight is 1 (runtime/framework.go, getScoreWeights). */
+/** Returns the score weight of a plugin, which defaults to 1 (runtime/framework.go, getScoreWeights). */
 function weightOf(plugin: string, score: PluginSet, multiPoint: readonly PluginRef[]): number {
   const ref = score.enabled.find(({ name }) => name === plugin) ?? multiPoint.find(({ name }) => name === plugin);
   return ref === undefined || ref.weight === 0 ? 1 : ref.weight;

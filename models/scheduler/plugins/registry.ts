@@ -75,7 +75,7 @@ const BUILT_IN: Readonly<Record<string, readonly string[]>> = {
   PrioritySort: ["queueSort"],
   DefaultPreemption: ["preEnqueue", "postFilter"],
   DefaultBinder: ["bind"],
-  /** Devices are not modelled. The plugin only says that there is no claim to deallocate. */
+  /** Devices are not modelled, so this plugin only reports that there is no claim to deallocate. */
   DynamicResources: ["postFilter"],
 };
 

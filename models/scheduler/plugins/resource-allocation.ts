@@ -1,4 +1,7 @@
-/** How much of a node is used with a pod on it, as scores see it (plugins/noderesources/resource_allocation.go). */
+/**
+ * Computes a node's resource usage with a pod on it, as the scoring plugins count it
+ * (plugins/noderesources/resource_allocation.go).
+ */
 import { requestOf } from "../../machinery/pods.ts";
 import type { NodeInfo } from "../framework/node-info.ts";
 import type { PodInfo } from "../framework/pod-info.ts";
@@ -9,7 +12,10 @@ export interface ResourceSpec {
   readonly weight: number;
 }
 
-/** With "nonzero", a container without requests counts for a default amount. */
+/**
+ * How requests are counted. With "nonzero", a container without requests counts as a default amount; with "requested",
+ * as zero.
+ */
 export type Reckoning = "nonzero" | "requested";
 
 /** A resource that counts in a score, and how much of it the pod adds. */
@@ -20,8 +26,8 @@ export interface WantedResource {
 }
 
 /**
- * Leaves out extended resources that the pod does not request (resource_allocation.go,
- * calculatePodResourceRequestList).
+ * Returns the resources to score, with the amounts that the pod requests. Omits extended resources that the pod does
+ * not request (resource_allocation.go, calculatePodResourceRequestList).
  */
 export function wantedResources(
   pod: PodInfo,

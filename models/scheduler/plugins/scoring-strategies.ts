@@ -7,7 +7,7 @@ import type { NodeInfo } from "../framework/node-info.ts";
 import { SCORE_MAX } from "../framework/plugin.ts";
 import { capacityOf, type ResourceSpec, usedOf, type WantedResource } from "./resource-allocation.ts";
 
-/** A `score` from 0 to 10 at a `utilization` from 0 to 100. */
+/** A point of the RequestedToCapacityRatio curve: a `score` from 0 to 10 at a `utilization` from 0 to 100. */
 export interface ShapePoint {
   readonly utilization: number;
   readonly score: number;
@@ -22,7 +22,7 @@ export interface ScoringStrategy {
 /** Scores a node for the wanted resources of a pod. */
 export type Scorer = (info: NodeInfo, wanted: readonly WantedResource[]) => number;
 
-/** The highest score in a shape. */
+/** The highest score that a point of the RequestedToCapacityRatio curve may have. */
 const SHAPE_SCORE_MAX = 10;
 const UTILIZATION_MAX = 100;
 
@@ -52,15 +52,18 @@ function weightedMean(score: (requested: number, capacity: number) => number): S
   };
 }
 
-/** 100 for an empty node, 0 for a full one (least_allocated.go, leastRequestedScore). */
+/**
+ * Scores a resource by its free share: 100 for an empty node, 0 for a full one (least_allocated.go,
+ * leastRequestedScore).
+ */
 export function leastRequestedScore(requested: number, capacity: number): number {
   if (capacity === 0 || requested > capacity) return 0;
   return multipliedAndDivided(capacity - requested, SCORE_MAX, capacity);
 }
 
 /**
- * 0 for an empty node, 100 for a full one (most_allocated.go, mostRequestedScore). Requests may exceed the capacity,
- * because containers without requests count for a default amount.
+ * Scores a resource by its used share: 0 for an empty node, 100 for a full one (most_allocated.go, mostRequestedScore).
+ * Requests may exceed the capacity, because containers without requests count as a default amount.
  */
 export function mostRequestedScore(requested: number, capacity: number): number {
   if (capacity === 0) return 0;
@@ -68,8 +71,8 @@ export function mostRequestedScore(requested: number, capacity: number): number 
 }
 
 /**
- * Scores by a shape (requested_to_capacity_ratio.go, buildRequestedToCapacityRatioScorerFunction). A resource that
- * scores 0 has no weight.
+ * Returns a scorer that maps utilization to a score along the curve `shape` (requested_to_capacity_ratio.go,
+ * buildRequestedToCapacityRatioScorerFunction). A resource that scores 0 is excluded from the weighted average.
  */
 function ratioScorer(shape: readonly ShapePoint[]): Scorer {
   const points = shape.map(({ utilization, score }) => ({

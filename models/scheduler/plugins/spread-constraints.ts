@@ -36,8 +36,8 @@ export interface Constraint {
 }
 
 /**
- * The constraints of the pod that have this effect, or else the default ones. Returns a message if one cannot be
- * parsed.
+ * Returns the pod's spread constraints whose `whenUnsatisfiable` is `action`, or the default ones if the pod has no
+ * constraints. Returns an error message if one cannot be parsed.
  */
 export function constraintsOf(
   pod: Pod,
@@ -71,7 +71,10 @@ function read(
   return result;
 }
 
-/** Counted pods must have the same values as this pod for matchLabelKeys (common.go, mergeLabelSetWithSelector). */
+/**
+ * Extends a selector with matchLabelKeys, so that counted pods must have the same values for these keys as `labels`
+ * (common.go, mergeLabelSetWithSelector).
+ */
 export function withLabelKeys(
   selector: Selector,
   keys: readonly string[] | undefined,
@@ -83,7 +86,10 @@ export function withLabelKeys(
   return Object.keys(wanted).length === 0 ? selector : bothSelectors(selectorOfLabels(wanted), selector);
 }
 
-/** Defaults apply only to pods that a service or a controller selects (common.go, buildDefaultConstraints). */
+/**
+ * Returns the default spread constraints for a pod. They apply only if a Service or a controller selects the pod
+ * (common.go, buildDefaultConstraints).
+ */
 function defaultsFor(
   pod: Pod,
   action: Action,
@@ -134,7 +140,10 @@ export function hasAllKeys(node: Node, constraints: readonly Constraint[]): bool
   return true;
 }
 
-/** The pods that a constraint counts in each domain (common.go, countPodsMatchSelector, matchNodeInclusionPolicies). */
+/**
+ * Returns the request for a tally of the pods that a constraint counts in each topology domain (common.go,
+ * countPodsMatchSelector, matchNodeInclusionPolicies).
+ */
 export function domainTally(constraint: Constraint, pod: Pod, keys: readonly string[]): TallyRequest {
   const { honoursAffinity, honoursTaints } = constraint;
   const isPicky =
@@ -149,12 +158,15 @@ export function domainTally(constraint: Constraint, pod: Pod, keys: readonly str
   return { ...podsOf(constraint, pod), topologyKey: constraint.topologyKey, population };
 }
 
-/** The pods that a constraint counts on each node. */
+/** Returns the request for a tally of the pods that a constraint counts on each node. */
 export function nodeTally(constraint: Constraint, pod: Pod): TallyRequest {
   return { ...podsOf(constraint, pod), topologyKey: EACH_NODE, population: null };
 }
 
-/** Counts pods in the namespace of the pod that are not being deleted. An empty selector counts none. */
+/**
+ * Returns the criteria for the pods that a constraint counts: those in the pod's namespace that match the selector and
+ * are not being deleted. An empty selector matches none.
+ */
 function podsOf({ selector }: Constraint, pod: Pod): Pick<TallyRequest, "namespaces" | "selectors" | "livingOnly"> {
   const counting = isEmptySelector(selector) ? NOTHING : selector;
   return { namespaces: [pod.metadata.namespace ?? ""], selectors: [counting], livingOnly: true };

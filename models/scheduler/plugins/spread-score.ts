@@ -24,7 +24,7 @@ interface WeighedCount {
 
 export interface SpreadScore {
   readonly counts: readonly WeighedCount[];
-  /** Nodes that lack a topology key. They score 0. */
+  /** The snapshot indexes of the nodes that lack a topology key. These nodes score 0. */
   readonly ignored: ReadonlySet<number>;
 }
 
@@ -61,12 +61,17 @@ export function preScoreSpread(
   return { status: null, state: { counts, ignored } };
 }
 
-/** Gives constraints with few domains as much influence as those with many (scoring.go, topologyNormalizingWeight). */
+/**
+ * Returns a weight that gives constraints with few domains as much influence as those with many (scoring.go,
+ * topologyNormalizingWeight).
+ */
 function normalisingWeight(domains: number): number {
   return naturalLogarithm(domains + 2);
 }
 
-/** Adds count * weight + maxSkew - 1 for each constraint (scoring.go, Score). */
+/**
+ * Returns a node's raw spread score: the sum of count * weight + maxSkew - 1 over the constraints (scoring.go, Score).
+ */
 export function spreadScore({ counts, ignored }: SpreadScore, info: NodeInfo): number {
   if (ignored.size > 0 && ignored.has(info.slot)) return 0;
   let score = 0;

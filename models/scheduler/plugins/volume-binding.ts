@@ -1,6 +1,6 @@
 /**
- * The claims of a pod must be bound on its node, or be possible to bind there (plugins/volumebinding, volume_binding.go
- * and binder.go).
+ * The VolumeBinding plugin: a pod's bound volumes must be usable on the node, and its unbound claims must be bindable
+ * there (plugins/volumebinding, volume_binding.go and binder.go).
  */
 import type { KubeObject, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../machinery/kinds/index.ts";
 import { annotationOf, withMeta } from "../../machinery/meta.ts";
@@ -58,8 +58,8 @@ function statusOf(reasons: readonly string[]): Status {
 }
 
 /**
- * How the claims of a pod can be bound on a node (binder.go, FindPodVolumes). Returns a message if a claim itself is at
- * fault.
+ * Works out how a pod's claims can be bound on a node (binder.go, FindPodVolumes). Returns an error message if the
+ * problem is with a claim itself, rather than with the node.
  */
 function volumesAt(claims: PodClaims, node: Node, listers: Listers): PodVolumes | string {
   const { usable, found: allFound } = boundClaims(claims.bound, node, listers);
@@ -150,7 +150,10 @@ function matchesTopologies(terms: readonly TopologySelectorTerm[], { metadata }:
   });
 }
 
-/** Checks the free capacity, if the driver publishes it (binder.go, hasEnoughCapacity). */
+/**
+ * Whether the provisioner has enough free capacity for the claim on this node. This is checked only if the driver
+ * publishes its capacity (binder.go, hasEnoughCapacity).
+ */
 function hasCapacity(
   provisioner: string,
   claim: PersistentVolumeClaim,
@@ -169,8 +172,9 @@ function hasCapacity(
 }
 
 /**
- * Assigns volumes to claims, and claims to the node (binder.go, AssumePodVolumes). An assignment that exists already is
- * written again, but changes nothing, so the informer reports nothing (pv_util.go, GetBindVolumeToClaim: not dirty).
+ * Returns the writes that assign volumes to claims, and claims to the node (binder.go, AssumePodVolumes). An existing
+ * assignment is written again but changes nothing, so the informer reports no event (pv_util.go, GetBindVolumeToClaim:
+ * not dirty).
  */
 function reservation(claims: PodClaims, node: Node, listers: Listers): Reservation {
   const volumes = volumesAt(claims, node, listers);

@@ -8,7 +8,7 @@ import { notFound } from "./claims.ts";
 interface RestrictionState {
   /** The ReadWriteOncePod claims of the pod, `namespace/name`. */
   readonly exclusive: readonly string[];
-  /** How many other pods use them. */
+  /** The number of uses of these ReadWriteOncePod claims by other pods. */
   readonly uses: number;
 }
 
@@ -70,8 +70,8 @@ export function hasDiskConflict({ spec }: Pod, other: Pod): boolean {
 }
 
 /**
- * Whether two volumes are the same disk. Some disks can be shared if both only read them (volume_restrictions.go,
- * isVolumeConflict).
+ * Whether two volumes conflict because they are the same disk. Some kinds of disk can be shared if both volumes are
+ * read-only (volume_restrictions.go, isVolumeConflict).
  */
 function isConflict(one: Volume, two: Volume): boolean {
   return (

@@ -1,4 +1,4 @@
-/** How a pod gets into the active queue: plugins may hold it back, and its backoff has to be over. */
+/** Moves pods into the active queue. PreEnqueue plugins may gate a pod, and its backoff has to be over. */
 import { mapGet } from "../../kernel/index.ts";
 import { isDeleting, keyOf } from "../../machinery/meta.ts";
 import { gateOf } from "../framework/cycle.ts";
@@ -8,7 +8,7 @@ import type { SchedulerTurn } from "../turn.ts";
 import type { QueuedPod } from "../types.ts";
 import { placed } from "./places.ts";
 
-/** Makes a pod active, unless a plugin holds it back (moveToActiveQ). */
+/** Moves a pod to the active queue, unless a PreEnqueue plugin gates it (moveToActiveQ). */
 export function makeActive(turn: SchedulerTurn, pod: QueuedPod): void {
   const gatingPlugin = gatingPluginOf(turn, pod);
   if (gatingPlugin !== "") {
@@ -21,7 +21,10 @@ export function makeActive(turn: SchedulerTurn, pod: QueuedPod): void {
   turn.state.queue = placed(turn.state.queue, pod, "active");
 }
 
-/** Lets a pod be tried again: when its backoff ends, or at once if that is over (requeuePodWithQueueingStrategy). */
+/**
+ * Requeues a pod: into the backoff queue if its backoff is still running, and otherwise into the active queue
+ * (requeuePodWithQueueingStrategy).
+ */
 export function requeue(turn: SchedulerTurn, pod: QueuedPod): void {
   // A gated pod does not wait out a backoff (moveToBackoffQ).
   if (pod.backoffUntil > turn.now && gatingPluginOf(turn, pod) === "")
@@ -38,7 +41,10 @@ function gatingPluginOf(turn: SchedulerTurn, { key, uid, schedulerName }: Queued
   return gateOf(profile, podInfoOf(pod))?.plugin ?? "";
 }
 
-/** A preemptor is not tried until its last victim is being deleted (default_preemption.go, PreEnqueue). */
+/**
+ * Whether a pod's preemption is still in progress. The pod is not retried until its last victim is being deleted
+ * (default_preemption.go, PreEnqueue).
+ */
 function isRunningPreemption(turn: SchedulerTurn, uid: string): boolean {
   const preemption = mapGet(turn.state.preemptions, uid);
   if (preemption === undefined) return false;

@@ -1,7 +1,7 @@
 /**
- * Pods that are being tried, and the events since they were popped (kubernetes
- * pkg/scheduler/backend/queue/active_queue.go, inFlightPods and inFlightEvents). An event during an attempt may be what the
- * pod lacked.
+ * Tracks the pods that are being scheduled, and the cluster events since they were popped (kubernetes
+ * pkg/scheduler/backend/queue/active_queue.go, inFlightPods and inFlightEvents). An event during a failed attempt may
+ * make the pod schedulable.
  */
 import { mapDelete, mapEach, mapFirst, mapGet, mapHas, mapSet } from "../../kernel/index.ts";
 import type { KubeObject, Uid } from "../../machinery/kinds/index.ts";
@@ -14,7 +14,7 @@ export function isInFlight(queue: SchedulingQueue, uid: Uid): boolean {
   return mapHas(queue.inFlightPods, uid);
 }
 
-/** Keeps all further events for a pod that was popped. */
+/** Marks a popped pod as in flight, so that all later cluster events are recorded for it. */
 export function withPodInFlight(queue: SchedulingQueue, uid: Uid): SchedulingQueue {
   const sequence = queue.sequence + 1;
   const number = padded(sequence);
@@ -26,7 +26,7 @@ export function withPodInFlight(queue: SchedulingQueue, uid: Uid): SchedulingQue
   };
 }
 
-/** Keeps an event for the pods that are being tried. Returns the same queue if there are none. */
+/** Records a cluster event for the pods in flight. Returns the same queue if there are none. */
 export function withEventInFlight(
   queue: SchedulingQueue,
   event: ClusterEvent,

@@ -1,6 +1,7 @@
 /**
- * Pods that are nominated to a node while other pods make room for them there (kubernetes
- * pkg/scheduler/backend/queue/nominator.go). Nominated pods count on their nodes for pods of no higher priority.
+ * Tracks the pods that are nominated to a node while their victims are preempted there (kubernetes
+ * pkg/scheduler/backend/queue/nominator.go). A nominated pod counts as being on its node when pods of equal or lower
+ * priority are scheduled.
  */
 import { emptyOrderedMap, mapDelete, mapGet, mapSet } from "../../kernel/index.ts";
 import type { Pod, Uid } from "../../machinery/kinds/index.ts";
@@ -18,8 +19,8 @@ export const EMPTY_NOMINATOR: Nominator = Object.freeze({
 /**
  * Nominates a pod to a node (AddNominatedPod).
  *
- * @param pod as it was tried
- * @param node empty for no node; null for the one in the status of the pod
+ * @param pod the version of the pod that the attempt used
+ * @param node the node's name; empty for no node; null to use `status.nominatedNodeName`
  */
 export function nominate(turn: SchedulerTurn, pod: Pod, node: string | null): void {
   const uid = pod.metadata.uid ?? "";
@@ -32,7 +33,10 @@ export function nominate(turn: SchedulerTurn, pod: Pod, node: string | null): vo
   else startNomination(turn, uid, podInfoOf(latest), name);
 }
 
-/** Follows a changed status, but keeps a nomination that is not in the status yet (UpdateNominatedPod). */
+/**
+ * Updates a pod's nomination after its status has changed, but keeps a nomination that the status does not show yet
+ * (UpdateNominatedPod).
+ */
 export function renominate(turn: SchedulerTurn, old: Pod, pod: Pod): void {
   const known = mapGet(turn.state.queue.nominator.byPod, pod.metadata.uid ?? "");
   const before = old.status?.nominatedNodeName ?? "";

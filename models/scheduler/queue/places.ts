@@ -1,6 +1,7 @@
 /**
- * The scheduling queue as data (kubernetes pkg/scheduler/backend/queue/scheduling_queue.go). A waiting pod is in exactly one
- * of three places: active, to be tried next; backoff; or unschedulable, until something changes.
+ * The data structure of the scheduling queue (kubernetes pkg/scheduler/backend/queue/scheduling_queue.go). A waiting
+ * pod is in exactly one of three places: the active queue, to be tried next; the backoff queue; or the unschedulable
+ * pods, until something changes.
  */
 import { copyWith, emptyOrderedMap, type Micros, mapDelete, mapFirst, mapGet, mapSet } from "../../kernel/index.ts";
 import type { Pod } from "../../machinery/kinds/index.ts";
@@ -42,7 +43,7 @@ export function queuedPodOf(pod: Pod, now: Micros): QueuedPod {
   };
 }
 
-/** The first pod of a place, or null. */
+/** Returns the first pod of the active, backoff or unschedulable queue, or null if that is empty. */
 export function firstOf(queue: SchedulingQueue, place: Place): QueuedPod | null {
   const first = mapFirst(queue[place], "");
   return first === undefined ? null : mapGet(queue.pods, first[1])!;
@@ -56,9 +57,9 @@ export function withoutQueued(queue: SchedulingQueue, key: string): SchedulingQu
 }
 
 /**
- * Puts the pod into a place, and takes it out of the one where it was.
+ * Moves a pod to the active, backoff or unschedulable queue, removing it from the one where it was.
  *
- * @param gatingPlugin the plugin that holds the pod back; such a pod is unschedulable
+ * @param gatingPlugin the plugin that gates the pod; a gated pod is kept among the unschedulable ones
  */
 export function placed(queue: SchedulingQueue, pod: QueuedPod, place: Place, gatingPlugin = ""): SchedulingQueue {
   const others = withoutQueued(queue, pod.key);
@@ -83,12 +84,15 @@ function orderIn(place: Place, { key, priority, since, backoffUntil }: QueuedPod
   }
 }
 
-/** Writes a number so that texts sort as the numbers do. */
+/** Pads a number with zeros, so that the strings sort in numeric order. */
 export function padded(number: number): string {
   return String(number).padStart(16, "0");
 }
 
-/** 1 s after the first failure, doubled with each further one, up to 10 s (calculateBackoffDuration). */
+/**
+ * Returns a pod's backoff: by default 1 s after the first failure, doubled with each further one, up to 10 s
+ * (calculateBackoffDuration).
+ */
 export function podBackoffUs(config: SchedulerConfig, { unschedulableCount, consecutiveErrors }: QueuedPod): Micros {
   const count = consecutiveErrors > 0 ? consecutiveErrors : unschedulableCount;
   if (count === 0) return 0;

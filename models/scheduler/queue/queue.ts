@@ -1,4 +1,6 @@
-/** What happens to the scheduling queue (kubernetes pkg/scheduler/backend/queue/scheduling_queue.go, PriorityQueue). */
+/**
+ * The operations on the scheduling queue (kubernetes pkg/scheduler/backend/queue/scheduling_queue.go, PriorityQueue).
+ */
 import { type Micros, mapEntries, mapGet } from "../../kernel/index.ts";
 import type { KubeObject, Pod, Uid } from "../../machinery/kinds/index.ts";
 import { keyOf } from "../../machinery/meta.ts";
@@ -11,7 +13,7 @@ import { makeActive, requeue } from "./entry.ts";
 import { eventsSince, isInFlight, withEventInFlight, withoutPodInFlight, withPodInFlight } from "./in-flight.ts";
 import { firstOf, NO_PLUGINS, placed, podBackoffUs, queuedPodOf, withoutQueued } from "./places.ts";
 
-/** A new pod is tried at once. A pod that is waiting or being tried stays where it is (Add). */
+/** Adds a new pod to the active queue. Does nothing if the pod is already queued or being scheduled (Add). */
 export function addPod(turn: SchedulerTurn, pod: Pod): void {
   const uid = pod.metadata.uid ?? "";
   const { queue } = turn.state;
@@ -20,7 +22,7 @@ export function addPod(turn: SchedulerTurn, pod: Pod): void {
   makeActive(turn, queuedPodOf(pod, turn.now));
 }
 
-/** A change of a waiting pod may make it fit (Update). */
+/** Handles an update of a pending pod, and requeues it if the change may make it schedulable (Update). */
 export function updatePod(turn: SchedulerTurn, old: Pod, pod: Pod): void {
   const uid = pod.metadata.uid ?? "";
   const { queue } = turn.state;
@@ -44,7 +46,10 @@ export function popPod({ state }: SchedulerTurn): QueuedPod | null {
   return { ...pod, attempts: pod.attempts + 1, unschedulablePlugins: NO_PLUGINS };
 }
 
-/** A pod that was tried comes back (AddUnschedulableIfNotPresent). If no plugin has rejected it, there was an error. */
+/**
+ * Puts a pod back into the queue after a failed attempt (AddUnschedulableIfNotPresent). If no plugin has rejected it,
+ * the failure counts as an error.
+ */
 export function returnPod(turn: SchedulerTurn, tried: QueuedPod): void {
   const { queue } = turn.state;
   finishPod(turn, tried.uid);
@@ -65,12 +70,12 @@ export function returnPod(turn: SchedulerTurn, tried: QueuedPod): void {
   else turn.state.queue = placed(turn.state.queue, pod, "unschedulable");
 }
 
-/** The attempt has succeeded, or the pod is not to be tried any more (Done). */
+/** Ends a pod's in-flight state, after its attempt has succeeded or when it is not to be retried (Done). */
 export function finishPod({ state }: SchedulerTurn, uid: Uid): void {
   state.queue = withoutPodInFlight(state.queue, uid);
 }
 
-/** Tries unschedulable pods again that an event may help (MoveAllToActiveOrBackoffQueue). */
+/** Requeues the unschedulable pods that a cluster event may help (MoveAllToActiveOrBackoffQueue). */
 export function retryPods(
   turn: SchedulerTurn,
   event: ClusterEvent,
@@ -95,7 +100,10 @@ function everyPod(): boolean {
   return true;
 }
 
-/** A gated pod can be freed only by events for which its gating plugin has registered (movePodsToActiveOrBackoffQueue). */
+/**
+ * Whether an event may release a pod from its gate. That requires the gating plugin to have registered for the event.
+ * True for a pod that is not gated (movePodsToActiveOrBackoffQueue).
+ */
 function mayUngate({ gatingPlugin }: QueuedPod, event: ClusterEvent): boolean {
   return gatingPlugin === "" || interestsIn(event).some(({ plugin }) => plugin === gatingPlugin);
 }
@@ -117,7 +125,10 @@ function mayHelp(
   return false;
 }
 
-/** Tries a pod at once, whatever it waits for (Activate). If it is being tried, it is tried again after that. */
+/**
+ * Moves a pod to the active queue, whatever it is waiting for (Activate). If it is being scheduled right now, it is
+ * retried afterwards.
+ */
 export function activatePod(turn: SchedulerTurn, key: string, uid: Uid): void {
   const { queue } = turn.state;
   if (isInFlight(queue, uid)) {
@@ -152,7 +163,7 @@ export function flushUnschedulable(turn: SchedulerTurn): void {
   if (turn.state.queue !== queue) turn.note(note.flushed);
 }
 
-/** When the next pod is to be flushed. */
+/** Returns the time at which the next pod is to be flushed from the backoff or unschedulable queue. */
 export function queueDue(turn: SchedulerTurn): Micros {
   const waiting = firstOf(turn.state.queue, "backoff");
   const unschedulable = firstOf(turn.state.queue, "unschedulable");
@@ -160,7 +171,10 @@ export function queueDue(turn: SchedulerTurn): Micros {
   return unschedulable === null ? backoffDue : Math.min(backoffDue, flushDue(turn, unschedulable));
 }
 
-/** The queue looks for unschedulable pods every 30 s since the scheduler runs (wait.Until in Run). Gated ones stay. */
+/**
+ * Returns the time at which an unschedulable pod is flushed. The queue checks for such pods every 30 s from when the
+ * scheduler began running (wait.Until in Run). Gated pods are never flushed.
+ */
 function flushDue({ state }: SchedulerTurn, { gatingPlugin, since }: QueuedPod): Micros {
   if (gatingPlugin !== "") return Number.POSITIVE_INFINITY;
   const { unschedulableFlushUs, flushEveryUs } = state.config;

@@ -40,24 +40,25 @@ export function nodeOf(
 }
 
 /**
- * A scheduler in a test, with an API that answers at once. Messages are delivered unless the test holds them back. The
- * inputs are recorded, so that a test can check the contract of machines on them.
+ * A test harness for a scheduler, with a fake API that answers at once. Messages are delivered unless the test holds
+ * them back. The inputs are recorded, so that a test can use them to check that the scheduler meets the contract of
+ * machines.
  */
 export class Drill {
   readonly config: SchedulerConfig;
   readonly inputs: Input<SchedulerTypes>[] = [];
   readonly notes: string[] = [];
-  /** Its requests in short, without those of elections and informers. */
+  /** Short descriptions of the scheduler's API requests, without those for leader election and informers. */
   readonly requests: string[] = [];
   state: SchedulerState;
   now = 1_000_000;
   readonly timers = new Map<string, number>();
-  /** By `resource:key`. */
+  /** The objects in the fake API, by `resource:key`. */
   readonly objects = new Map<string, KubeObject>();
   revision = 1;
-  /** Decides on the answer to a request: null for none, undefined for the ordinary one. */
+  /** Overrides the response to a request. Return null to send no response, or undefined for the normal one. */
   intercept: ((request: ApiRequest) => ApiResponse | null | undefined) | null = null;
-  /** While true, the informers hear nothing. */
+  /** While true, watch events are held back from the informers. */
   deaf = false;
   #watches: { readonly id: string; readonly request: ApiWatchRequest; sequence: number }[] = [];
   readonly #held: (() => void)[] = [];
@@ -90,7 +91,7 @@ export class Drill {
     this.#tell(resource, { type: "DELETED", object: withMeta(old, { resourceVersion: String(++this.revision) }) });
   }
 
-  /** The last two watch events, which have not been delivered, come in one message. */
+  /** Merges the last two undelivered watch events into one message. */
   joinEvents(): void {
     const [first, second] = this.#mail.splice(-2);
     if (first?.kind !== "apiWatchEvents" || second?.kind !== "apiWatchEvents") throw new Error("no two events wait");
@@ -108,7 +109,7 @@ export class Drill {
     return Object.fromEntries(pods.map(({ metadata, spec }) => [metadata.name, spec.nodeName ?? ""]).sort());
   }
 
-  /** Tells the informers what they have missed. */
+  /** Delivers the watch events that were held back while `deaf` was set, and clears that flag. */
   hear(): void {
     this.deaf = false;
     for (const tell of this.#held.splice(0)) tell();

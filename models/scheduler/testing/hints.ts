@@ -3,7 +3,7 @@ import { listersOf } from "../framework/listers.ts";
 import { interestsIn } from "../hints/index.ts";
 import type { ClusterEvent } from "../types.ts";
 
-/** Whether a plugin expects that a change helps a pod that it has rejected. */
+/** Whether a plugin's queueing hint says that a change may help a pod that the plugin has rejected. */
 export function helps(
   plugin: string,
   event: string,
@@ -36,10 +36,10 @@ export function pod({ name = "p", namespace = "default", labels = {}, on, spec =
   } as Pod;
 }
 
-/** Another pod that has a node. */
+/** Creates a test pod, other than the one being scheduled, that is bound to a node. */
 export const running = (labels: StringMap = {}, spec: PodWords["spec"] = {}): Pod =>
   pod({ name: "o", on: "n", labels, spec });
-/** Another pod without a node. */
+/** Creates a test pod, other than the one being scheduled, that has no node. */
 export const waiting = (labels: StringMap = {}): Pod => pod({ name: "o", labels });
 
 export function node(labels: StringMap = {}, spec: Record<string, unknown> = {}): Node {

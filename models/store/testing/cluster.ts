@@ -66,7 +66,10 @@ export class StoreCluster extends TestWorld<MemberTypes> {
     for (const id of ids) this.start(id, testConfig(id, ids, over, raftOver));
   }
 
-  /** A crash takes a moment, because a member makes its ids from the time of its boot. */
+  /**
+   * Crashes a member, and advances the clock by 1 µs. A member derives its ids from its boot time, so it must not boot
+   * twice at the same time.
+   */
   override crash(id: MemberId): void {
     this.now++;
     super.crash(id);

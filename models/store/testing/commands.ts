@@ -15,7 +15,10 @@ import type {
   TxnRequest,
 } from "../types.ts";
 
-/** Requests with the fields that matter to a test. The others have the defaults of etcdctl. */
+/**
+ * Builds a put request from the fields that matter to a test. In this and the following builders, the other fields have
+ * etcdctl's defaults.
+ */
 export function put(key: Key, value: string, options: Partial<PutRequest> = {}): PutRequest {
   return { kind: "put", key, value, lease: 0, prevKv: false, ...options };
 }

@@ -40,7 +40,7 @@ export class NaiveStore {
       .sort((one, two) => (String(one.id) < String(two.id) ? -1 : 1));
   }
 
-  /** By key: the versions that a request may still ask for. */
+  /** The versions of each key that a request can still read. */
   get versions(): readonly (readonly [Key, readonly KeyValue[]])[] {
     const all = new Map<Key, KeyValue[]>();
     for (const kv of this.changes.flat()) all.set(kv.key, [...(all.get(kv.key) ?? []), kv]);

@@ -41,7 +41,7 @@ export function renderEffect(effect: Effect<MemberTypes>, timers: boolean): stri
   }
 }
 
-/** Null for Raft's messages. */
+/** Renders a message as one line. Returns null for Raft's messages. */
 export function renderMessage(message: StoreMessage): string | null {
   switch (message.kind) {
     case "forward":
@@ -142,7 +142,7 @@ export function renderStore(store: StoreState): string {
   return `index=${consistentIndex} revision=${revision}${compacted} {${content.join(" ")}}`;
 }
 
-/** Renders what a member would start from. */
+/** Renders the disk content from which a member would restart. */
 export function renderDisk({ raft, backend }: StoreDurable): readonly string[] {
   const { snapshot, log } = raft;
   return [

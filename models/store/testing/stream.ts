@@ -12,7 +12,7 @@ export class TestStream {
   isOpen = true;
   /** The number of the next response. */
   sequence = 0;
-  /** The client has seen all events below this revision. 0 before the stream is open. */
+  /** The next revision expected: the client has seen all events before it. 0 until the stream is open. */
   #next: Revision = 0;
   #partial: StoreEvent[] = [];
 
@@ -22,7 +22,7 @@ export class TestStream {
     this.#create = create;
   }
 
-  /** Takes in a response. `history` has the changes of each revision. */
+  /** Processes a watch response, and checks it against `history`, which holds the changes of each revision. */
   take(response: WatchResponse, history: readonly (readonly KeyValue[] | undefined)[]): void {
     const { watchId, sequence, created, canceled, compactRevision, revision, events, fragment } = response;
     if (!this.isOpen) return;

@@ -15,14 +15,15 @@ import { compare, del, get, put, txn } from "./commands.ts";
 import { renderDisk, renderEffect, renderMessage, renderState } from "./render.ts";
 
 /**
- * Runs a transcript: {@link renderTranscript}. What members do for Raft is left out.
+ * Runs a transcript test against a store cluster: see {@link renderTranscript}. Raft's own effects are not shown.
  *
- * Commands: `cluster a b c [option=value]`, `elect a`, `call a REQUEST` by a client (see `requestOf`), `operate a REQUEST` at
- * the member itself; `watch a w KEY [since=2] [end=] [prevKv] [noPut] [noDelete] [progress] [fragment]`, `ack a w [5]` (of
- * all, or up to response 5), `cancel a w`, `progress a w`; `deliver a->b [kind] [copy]`, `drop a->b [kind]`, `settle`,
- * `heartbeat a` (and settle), `isolate a` (`settle` leaves its packets where they are), `lose` (them), `heal`; `fire a
- * lease`, `wait 100` (ms), `crash a`, `restart a`, `state a`, `disk a`, `network`, `timers` (are shown from now on). `cut 2`
- * before a command has the member crash after two effects of it, Raft's among them.
+ * Commands: `cluster a b c [option=value]`, `elect a`, `call a REQUEST` (sent by a client; see `requestOf`), `operate a
+ * REQUEST` (sent by the operator at the member itself); `watch a w KEY [since=2] [end=] [prevKv] [noPut] [noDelete]
+ * [progress] [fragment]`, `ack a w [5]` (acknowledges all responses, or those up to number 5), `cancel a w`, `progress
+ * a w`; `deliver a->b [kind] [copy]`, `drop a->b [kind]`, `settle`, `heartbeat a` (also settles), `isolate a` (`settle`
+ * no longer delivers its packets), `lose` (drops those packets), `heal`; `fire a lease`, `wait 100` (ms), `crash a`,
+ * `restart a`, `state a`, `disk a`, `network`, `timers` (shows timers from now on). `cut 2` before a command crashes
+ * the member after two of that command's effects, counting Raft's.
  */
 export function runTranscript(text: string, rules: RaftRules): string {
   return renderTranscript(text, new Transcript(rules));
@@ -123,7 +124,7 @@ class Transcript implements TranscriptRun {
   }
 }
 
-/** Options of the member and of its Raft, by name. */
+/** Parses `name=value` words into configuration options for the member and for its Raft. */
 function optionsOf(words: readonly string[]): {
   readonly member: Partial<MemberConfig>;
   readonly raft: Partial<RaftConfig>;
@@ -147,9 +148,9 @@ function option(words: readonly string[], name: string, otherwise: string): stri
 }
 
 /**
- * `put K V [lease=1]`, `get K [end=] [revision=] [serializable]`, `delete K`, `create K V` (a transaction, if K is not
- * there), `getAll K… [serializable]` (a transaction), `compact N`, `grant N MS`, `revoke N`, `keepAlive N`, `timeToLive N`,
- * `defragment`, `moveLeader M`.
+ * Parses a store request from a transcript: `put K V [lease=1]`, `get K [end=] [revision=] [serializable]`, `delete K`,
+ * `create K V` (a transaction that puts K if it does not exist), `getAll K… [serializable]` (a transaction), `compact
+ * N`, `grant N MS`, `revoke N`, `keepAlive N`, `timeToLive N`, `defragment` or `moveLeader M`.
  */
 function requestOf([kind, ...words]: readonly string[]): StoreRequest {
   const [first = "", second = ""] = words;

@@ -24,9 +24,9 @@ import { TestStream } from "./stream.ts";
 /** The parameters of a walk. */
 export interface WalkSetup {
   readonly members: number;
-  /** The features that are on: {@link featuresOf}. */
+  /** A bit mask of the enabled features: see {@link featuresOf}. */
   readonly features: number;
-  /** Each number decides one event. */
+  /** The random numbers that drive the walk. Each number selects one event. */
   readonly choices: readonly number[];
 }
 
@@ -56,7 +56,7 @@ interface Features {
   readonly raft: Partial<RaftConfig>;
 }
 
-/** The features that are on. Each bit of the number stands for one. */
+/** Decodes a bit mask into configuration options. Each bit controls one feature. */
 function featuresOf(bits: number): Features {
   const on = (bit: number): boolean => ((bits >>> bit) & 1) === 1;
   return {
@@ -91,22 +91,28 @@ const CLIENT = "client";
 class Walk {
   readonly #cluster: StoreCluster;
   readonly #ids: readonly MemberId[];
-  /** The changes of each revision, and the revision after each index, as the first member to reach it had them. */
+  /**
+   * The changes of each revision, and the revision after each log index, as recorded from the first member to get
+   * there.
+   */
   readonly #history: (readonly KeyValue[])[] = [];
   readonly #revisions = new Map<number, Revision>();
   readonly #streams = new Map<string, TestStream>();
   /** Calls without an answer, and the latest revision when they were made. */
   readonly #open = new Map<string, { readonly request: StoreRequest; readonly at: number; readonly seen: Revision }>();
   /**
-   * Until when each lease certainly lives, as far as its client knows. A lease that the client has asked to revoke is
-   * not certain.
+   * The time until which each lease is guaranteed not to expire, as far as its client knows. There is no guarantee for
+   * a lease that the client has asked to revoke.
    */
   readonly #certain = new Map<LeaseId, number>();
-  /** When a client last heard that a lease is revoked; never forgotten if the outcome of a revoke is unknown. */
+  /**
+   * The time at which a client last learned that each lease was revoked. If the outcome of a revoke is unknown, the
+   * entry stays permanently.
+   */
   readonly #revoked = new Map<LeaseId, number>();
   /**
-   * Leases that a leader renewed after another had succeeded it, or with checkpoints on. In etcd they may end before
-   * their time (scenarios/findings).
+   * Leases that were renewed by a deposed leader, or with checkpoints enabled. In etcd such leases may expire early
+   * (scenarios/findings).
    */
   readonly #doubtful = new Set<string>();
   readonly #newest = { index: 0, leases: [] as readonly LeaseId[] };
@@ -137,7 +143,10 @@ class Walk {
     };
   }
 
-  /** A choice is a number of 32 bits: the low bits say what happens, the others to whom. */
+  /**
+   * Performs the event that the 32-bit number `choice` selects: `choice % 100` selects the kind of event, and the rest
+   * selects its target.
+   */
   take(choice: number): void {
     const what = choice % 100;
     const which = Math.floor(choice / 100);
@@ -264,7 +273,7 @@ class Walk {
     this.#cluster.tell(member, CLIENT, { kind: "watchCreate", watchId, create });
   }
 
-  /** A member crashes between two effects of a step. The step takes a message or a timer. */
+  /** Crashes a member between two effects of a step in which it handles a message or a timer. */
   #crash(which: number): void {
     const running = [...this.#cluster.states.keys()];
     // At most a minority is down, so the walk can go on.
@@ -311,7 +320,9 @@ class Walk {
     return [...this.#cluster.states.values()].some((other) => other.raft.currentTerm > raft.currentTerm);
   }
 
-  /** Members that have applied the same commands have the same content, and no revision goes back. */
+  /**
+   * Checks that members that have applied the same commands have the same content, and that no revision goes backwards.
+   */
   #checkStore(member: MemberId, store: StoreState, booted: boolean): void {
     const { consistentIndex, revision } = store;
     const known = this.#revisions.get(consistentIndex);

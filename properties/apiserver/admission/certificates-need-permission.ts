@@ -45,7 +45,10 @@ function outlineOf({ status }: Value): readonly Value[] {
   return [status?.certificate, ...(status?.conditions ?? []).map(({ type }: Value) => type)];
 }
 
-/** A permission names one signer, or all of its domain. */
+/**
+ * Returns why a user may not use `verb` on the signer of a certificate request, or null if they may. A permission can
+ * name the signer itself, or all signers of its domain.
+ */
 function signerFlawOf(verb: string, { user, old }: Write, known: Known): string | null {
   const { signerName } = old.spec;
   const lack = (name: string) =>

@@ -4,13 +4,19 @@ import { isTrue } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
 import { monitorOf } from "./writes.ts";
 
-/** The names of resources compete with each other, and so do those of kinds. */
+/**
+ * The groups of name fields within which two CustomResourceDefinitions can conflict: the names of resources, and the
+ * names of kinds.
+ */
 const RIVAL_FIELDS = [
   ["plural", "singular", "shortNames"],
   ["kind", "listKind"],
 ];
 
-/** Two servers can accept the same name at once, so this judges a decision by what its server could know. */
+/**
+ * Checks that a CustomResourceDefinition only gets names that are free in its group. Two servers can accept the same
+ * name at the same time, so each decision is checked against the objects that its server could have known.
+ */
 export const definitionsGetFreeNames: ClusterProperty = {
   id: "apiserver/admission/definitions-get-free-names",
   kind: "always",

@@ -1,19 +1,22 @@
 /** The expressions in CEL that generated runs use, each with its meaning (cel-spec, Language Definition). */
 import type { Value } from "../kinds/shape.ts";
 
-/** Null: the expression has no value, because its evaluation fails. */
+/** The value of a boolean CEL expression. Null if its evaluation fails. */
 export type Truth = boolean | null;
 
-/** What a policy sees of a ConfigMap: the data of the object, of its old version and of its parameters. */
+/**
+ * The inputs of an admission policy for a ConfigMap: the data of the object, of its old version and of the policy's
+ * parameters.
+ */
 export interface Seen {
   readonly data: Value;
-  /** Null: the object is new. */
+  /** The data of the old version, or null if the object is new. */
   readonly old: Value;
-  /** Null: there are none. */
+  /** The data of the parameter object, or null if the policy has no parameters. */
   readonly params: Value;
 }
 
-/** Fails if an operand is missing. */
+/** Evaluates `holds` on the operands, or returns null (an evaluation error) if an operand is missing. */
 function given(operands: readonly Value[], holds: (...values: Value[]) => Truth): Truth {
   return operands.includes(undefined) ? null : holds(...operands);
 }
@@ -22,14 +25,17 @@ const int = (text: string | undefined) => (/^\d+$/.test(text ?? "") ? Number(tex
 const atMost = (left: Value, right: Value) => given([left, right], () => left <= right);
 const equal = (left: Value, right: Value) => given([left, right], () => left === right);
 
-/** A true side decides, even if the other one fails. */
+/** CEL's `||`: the result is true if either side is true, even if the other side fails to evaluate. */
 function or(left: Truth, right: Truth): Truth {
   return left === true || right === true ? true : left === null || right === null ? null : false;
 }
 
 type Meanings<Input> = ReadonlyMap<string, (input: Input) => Truth>;
 
-/** These read nothing that a mutation writes. */
+/**
+ * The expressions that generated policies use as match conditions, with their meanings. They read no field that a
+ * mutation writes.
+ */
 export const CONDITIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth>([
   ["object.data.tier == 'gold'", ({ data }) => equal(data.tier, "gold")],
   ["!has(object.data.tier) || object.data.tier == 'gold'", ({ data }) => (data.tier ?? "gold") === "gold"],
@@ -44,7 +50,7 @@ export const CONDITIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth>
   ],
 ]);
 
-/** Only a policy with parameters can have this one. */
+/** A validation expression that reads `params`, so only a policy with parameters can use it. */
 export const WITHIN_PARAMETER = "int(object.data.copies) <= int(params.data.most)";
 
 export const VALIDATIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth>([
@@ -53,22 +59,25 @@ export const VALIDATIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth
   [WITHIN_PARAMETER, ({ data, params }) => atMost(int(data.copies), int(params?.most))],
 ]);
 
-/** These compile, but do not fit the fields of a ConfigMap. */
+/** CEL expressions that compile, but fail type checking against the fields of a ConfigMap. */
 export const MISTYPED: readonly string[] = [
   "object.replicas > 1",
   "object.data.copies > 1",
   "oldObject.metadata.tier == 'a'",
 ];
 
-/** A mutation sets one key of the data. Each has a key of its own, so their order does not matter. */
+/**
+ * A mutation of a policy, which sets one key of a ConfigMap's data. Each mutation sets a different key, so their order
+ * does not matter.
+ */
 interface Mutation {
   readonly type: "applyConfiguration" | "jsonPatch";
   readonly key: string;
-  /** Undefined: the expression fails. */
+  /** Returns the value that the mutation sets, or undefined if its expression fails. */
   readonly textOf: (seen: Seen) => string | undefined;
 }
 
-/** Only a policy with parameters can have this one. */
+/** A mutation expression that reads `params`, so only a policy with parameters can use it. */
 export const COPY_PARAMETER = "Object{data: {'limit': params.data.most}}";
 
 export const MUTATIONS: ReadonlyMap<string, Mutation> = new Map<string, Mutation>([
@@ -89,7 +98,10 @@ export const MUTATIONS: ReadonlyMap<string, Mutation> = new Map<string, Mutation
   [COPY_PARAMETER, { type: "applyConfiguration", key: "limit", textOf: ({ params }) => params?.most }],
 ]);
 
-/** The rules of an object with the integers `floor`, `ceiling` and `stride`. Those with `oldSelf` are for updates. */
+/**
+ * The CEL validation rules for an object with the integer fields `floor`, `ceiling` and `stride`, with their meanings.
+ * Rules that use `oldSelf` apply to updates.
+ */
 export const RULES: Meanings<{ readonly self: Value; readonly oldSelf: Value }> = new Map<
   string,
   (input: Value) => Truth

@@ -16,7 +16,10 @@ import { schemasAreRatcheted } from "./schemas-are-ratcheted.ts";
 import { validatingPoliciesAreEnforced } from "./validating-policies-are-enforced.ts";
 import { validationRulesAreEnforced } from "./validation-rules-are-enforced.ts";
 
-/** What RBAC, admission policies, rules in CEL and the default plugins must refuse or change, and what not. */
+/**
+ * The properties that check which writes RBAC, admission policies, CEL validation rules and the default admission
+ * plugins refuse or change.
+ */
 export const admissionProperties: readonly ClusterProperty[] = [
   requestsAreAuthorized,
   permissionsDoNotEscalate,
@@ -36,7 +39,7 @@ export const admissionProperties: readonly ClusterProperty[] = [
   schemasAreRatcheted,
 ];
 
-/** Whether one of these properties judges the refusal of a new object in a namespace that has this message. */
+/** Whether one of the admission properties checks refusals with this message, for a new object in a namespace. */
 export function isJudgedRefusal(message: string): boolean {
   return [AUTHORIZATION, ESCALATION, ACCOUNTS, RUNTIME_CLASSES].some(({ refusal }) => refusal!.test(message));
 }

@@ -17,7 +17,10 @@ const MUTATING_POLICIES: Check = {
   },
 };
 
-/** It knows policies for ConfigMaps with the expressions of generated runs, whose order does not matter. */
+/**
+ * Checks that a write gets exactly the mutations of the policies that match it. The property only covers policies for
+ * ConfigMaps with the expressions of generated runs, whose order does not matter.
+ */
 export const mutatingPoliciesAreApplied: ClusterProperty = {
   id: "apiserver/admission/mutating-policies-are-applied",
   kind: "always",

@@ -4,7 +4,11 @@ import { monitorOf, registered } from "./writes.ts";
 
 const PHASES = ["validating", "mutating"];
 
-/** It knows new policies and bindings whose parameters are ConfigMaps, and bindings whose policy has none or is missing. */
+/**
+ * Checks that a user may name parameters in an admission policy or binding only with permission to read them. The
+ * property covers new policies and bindings whose parameters are ConfigMaps, and bindings whose policy has no
+ * parameters or is missing.
+ */
 export const parametersNeedReadAccess: ClusterProperty = {
   id: "apiserver/admission/parameters-need-read-access",
   kind: "always",

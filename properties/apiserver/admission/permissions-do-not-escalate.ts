@@ -54,7 +54,10 @@ function excessOf({ user }: Write, known: Known, namespace: string, rules: reado
   return lacks.find((lack) => lack !== null) ?? null;
 }
 
-/** An update that changes only owners and finalizers is not checked. The API group of a subject has a default. */
+/**
+ * Returns the parts of a role or binding whose change triggers the escalation check. An update that changes only owners
+ * and finalizers is not checked. The API group of a subject is omitted, because it has a default.
+ */
 function contentOf({ metadata, rules, aggregationRule, subjects }: Value): readonly Value[] {
   const names = (subjects ?? []).map(({ kind, name, namespace }: Value) => [kind, name, namespace]);
   return [metadata.labels ?? {}, metadata.annotations ?? {}, rules ?? [], aggregationRule, names];

@@ -54,7 +54,10 @@ function accountNameOf({ serviceAccountName, serviceAccount }: Value): string {
   return serviceAccountName || serviceAccount || "default";
 }
 
-/** The real plugin waits for the controller that creates the default account. */
+/**
+ * Returns the ServiceAccount of a new pod, or undefined if it does not exist. The account `default` always counts as
+ * existing, because the real plugin waits for the controller that creates it.
+ */
 function accountOf({ request, asked }: Write, known: Known): Value {
   const name = accountNameOf(asked.spec);
   return (
@@ -66,7 +69,10 @@ function namesOf(references: readonly Value[] = []): readonly string[] {
   return references.map(({ name }) => name);
 }
 
-/** Those of volumes and variables. An account does not limit the Secrets of a projected volume. */
+/**
+ * Returns the names of the Secrets that a pod's volumes and environment variables use. Projected volumes are skipped,
+ * because a ServiceAccount does not restrict their Secrets.
+ */
 function secretsOf(spec: Value): readonly string[] {
   const ofContainers = containersOf(spec).flatMap(({ env = [], envFrom = [] }: Value) => [
     ...env.map(({ valueFrom }: Value) => valueFrom?.secretKeyRef?.name),
@@ -89,7 +95,10 @@ function mirrorFlawOf(spec: Value): string | null {
   return refers ? "a mirror pod names an account, a token or a Secret" : null;
 }
 
-/** A container keeps what it mounts at the token's path itself. */
+/**
+ * Describes a container whose service account token mount is wrong after admission, or returns null. `isDue` says
+ * whether the pod should get a token. A container that already has a mount at the token's path keeps that mount.
+ */
 function tokenDifferenceOf(asked: Value, spec: Value, isDue: boolean): string | null {
   const mountsOf = ({ volumeMounts = [] }: Value) =>
     volumeMounts.filter(({ mountPath }: Value) => mountPath === TOKEN_PATH);

@@ -48,7 +48,7 @@ export const podsFollowTheirRuntimeClasses: ClusterProperty = {
   monitor: monitorOf(RUNTIME_CLASSES),
 };
 
-/** A pod that names no class has an empty one. */
+/** Returns the RuntimeClass with this name. A pod that names no class is treated as having an empty one. */
 function classOf(name: string | undefined, known: Known): Value {
   return name === undefined ? {} : known.get("runtimeclasses.node.k8s.io", name);
 }
@@ -57,7 +57,10 @@ function amountsOf(list: Readonly<Record<string, string>> = {}): object {
   return Object.fromEntries(Object.entries(list).map(([name, quantity]) => [name, milliOf(quantity)]));
 }
 
-/** Taints that tell these tolerations apart. Another plugin adds tolerations for those of lost nodes. */
+/**
+ * Returns sample taints for comparing tolerations: for each toleration, taints with its key, each effect, and its own
+ * or another value. The not-ready and unreachable taints are skipped, because another plugin adds tolerations for them.
+ */
 function taintsNear(tolerations: readonly Value[]): readonly Value[] {
   return tolerations
     .filter(({ key }) => key !== NOT_READY_TAINT && key !== UNREACHABLE_TAINT)
@@ -66,14 +69,17 @@ function taintsNear(tolerations: readonly Value[]): readonly Value[] {
     );
 }
 
-/** Whether another one tolerates as much, for as long. Upstream keeps one that leaves out its operator. */
+/**
+ * Whether another toleration in the list tolerates the same taints for at least as long. A toleration without an
+ * operator is never redundant, because upstream keeps it.
+ */
 function isRedundant(toleration: Value, at: number, all: readonly Value[]): boolean {
   const taints = taintsNear([toleration]);
   const includes = (other: Value) => taints.every((one) => secondsOf([other], one) >= secondsOf([toleration], one));
   return Boolean(toleration.operator) && taints.length > 0 && all.some((other, i) => i !== at && includes(other));
 }
 
-/** The longest time for which one of them tolerates a taint; negative infinity if none does. */
+/** Returns the longest time for which any of the tolerations tolerates a taint, or negative infinity if none does. */
 function secondsOf(tolerations: readonly Value[], taint: Value): number {
   const matching = tolerations.filter(
     ({ key, operator, value = "", effect }) =>

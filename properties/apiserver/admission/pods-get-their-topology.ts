@@ -2,7 +2,10 @@ import { REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.t
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { monitorOf } from "./writes.ts";
 
-/** It does not judge the labels that a pod gets with its binding. */
+/**
+ * Checks that a pod created with a node name gets that node's topology labels. The labels that a pod gets when it is
+ * bound later are not checked.
+ */
 export const podsGetTheirTopology: ClusterProperty = {
   id: "apiserver/admission/pods-get-their-topology",
   kind: "always",

@@ -9,24 +9,30 @@ import { type Known, registered, type Write } from "./writes.ts";
 
 export const POLICY_PLUGINS = ["MutatingAdmissionPolicy", "ValidatingAdmissionPolicy"];
 
-/** What the policies of one phase make of a write. */
+/** The result of applying all mutating or all validating policies to a write. */
 interface Outcome {
   readonly data: Value;
-  /** Why they deny it. */
+  /** The reasons why the policies deny the write. */
   readonly denials: readonly string[];
   /** The bindings that must warn. */
   readonly warners: readonly string[];
 }
 
-/** A policy runs for a binding and one object of parameters. */
+/** A single evaluation of a policy, for one binding and one parameter object. */
 interface Invocation {
   readonly policy: Value;
   readonly binding: Value;
-  /** Their data. Null: the policy runs without any. Undefined: they are missing, which is a failure. */
+  /**
+   * The data of the parameter object. Null if the policy runs without parameters; undefined if they are missing, which
+   * counts as a failure.
+   */
   readonly params: Value;
 }
 
-/** The data after all mutations. Undefined: a policy has something that is not known here. */
+/**
+ * Applies the mutating policies to a write, and returns the resulting data and any denials. Returns undefined if a
+ * policy uses something that this implementation does not support.
+ */
 export function mutated(write: Write, known: Known): Outcome | undefined {
   const invocations = invocationsOf("mutating", write, known);
   if (invocations === undefined) return undefined;
@@ -49,7 +55,10 @@ export function mutated(write: Write, known: Known): Outcome | undefined {
   return { data: { ...write.asked.data, ...set }, denials, warners: [] };
 }
 
-/** The verdict on the data that the mutations have left. Undefined: a policy has something that is not known here. */
+/**
+ * Applies the validating policies to the data that the mutations have produced. Returns undefined if a policy uses
+ * something that this implementation does not support.
+ */
 export function validated(write: Write, known: Known, data: Value): Outcome | undefined {
   const invocations = invocationsOf("validating", write, known);
   if (invocations === undefined) return undefined;
@@ -72,7 +81,10 @@ export function validated(write: Write, known: Known, data: Value): Outcome | un
   return { data, denials, warners };
 }
 
-/** A false condition skips the policy, even if another one fails. */
+/**
+ * Evaluates a policy's match conditions, and returns null if one of them fails to evaluate. A false condition skips the
+ * policy, even if another one fails.
+ */
 function conditionsOf({ spec }: Value, seen: Seen): boolean | null {
   const results = (spec.matchConditions ?? []).map(({ expression }: Value) => CONDITIONS.get(expression)!(seen));
   return results.includes(false) ? false : results.includes(null) ? null : true;

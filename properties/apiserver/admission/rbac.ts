@@ -11,12 +11,18 @@ import {
 import type { UserInfo } from "../../../models/machinery/users.ts";
 import type { Known } from "./writes.ts";
 
-/** One verb on one resource, as in `pods/status`, or on one path. Without a name, it is for all objects. */
+/**
+ * A permission: one verb on one resource, such as `pods/status`, or on one non-resource path. Without a name, it
+ * applies to all objects of the resource.
+ */
 export type Permission =
   | { readonly verb: string; readonly group: string; readonly resource: string; readonly name?: string }
   | { readonly verb: string; readonly path: string };
 
-/** Why a user lacks a permission in a namespace, or in the whole cluster if that is empty; null: the user has it. */
+/**
+ * Returns why a user lacks a permission in a namespace (or cluster-wide, if `namespace` is empty), or null if the user
+ * has it.
+ */
 export function lackOf(known: Known, user: UserInfo, namespace: string, permission: Permission): string | null {
   if (user.groups.includes("system:masters")) return null;
   const bindings: readonly RoleBinding[] = [
@@ -39,7 +45,7 @@ export function isForNodes(known: Known, permission: Permission): boolean {
   );
 }
 
-/** Undefined: there is no such role. */
+/** Returns the rules of the referenced Role or ClusterRole, or undefined if it does not exist. */
 export function rulesOf(known: Known, { kind, name }: RoleRef, namespace: string): readonly PolicyRule[] | undefined {
   const role = kind === "ClusterRole" ? known.get(CLUSTER_ROLES, name) : known.get(ROLES, `${namespace}/${name}`);
   return role && (role.rules ?? []);
@@ -68,7 +74,7 @@ function covers(rule: PolicyRule, permission: Permission): boolean {
   return isNamed && lists(apiGroups, group) && lists(resources, resource, resource.replace(/^[^/]+\//, "*/"));
 }
 
-/** All that a rule grants. */
+/** Returns all individual permissions that an RBAC rule grants. */
 export function permissionsOf(rule: PolicyRule): readonly Permission[] {
   const { verbs = [], apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } = rule;
   const names = resourceNames.length === 0 ? [{}] : resourceNames.map((name) => ({ name }));

@@ -27,7 +27,9 @@ export const schemasAreRatcheted: ClusterProperty = {
   }),
 };
 
-/** The paths of the changed values that break their own constraints. */
+/**
+ * Returns the paths of the changed values that violate their schema constraints. Unchanged values are not validated.
+ */
 function flawsOf(schema: Value, value: Value, old: Value, path: string): readonly string[] {
   if (same(value, old)) return [];
   const { items = {}, properties, additionalProperties = {}, ...own } = schema;

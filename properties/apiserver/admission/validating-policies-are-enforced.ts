@@ -17,7 +17,10 @@ const VALIDATING_POLICIES: Check = {
   },
 };
 
-/** It knows policies for ConfigMaps with the expressions of generated runs. */
+/**
+ * Checks that validating policies deny or warn about exactly the writes that violate them. The property only covers
+ * policies for ConfigMaps with the expressions of generated runs.
+ */
 export const validatingPoliciesAreEnforced: ClusterProperty = {
   id: "apiserver/admission/validating-policies-are-enforced",
   kind: "always",

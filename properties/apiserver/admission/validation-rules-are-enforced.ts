@@ -8,7 +8,10 @@ import { monitorOf, type Write } from "./writes.ts";
 /** The custom resource to which generated runs give rules, on its spec and its status. */
 const GAUGES = "gauges.example.com";
 
-/** It knows the rules of generated runs. `upstream/custom-resources` compares others with a real server. */
+/**
+ * Checks that the CEL validation rules of a custom resource are enforced. The property only covers the rules of
+ * generated runs; `upstream/custom-resources` compares other rules with a real server.
+ */
 export const validationRulesAreEnforced: ClusterProperty = {
   id: "apiserver/admission/validation-rules-are-enforced",
   kind: "always",

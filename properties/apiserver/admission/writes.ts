@@ -1,4 +1,6 @@
-/** Judges the answers to kubectl's creates and merge patches by the objects that the server could know. */
+/**
+ * Checks the responses to kubectl's creates and merge patches against the objects that the API server could have known.
+ */
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ApiResponse, CreateRequest, PatchRequest, ResourceName } from "../../../models/machinery/api.ts";
 import { resourceNamed } from "../../../models/machinery/resources.ts";
@@ -18,51 +20,61 @@ import type { Value } from "../kinds/shape.ts";
 export interface Write {
   readonly request: CreateRequest | PatchRequest;
   readonly user: UserInfo;
-  /** Null: the object is new. */
+  /** The stored version to which the request is applied, or null if the object is new. */
   readonly old: Value;
   /** The object of a create, or the result of a patch, before defaults and admission. */
   readonly asked: Value;
-  /** The object in the answer; null: the request was refused, or its name is taken. */
+  /** The object in the response. Null if the request was refused, or the object's name is taken. */
   readonly admitted: Value;
   readonly warnings: readonly string[];
 }
 
 /** The objects of the store at one revision. */
 export interface Known {
-  /** False: the store had moved on before the request was sent, so only a cache can show this. */
+  /**
+   * False if the store had already passed this revision when the request was sent, so that the server could only have
+   * seen it in a stale cache.
+   */
   readonly isCurrent: boolean;
-  /** Undefined: there is none. */
+  /** Returns the object with this key, or undefined if there is none. */
   get(resource: ResourceName, key: string): Value;
-  /** Without a namespace: in all. */
+  /** Returns the objects of a resource in a namespace, or in all namespaces if none is given. */
   list(resource: ResourceName, namespace?: string): readonly Value[];
 }
 
-/** One check of an API server, stated a second time. */
+/**
+ * An independent implementation of one authorization or admission check, against which the API server's responses are
+ * compared.
+ */
 export interface Check {
-  /** It runs only with the default plugins, and only if none of these is disabled. Left out: it always runs. */
+  /**
+   * The admission plugins that the check needs: it then runs only in clusters with the default plugins, and only if
+   * none of the listed ones is disabled. If omitted, the check always runs.
+   */
   readonly plugins?: readonly string[];
-  /** Left out: all. */
+  /** The resources that the check applies to. Defaults to all resources. */
   readonly resources?: readonly ResourceName[];
-  /** Left out: creates and patches. */
+  /** The verb that the check applies to. Defaults to both creates and patches. */
   readonly verb?: "create" | "patch";
-  /** Left out: it judges only the requests of kubectl. */
+  /** Whether the check applies to the requests of all clients. By default, only kubectl's requests are checked. */
   readonly isForAllClients?: boolean;
-  /** Whether its property says anything about a request. Left out: about all. */
+  /** Whether the check applies to a request. Defaults to true for all requests. */
   isAbout?(request: Write["request"]): boolean;
-  /** Recognises its refusals by their message. Left out: it refuses nothing. */
+  /** Matches the messages with which this check refuses a request. Omitted if the check never refuses one. */
   readonly refusal?: RegExp;
-  /** Why it must refuse a write; null: it must not; undefined: that is not known. */
+  /** Returns why the server must refuse a write, null if it must not refuse it, or undefined if that is unknown. */
   flawOf?(write: Write, known: Known): string | null | undefined;
-  /** What is wrong with an answer that admits the write, or null. */
+  /** Describes what is wrong with a response that admits the write, or returns null if it is correct. */
   differenceOf?(write: Write, known: Known): string | null;
 }
 
 const SKIPPED = "the properties of admission could not judge some writes";
 
 /**
- * The monitor of a check. A server decides in one step, by its caches or by a read of the store. So an answer is right
- * if some revision explains it, from that of the caches when the request was sent to that of the store now. A patch may
- * have met any version of its object in that span.
+ * Returns the monitor that compares the API server's responses with a check. A server decides in one step, from its
+ * caches or from a read of the store. So a response is correct if it fits any revision between that of the server's
+ * caches when the request was sent and the store's current one. A patch may have been applied to any version of its
+ * object in that range.
  */
 export function monitorOf(check: Check): (context: ClusterContext) => Monitor<ClusterTypes> {
   return (context) => {
@@ -91,7 +103,10 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
   };
 }
 
-/** Null: the request has passed all checks. A taken name shows only after them, in the store. */
+/**
+ * Returns the message with which a request was refused, or null if it passed all checks. AlreadyExists counts as
+ * passed, because the store reports it only after the checks.
+ */
 function refusalOf(response: ApiResponse): string | null {
   return response.kind === "status" && !isAlreadyExists(response) ? response.status.message : null;
 }
@@ -108,7 +123,10 @@ function describe({ request, user }: ApiCall): string {
   return `a ${verb} of ${resource}${subresource && `/${subresource}`} ${keyOfRequest(request)} by ${username}`;
 }
 
-/** Null: some revision explains the answer. Undefined: one may, but the ledger or the check does not know. */
+/**
+ * Returns why a response is wrong at every revision since `from`, or null if it is correct at some revision. Returns
+ * undefined if the ledger or the check lacks the information to decide.
+ */
 function whyWrong(check: Check, ledger: ClusterLedger, call: ApiCall, response: ApiResponse, from: Revision) {
   const writes = writesOf(ledger, call, response, from);
   if (writes === null || from < ledger.knownFrom - 1 || mayBeMutated(ledger, call.request.resource)) return undefined;
@@ -134,7 +152,10 @@ function mistakeOf(check: Check, write: Write, known: Known, response: ApiRespon
   return difference === null ? null : `, although ${difference}`;
 }
 
-/** One for each version that the request may have met. Null: some are forgotten. */
+/**
+ * Returns one write for each version of the object to which the request may have been applied. Returns null if the
+ * ledger has discarded some of those versions.
+ */
 function writesOf(ledger: ClusterLedger, call: ApiCall, response: ApiResponse, from: Revision): Write[] | null {
   const request = call.request as Write["request"];
   const answer =
@@ -153,7 +174,10 @@ function writesOf(ledger: ClusterLedger, call: ApiCall, response: ApiResponse, f
 
 export const registered = (plural: string): ResourceName => `${plural}.admissionregistration.k8s.io`;
 
-/** Whether a webhook or a policy may have changed the object. The properties of policies know those of ConfigMaps. */
+/**
+ * Whether a mutating webhook or policy may have changed an object of this resource. Policies for ConfigMaps do not
+ * count, because the policy properties model them.
+ */
 function mayBeMutated(ledger: ClusterLedger, resource: ResourceName): boolean {
   if (ledger.lastRevision(registered("mutatingwebhookconfigurations")) > 0) return true;
   if (resource === "configmaps") return false;
@@ -165,7 +189,7 @@ function mayBeMutated(ledger: ClusterLedger, resource: ResourceName): boolean {
 
 class Snapshot implements Known {
   readonly isCurrent: boolean;
-  /** Whether it was asked for something that the ledger no longer has. */
+  /** Whether a lookup in this snapshot needed history that the ledger has already discarded. */
   isForgotten = false;
   readonly #ledger: ClusterLedger;
   readonly #revision: Revision;
@@ -191,7 +215,10 @@ class Snapshot implements Known {
   }
 }
 
-/** The flaw of a write that names a missing object. The server has to ask the store, so a stale cache is no reason. */
+/**
+ * Returns the reason to refuse a write that refers to a missing object. Returns null for a refused write if `Known` is
+ * a stale revision: the server must confirm the absence in the store, so a stale cache does not justify a refusal.
+ */
 export function absenceOf(what: string, { admitted }: Write, { isCurrent }: Known): string | null {
   return isCurrent || admitted !== null ? `${what} does not exist` : null;
 }

@@ -1,4 +1,7 @@
-/** Deployments, ReplicaSets, DaemonSets and StatefulSets (kubernetes pkg/apis/apps/validation, pkg/apis/apps/v1/defaults.go). */
+/**
+ * The validation and defaulting rules for Deployments, ReplicaSets, DaemonSets and StatefulSets (kubernetes
+ * pkg/apis/apps/validation, pkg/apis/apps/v1/defaults.go).
+ */
 import { same, selects } from "../../cluster/objects.ts";
 import { hasVolumes, podSpec, podTemplate } from "./pod-spec.ts";
 import {
@@ -59,7 +62,11 @@ const replicas = withDefault(count, 1);
 const revisionHistoryLimit = withDefault(count, 10);
 const selectorStays = immutable("spec.selector", { matchExpressions: [{ key: "other", operator: "DoesNotExist" }] });
 
-/** @param other the type without parameters */
+/**
+ * Returns the shape of a workload's update strategy, whose type defaults to `RollingUpdate`.
+ *
+ * @param other the name of the other strategy type, which has no parameters
+ */
 function strategy(other: string, rollingUpdate: Shape, ...rules: readonly Rule[]): Shape {
   const fields = {
     type: withDefault(oneOf(other, "RollingUpdate"), "RollingUpdate"),
@@ -75,7 +82,10 @@ function parametersOnlyForRolling(other: string): Rule {
   });
 }
 
-/** A StatefulSet gets the parameters only together with the type. */
+/**
+ * Adapts the shape of an update strategy to StatefulSets, where `rollingUpdate` is defaulted only if `type` is
+ * defaulted too.
+ */
 function ofStatefulSet(shape: Shape): Shape {
   const { type, rollingUpdate } = shape.fields!;
   const parameters = withDefault(rollingUpdate!, (one) => (one.type === undefined ? {} : undefined));
@@ -129,7 +139,10 @@ export const REPLICA_SET: KindRules = {
   ].map(withRoom),
 };
 
-/** The examples of a rule for counts, with enough replicas unless they say otherwise. */
+/**
+ * Returns a rule for status counts whose examples have enough `replicas` for the other counts, unless they set
+ * `replicas` themselves.
+ */
 function withRoom(counts: Rule): Rule {
   return { ...counts, examples: counts.examples.map(({ status }) => ({ status: { replicas: 60, ...status } })) };
 }

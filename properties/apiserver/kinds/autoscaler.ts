@@ -1,4 +1,7 @@
-/** HorizontalPodAutoscalers (kubernetes pkg/apis/autoscaling/validation, v2/defaults.go). */
+/**
+ * The validation and defaulting rules for HorizontalPodAutoscalers (kubernetes pkg/apis/autoscaling/validation,
+ * v2/defaults.go).
+ */
 
 import { quantityOf } from "../../cluster/objects.ts";
 import { examplesOf } from "./judge.ts";
@@ -38,7 +41,7 @@ const positive = withRules(
 
 const AMOUNTS = { averageUtilization: 1, averageValue: "1", value: "1" };
 
-/** A target that needs one of these amounts. `most` is how many of them it may have. */
+/** Returns the shape of a metric target that must set at least one of the named amounts, and at most `most` of them. */
 function targetOf(most: number, ...names: readonly (keyof typeof AMOUNTS)[]): Shape {
   const [first = "value"] = names;
   return object(

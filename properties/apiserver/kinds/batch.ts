@@ -1,4 +1,7 @@
-/** Jobs and CronJobs (kubernetes pkg/apis/batch/validation, pkg/apis/batch/v1/defaults.go). */
+/**
+ * The validation and defaulting rules for Jobs and CronJobs (kubernetes pkg/apis/batch/validation,
+ * pkg/apis/batch/v1/defaults.go).
+ */
 import {
   JOB_NAME_LABEL,
   JOB_UID_LABEL,
@@ -91,7 +94,10 @@ const failureRule = object(
   ),
 );
 
-/** The number of indexes in a text such as `0,2-4`; NaN if they do not increase, or reach the completions. */
+/**
+ * Returns the number of indexes in a text such as `0,2-4`, or NaN if they are not increasing or not all below
+ * `completions`.
+ */
 function indexesIn(indexes: string, completions: number): number {
   const ranges = (indexes === "" ? [] : indexes.split(",")).map((part) =>
     /^\d+(-\d+)?$/.test(part) ? part.split("-").map(Number) : [Number.NaN],
@@ -217,7 +223,10 @@ const specOfJob: Shape = {
   ),
 };
 
-/** Unless the selector is manual, the server adds labels to the template, and the selector must be about those. */
+/**
+ * Whether a Job's selector is valid for its template. Unless the selector is manual, the server adds labels to the
+ * template, and the selector must select those labels.
+ */
 function hasOwnSelector({
   metadata: { name, uid = "new" },
   spec: { manualSelector, selector, template },
@@ -324,7 +333,7 @@ export const JOB: KindRules = {
 
 const CRON_LIMITS = [59, 23, 31, 12, 6];
 
-/** Of the five fields, only plain numbers are checked. */
+/** Whether a text is a valid cron schedule. Within the five fields, only plain numbers are checked. */
 function isSchedule(schedule: string): boolean {
   const fields = schedule.trim().split(/\s+/);
   if (schedule.startsWith("@"))

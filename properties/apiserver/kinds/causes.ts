@@ -1,8 +1,12 @@
-/** The field at which the API reports a flaw (kubernetes api-conventions, Response Status Kind: `details.causes`). */
+/**
+ * Determines the field at which the API reports a validation error (kubernetes api-conventions, Response Status Kind:
+ * `details.causes`).
+ */
 
 /**
- * Where upstream's validation names another field than the one with the flaw: it leaves out an index or a step, uses the
- * names of its internal types, or blames a neighbour. The sources are those of each kind's rules.
+ * The cases in which upstream's validation reports another field than the invalid one, as a pattern for the invalid
+ * field's path and its replacement. Upstream may omit an index or a path segment, use the names of its internal types,
+ * or report a neighbouring field. The sources are those cited with each kind's rules.
  */
 const REPORTED_AT: readonly (readonly [flaw: RegExp, field: string])[] = [
   [/(fieldRef)\.(fieldPath|apiVersion)$/, "$1"],
@@ -36,7 +40,8 @@ const REPORTED_AT: readonly (readonly [flaw: RegExp, field: string])[] = [
   [/(\]\.clientConfig\.service)\.name$/, "$1.namespace"],
   [/(\]\.clientConfig\.service)\.namespace$/, "$1.name"],
   [/webhook\.conversionReviewVersions/, "conversionReviewVersions"],
-  // What all versions of a definition have in common is checked once, in the spec.
+  // Settings that all versions of a CustomResourceDefinition share are validated once, and reported directly under
+  // `spec`.
   [/^spec\.versions\[0\]\.schema/, "spec.validation"],
   [/^spec\.versions\[0\]\.(additionalPrinterColumns\[\d+\])\.jsonPath/, "spec.$1.JSONPath"],
   [/^spec\.versions\[0\]\.(subresources|additionalPrinterColumns|selectableFields)/, "spec.$1"],
@@ -47,7 +52,7 @@ const REPORTED_AT: readonly (readonly [flaw: RegExp, field: string])[] = [
 
 const stepsOf = (path: string) => `${path.replace(/\[(.*?)\]/g, ".$1")}.`;
 
-/** Whether one of the fields is the one with the flaw, or a part of it. */
+/** Whether one of the reported fields is the invalid field at `path`, or a part of it. */
 export function namesFlaw(fields: readonly string[], path: string): boolean {
   const isNamed = (due: string) => fields.some((field) => stepsOf(field).startsWith(stepsOf(due)));
   if (path === "") return fields.length > 0;

@@ -1,11 +1,17 @@
-/** CertificateSigningRequests (kubernetes pkg/apis/certificates/validation; core/validation, ValidateSignerName). */
+/**
+ * The validation rules for CertificateSigningRequests (kubernetes pkg/apis/certificates/validation; core/validation,
+ * ValidateSignerName).
+ */
 import { base64 } from "../../../models/machinery/base64.ts";
 import { LEGACY_SIGNER } from "../../../models/machinery/well-known.ts";
 import { statusRule } from "./judge.ts";
 import { briefly, type KindRules, list, object, rule } from "./shape.ts";
 import { between, isDnsLabel, isSubdomain, long, needing, notEmpty, oneOf, text, unique, withSpec } from "./values.ts";
 
-/** Requests for the user `ann` in the organizations `system:masters` and `tenants`. Their keys were thrown away. */
+/**
+ * Sample certificate requests for the user `ann` in the organizations `system:masters` and `tenants`. Their private
+ * keys were discarded.
+ */
 export const CERTIFICATE_REQUESTS: readonly string[] = [
   [
     "MIGmMFoCAQAwJzEXMBUGA1UECgwOc3lzdGVtOm1hc3RlcnMxDDAKBgNVBAMMA2Fu",
@@ -23,7 +29,10 @@ export const CERTIFICATE_REQUESTS: readonly string[] = [
   base64(["-----BEGIN CERTIFICATE REQUEST-----", ...lines, "-----END CERTIFICATE REQUEST-----", ""].join("\n")),
 );
 
-/** The rules do not parse PEM. They know only that these are none of a request or a certificate. */
+/**
+ * Values that are neither a certificate request nor a certificate. The rules do not parse PEM, and treat only these
+ * values as malformed.
+ */
 const MALFORMED = ["a", "-----BEGIN OTHER-----\nYQ==\n-----END OTHER-----\n"].map((pem) => base64(pem));
 const pem = (sample: string) =>
   text(

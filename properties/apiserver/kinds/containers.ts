@@ -1,4 +1,7 @@
-/** Containers (kubernetes pkg/apis/core/validation, validateContainerCommon; pkg/apis/core/v1/defaults.go). */
+/**
+ * The validation and defaulting rules for containers (kubernetes pkg/apis/core/validation, validateContainerCommon;
+ * pkg/apis/core/v1/defaults.go).
+ */
 
 import { quantityOf } from "../../cluster/objects.ts";
 import { variable, variables } from "./environment.ts";
@@ -43,7 +46,10 @@ import { devices, mount, mounts } from "./volumes.ts";
 const PAGES = "hugepages-";
 const GPU = "example.com/gpu";
 
-/** Amounts of these resources, of huge pages, and of resources with a domain. */
+/**
+ * Returns the shape of a resource list that may contain the `standard` resources, huge pages, and extended resources
+ * (names with a domain).
+ */
 export function resourceList(...standard: readonly string[]): Shape {
   const isKnown = (name: string) => standard.includes(name) || name.includes("/") || name.startsWith(PAGES);
   const unitOf = (name: string) => (name.startsWith(PAGES) ? quantityOf(name.slice(PAGES.length)) : 1);
@@ -136,7 +142,10 @@ const grpc = object(
 );
 const sleep = object({ seconds: 0 }, { seconds: count });
 
-/** The sample has no action, so that each example of an action is the only one. */
+/**
+ * Returns the shape of a probe or lifecycle handler, which must have exactly one action. The sample has no action, so
+ * that an example that adds an action has only that one.
+ */
 function handler(fields: Readonly<Record<string, Shape>>, ...more: readonly object[]): Shape {
   const names = Object.keys(fields).filter((name) => fields[name]!.type === "object");
   const pairs = names
@@ -227,7 +236,7 @@ const restartRule = object(
 
 const isLatest = ({ image = "" }: Value) => !image.includes("@") && !/:(?!latest$)[^/]*$/.test(image);
 
-/** The sample has a restart policy, without which no restart rule is valid. */
+/** The shape of a container. Its sample has a restart policy, because restart rules are invalid without one. */
 export const container: Shape = object(
   { ...main, restartPolicy: "Never" },
   {

@@ -1,4 +1,6 @@
-/** Small kinds (kubernetes pkg/apis/core/validation, pkg/apis/coordination/validation). */
+/**
+ * The validation rules for small core kinds (kubernetes pkg/apis/core/validation, pkg/apis/coordination/validation).
+ */
 
 import { NAMESPACE_NAME_LABEL } from "../../../models/machinery/well-known.ts";
 import { same } from "../../cluster/objects.ts";
@@ -58,7 +60,10 @@ function frozen(...names: readonly string[]) {
   );
 }
 
-/** This kind has the examples of all metadata, of names, and of wrong types. */
+/**
+ * The rules for ConfigMaps. They also carry the examples that apply to all kinds: those for metadata, names and wrong
+ * types.
+ */
 export const CONFIG_MAP: KindRules = {
   apiVersion: "v1",
   kind: "ConfigMap",
@@ -87,7 +92,7 @@ export const CONFIG_MAP: KindRules = {
   changes: [frozen("data", "binaryData")],
 };
 
-/** By type: the keys of which a Secret needs at least one of each list. */
+/** The keys that each type of Secret requires: at least one key from each inner list. */
 const KEYS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   "kubernetes.io/tls": [["tls.crt"], ["tls.key"]],
   "kubernetes.io/basic-auth": [["username", "password"]],
@@ -175,7 +180,7 @@ export const NAMESPACE: KindRules = {
 const taint = { key: "a", effect: "NoSchedule" };
 const amounts = map(text("cpu"), briefly(quantity, "-1"));
 
-/** A field that can be set once. */
+/** Returns the rule that a spec field cannot change once it is set. */
 function setOnce(name: string, value: string) {
   return rule(`must keep its ${name}`, ({ spec }, old) => !old.spec?.[name] || spec?.[name] === old.spec[name], {
     spec: { [name]: value },

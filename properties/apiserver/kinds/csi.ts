@@ -1,4 +1,7 @@
-/** The objects of CSI drivers (kubernetes pkg/apis/storage/validation, v1/defaults.go). */
+/**
+ * The validation and defaulting rules for the objects of CSI drivers (kubernetes pkg/apis/storage/validation,
+ * v1/defaults.go).
+ */
 
 import { examplesOf } from "./judge.ts";
 import { briefly, extended, type KindRules, list, object, required, rule, withDefault } from "./shape.ts";

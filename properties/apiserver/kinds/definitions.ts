@@ -1,4 +1,4 @@
-/** CustomResourceDefinitions (apiextensions-apiserver pkg/apis/apiextensions/validation). */
+/** The validation rules for CustomResourceDefinitions (apiextensions-apiserver pkg/apis/apiextensions/validation). */
 
 import {
   briefly,

@@ -1,4 +1,7 @@
-/** Dynamic resource allocation (kubernetes pkg/apis/resource/validation, v1/defaults.go). */
+/**
+ * The validation and defaulting rules for the objects of dynamic resource allocation (kubernetes
+ * pkg/apis/resource/validation, v1/defaults.go).
+ */
 import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
 import { examplesOf, statusRule } from "./judge.ts";
@@ -58,7 +61,7 @@ const poolName = text(
   ),
 );
 
-/** A list of at most `most` objects that differ in a field. */
+/** Returns the shape of a list of at most `most` objects whose field `key` must be unique. */
 function keyedList(each: Shape, key: string, most: number): Shape {
   return list(
     each,
@@ -99,7 +102,7 @@ const fullAttributeName = text(
   rule("must be an identifier with a domain", (name) => name.includes("/") && isAttributeName(name), "c", "a.b/1"),
 );
 
-/** The rules do not compile expressions, so all examples have one that compiles. */
+/** The shape of a CEL device selector. The rules do not compile expressions, so all examples use one that compiles. */
 const selector = needing({ cel: { expression: "true" } }, { cel: needing({ expression: "true" }) });
 const selectors = shortList(selector, 32);
 
@@ -384,7 +387,10 @@ const attribute = object(
   },
 );
 
-/** The model does not compare the amounts of a policy, so these agree in all examples. */
+/**
+ * The shape of an amount in a request policy. The model does not compare these amounts with each other, so they are
+ * equal in all examples.
+ */
 const amount = { ...anything, sample: "1" };
 const range = object({ min: "1" }, { min: required(amount) });
 const requestPolicy = object(

@@ -1,4 +1,7 @@
-/** Variables and the downward API (kubernetes pkg/apis/core/validation: ValidateEnv, validateObjectFieldSelector). */
+/**
+ * The validation rules for environment variables and the downward API (kubernetes pkg/apis/core/validation:
+ * ValidateEnv, validateObjectFieldSelector).
+ */
 
 import { quantityOf } from "../../cluster/objects.ts";
 import { briefly, extended, object, rule, type Shape, withDefault } from "./shape.ts";

@@ -21,7 +21,10 @@ const STATUSES: Readonly<Record<string, object>> = {
   Namespace: { phase: "Active" },
 };
 
-/** kubernetes concepts, Pod Quality of Service Classes. Amounts of the pod as a whole replace those of containers. */
+/**
+ * Computes a pod's QoS class (kubernetes concepts, Pod Quality of Service Classes). Pod-level resources take precedence
+ * over those of the containers.
+ */
 function qosClassOf({ spec }: Value): string {
   const pairs = (spec.resources === undefined ? containersOf(spec) : [spec]).flatMap(({ resources = {} }: Value) =>
     ["cpu", "memory"].map((name) => [quantityOf(resources.requests?.[name]), quantityOf(resources.limits?.[name])]),
@@ -30,7 +33,7 @@ function qosClassOf({ spec }: Value): string {
   return pairs.every(([request, limit]) => limit !== 0 && request === limit) ? "Guaranteed" : "Burstable";
 }
 
-/** What is wrong with the status of an object that was just created, or null. */
+/** Describes what is wrong with the status of an object that was just created, or returns null if it is correct. */
 export function firstStatusFlawOf(object: Value): string | null {
   const { kind, spec, status } = object;
   const isPod = kind === "Pod";

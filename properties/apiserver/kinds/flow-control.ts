@@ -1,4 +1,7 @@
-/** API Priority and Fairness (kubernetes pkg/apis/flowcontrol/validation, v1/defaults.go). */
+/**
+ * The validation and defaulting rules for the objects of API Priority and Fairness (kubernetes
+ * pkg/apis/flowcontrol/validation, v1/defaults.go).
+ */
 import { statusRule } from "./judge.ts";
 import { briefly, type KindRules, list, object, required, rule, type Value, withDefault } from "./shape.ts";
 import {
@@ -114,7 +117,10 @@ const conditions = statusRule(
   ),
 );
 
-/** The objects `exempt` and `catch-all` have fixed specs, which these rules do not state. */
+/**
+ * The shape of a flow control object's name. The objects named `exempt` and `catch-all` have fixed specs, which these
+ * rules do not cover.
+ */
 const name = briefly(subdomain, "A");
 
 const FLOW_SCHEMA: KindRules = {

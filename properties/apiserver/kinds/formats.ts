@@ -53,7 +53,10 @@ function uuid(version: string, variants: string): Format {
 
 type Format = readonly [isValid: (text: string) => boolean, ...examples: string[]];
 
-/** The checks of addresses, URIs, mail and durations cover only the usual notations, which the examples keep to. */
+/**
+ * The string formats, each with its check and its examples. The checks for addresses, URIs, email addresses and
+ * durations cover only the usual notations, and the examples use only those.
+ */
 export const FORMATS: Readonly<Record<string, Format>> = {
   ipv4: [(text) => isAddress(text) && text.includes("."), "192.0.2.1", "a", "2001:db8::1"],
   ipv6: [(text) => isAddress(text) && text.includes(":"), "2001:db8::1", "192.0.2.1"],
@@ -101,7 +104,8 @@ export const FORMATS: Readonly<Record<string, Format>> = {
   isbn10: [(text) => isIsbn(text, 10), "0-8044-2957-X", "0321751043", "0321751044"],
   isbn13: [(text) => isIsbn(text, 13), "978-0321751041", "978-0321751042"],
   isbn: [(text) => isIsbn(text, 10) || isIsbn(text, 13), "0321751043", "9780321751041", "1"],
-  // These are the issuers' published test numbers, one with a wrong check digit, and two of no issuer.
+  // The examples are the card issuers' published test numbers, one number with a wrong check digit, and two that belong
+  // to no issuer.
   creditcard: [
     isCard,
     ...["4111 1111 1111 1111", "4222222222222", "5555555555554444", "378282246310005", "30569309025904"],

@@ -1,4 +1,4 @@
-/** The answer that a dry run must get, and the dry runs that are worth a try. */
+/** Computes the response that a dry run must get, and lists the dry runs that are worth sending. */
 
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { same } from "../../cluster/objects.ts";
@@ -39,11 +39,16 @@ export function resourceOfRules({ apiVersion, kind }: KindRules): ReturnType<typ
   return resourceOfKind(apiVersion, kind);
 }
 
-/** What the rules say about a request. */
+/** The result that the validation rules predict for a request. */
 export type Verdict =
-  /** `path`: the field with the flaw, if a rule of the shape has found it. */
+  /**
+   * The request must be refused as invalid. `path` is the invalid field, if a rule of the kind's shape found the error.
+   */
   | { readonly kind: "invalid"; readonly flaw: string; readonly path?: string }
-  /** `isCertain`: the rules cover all that the request states. `object`: the result, or null for a status. */
+  /**
+   * The request violates no rule. `isCertain` says whether the rules cover all of its fields. `object` is the expected
+   * result, or null for a write of the status.
+   */
   | { readonly kind: "valid"; readonly object: Value; readonly isCertain: boolean };
 
 function invalidAt({ path, text }: Flaw): Verdict {
@@ -65,7 +70,10 @@ const NO_NEW_FINALIZER = rule(
     (metadata.finalizers ?? []).every((one: string) => old.finalizers?.includes(one)),
 );
 
-/** The verdict on a merge patch. Null: the rules do not fit the stored object, and so say nothing. */
+/**
+ * Returns the verdict on a merge patch. Returns null if the stored object itself does not satisfy the rules, so that
+ * they cannot predict the result.
+ */
 export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, isOfStatus: boolean): Verdict | null {
   const { shape, changes = [], statusChanges = [], prepareUpdate } = rules;
   const old = completed(shape, stored);
@@ -92,13 +100,18 @@ function placed(rules: KindRules, namespace: string, body: Value): Value {
   return { apiVersion, kind, ...body, metadata: { ...body.metadata, ...(isPlaced && { namespace }) } };
 }
 
-/** All examples of new objects. Each has a name, as scenarios demand. */
+/**
+ * Returns the manifests of all examples of new objects of a kind. Examples without a name are skipped, because
+ * scenarios require one.
+ */
 export function manifestsOfRules(rules: KindRules, namespace: string): readonly Value[] {
   const named = examplesOf(rules.shape).filter(({ metadata }) => metadata?.name !== undefined);
   return named.map((body) => placed(rules, namespace, body));
 }
 
-/** The object of a kind that runs create only to try changes of it, or null. */
+/**
+ * Returns the object of a kind that runs create as the target for the example patches, or null if the kind has none.
+ */
 export function subjectOf(rules: KindRules, namespace: string): Value | null {
   return rules.subject === undefined ? null : placed(rules, namespace, merged(rules.shape.sample, rules.subject));
 }

@@ -1,4 +1,7 @@
-/** The status of a Job (kubernetes pkg/apis/batch/validation: validateJobStatus, ValidateJobStatusUpdate). */
+/**
+ * The validation rules for the status of a Job (kubernetes pkg/apis/batch/validation: validateJobStatus,
+ * ValidateJobStatusUpdate).
+ */
 import { isTrue } from "../../cluster/objects.ts";
 import { type Rule, rule, type Value } from "./shape.ts";
 import { notNegative, partsOfCount, sizeOf } from "./values.ts";
@@ -7,7 +10,7 @@ const [EARLY, LATE] = ["2025-01-01T00:00:00Z", "2027-01-01T00:00:00Z"];
 const has = ({ status }: Value, type: string) => isTrue(status?.conditions, type);
 const isFinished = (job: Value) => has(job, "Complete") || has(job, "Failed");
 
-/** A status without pods that has these conditions. */
+/** Returns a patch that gives a Job the conditions in `types`, and a status without active pods. */
 function ended(types: readonly string[], more: object = {}) {
   const conditions = types.map((type) => ({ type, status: "True" }));
   const completionTime = types.includes("Complete") ? LATE : null;

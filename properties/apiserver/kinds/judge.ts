@@ -3,7 +3,7 @@ import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
 import { type Rule, rule, type Shape, type Value } from "./shape.ts";
 
-/** RFC 7386. */
+/** Applies a JSON merge patch (RFC 7386). */
 export function merged(target: Value, patch: Value): Value {
   if (!isObject(patch)) return patch;
   const result: Record<string, Value> = isObject(target) ? { ...target } : {};
@@ -19,7 +19,10 @@ function hasType({ type }: Shape, value: Value): boolean {
   return type === "any" || (type === "integer" ? Number.isInteger(value) : typeof value === type);
 }
 
-/** The parts of a value of the right type that have a shape, with their steps in a path. */
+/**
+ * Returns the fields or elements of a value, each as its path segment, its shape and its value. The value must have the
+ * shape's type.
+ */
 function partsOf({ type, fields = {}, each }: Shape, value: Value): readonly (readonly [string, Shape, Value])[] {
   if (type === "object") return Object.entries(fields).map(([name, field]) => [name, field, value[name]]);
   return each === undefined ? [] : Object.entries(value).map(([key, element]) => [key, each, element]);
@@ -29,7 +32,10 @@ function pathOf(path: string, { type }: Shape, step: string): string {
   return type === "object" ? `${path}${path === "" ? "" : "."}${step}` : `${path}[${step}]`;
 }
 
-/** The first field with a value of the wrong type, or null. The other functions need a value without one. */
+/**
+ * Returns an error for the first field whose value has the wrong type, or null. The other functions in this file
+ * require a value without such a field.
+ */
 export function mistypedIn(shape: Shape, value: Value, path = ""): string | null {
   if (value === undefined || value === null) return null;
   if (!hasType(shape, value)) return `${path} must be of type ${shape.type}`;
@@ -40,7 +46,9 @@ export function mistypedIn(shape: Shape, value: Value, path = ""): string | null
   return null;
 }
 
-/** The value with its defaults. A field that is null counts as left out, and such an element as empty. */
+/**
+ * Returns the value with its defaults filled in. A null field counts as omitted, and a null element counts as empty.
+ */
 export function completed(shape: Shape, value: Value): Value {
   const { type, fields, each, prepare } = shape;
   if (each !== undefined) {
@@ -58,13 +66,19 @@ export function completed(shape: Shape, value: Value): Value {
   return prepare?.(result) ?? result;
 }
 
-/** A broken rule, and the field that breaks it. The path of the whole value is empty. */
+/**
+ * A validation error: the violated rule, and the path of the field that violates it. The path of the whole value is
+ * empty.
+ */
 export interface Flaw {
   readonly path: string;
   readonly text: string;
 }
 
-/** The first rule that a completed value breaks, or null. An object's own rules may rely on its fields being valid. */
+/**
+ * Returns the first validation error of a value whose defaults are filled in, or null. Fields are checked first, so an
+ * object's own rules may assume that its fields are valid.
+ */
 export function flawOf(shape: Shape, value: Value, path = ""): Flaw | null {
   for (const [step, part, inner] of partsOf(shape, value)) {
     const isAbsent = shape.type === "object" && (inner === undefined || inner === "");
@@ -76,7 +90,10 @@ export function flawOf(shape: Shape, value: Value, path = ""): Flaw | null {
   return broken === undefined ? null : { path, text: broken.text };
 }
 
-/** Whether the rules cover all of a value. An empty text means different things in different fields. */
+/**
+ * Whether the rules cover every field of a value. An empty string is not covered, because its meaning differs from
+ * field to field.
+ */
 export function isCovered(shape: Shape, value: Value): boolean {
   if (value === undefined || value === null) return true;
   const { fields } = shape;
@@ -88,7 +105,10 @@ export function isCovered(shape: Shape, value: Value): boolean {
   return partsOf(shape, value).every(([, part, inner]) => isCovered(part, inner));
 }
 
-/** The first field in which the server's object is not the completed one, or null. */
+/**
+ * Describes the first field in which the server's object (`given`) differs from the expected object with its defaults
+ * (`due`), or returns null.
+ */
 export function differenceOf(shape: Shape, due: Value, given: Value, path = ""): string | null {
   if (due === undefined && (shape.isExtended || given === undefined)) return null;
   // To Go's clients, an empty map or list is the same as none.
@@ -109,7 +129,7 @@ function textOf(value: Value): string {
   return JSON.stringify(value) ?? "nothing";
 }
 
-/** The sample, and values that differ from it in one place. */
+/** Returns the examples of a shape: its sample, and values that differ from the sample in one place. */
 export function examplesOf(shape: Shape): readonly Value[] {
   const { type, sample, rules, fields, each, only } = shape;
   const own = only ?? rules.flatMap(({ examples }) => examples);
@@ -125,7 +145,10 @@ export function examplesOf(shape: Shape): readonly Value[] {
   return examples;
 }
 
-/** The rule that the status has a shape. Its examples are for an object that has no status yet. */
+/**
+ * Returns the rule that an object's status must match a shape. Its examples are patches for an object that has no
+ * status yet.
+ */
 export function statusRule(shape: Shape): Rule {
   const holds = ({ status = {} }: Value) => mistypedIn(shape, status) === null && flawOf(shape, status) === null;
   return rule("must have a valid status", holds, ...examplesOf(shape).map((status) => ({ status })));

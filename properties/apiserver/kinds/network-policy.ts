@@ -1,4 +1,6 @@
-/** NetworkPolicies (kubernetes pkg/apis/networking/validation, v1/defaults.go). */
+/**
+ * The validation and defaulting rules for NetworkPolicies (kubernetes pkg/apis/networking/validation, v1/defaults.go).
+ */
 
 import { briefly, extended, type KindRules, list, object, rule, withDefault } from "./shape.ts";
 import {

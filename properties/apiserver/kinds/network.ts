@@ -1,4 +1,7 @@
-/** Services, EndpointSlices and Ingresses (kubernetes pkg/apis/{core,discovery,networking}/validation). */
+/**
+ * The validation rules for Services, EndpointSlices and Ingresses (kubernetes
+ * pkg/apis/{core,discovery,networking}/validation).
+ */
 import {
   briefly,
   extended,
@@ -148,7 +151,7 @@ const serviceSpec = object(
 
 const checksHealth = (spec: Value) => isBalanced(spec) && spec.externalTrafficPolicy === "Local";
 
-/** By field: whether a spec has a use for it. */
+/** For each field that depends on a service's type, a test of whether a given spec uses the field. */
 const USES: Readonly<Record<string, (spec: Value) => boolean>> = {
   clusterIP: ({ type }) => type !== "ExternalName",
   healthCheckNodePort: checksHealth,
@@ -170,7 +173,10 @@ function withoutUnused(service: Value, { spec: old }: Value): Value {
   return { ...service, spec };
 }
 
-/** A field that is left out keeps its value. */
+/**
+ * Returns the rule that an update must not change an allocated field of a service. An update that omits the field keeps
+ * its value.
+ */
 function allocated(name: string, ...values: readonly Value[]) {
   const holds = ({ spec }: Value, { spec: old }: Value) =>
     !USES[name]!(spec) || !USES[name]!(old) || !old[name] || (spec[name] || old[name]) === old[name];

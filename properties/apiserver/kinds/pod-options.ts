@@ -1,4 +1,7 @@
-/** Names, DNS and claims of a pod (kubernetes pkg/apis/core/validation: validatePodDNSConfig, validatePodResourceClaims). */
+/**
+ * The validation rules for a pod's host names, DNS settings and resource claims (kubernetes pkg/apis/core/validation:
+ * validatePodDNSConfig, validatePodResourceClaims).
+ */
 
 import {
   APPARMOR_ANNOTATION_PREFIX,
@@ -181,7 +184,10 @@ const annotated = (key: string, value: string, spec: object = {}) => ({
 const annotationsOf = ({ metadata }: Value, prefix: string) =>
   Object.entries<string>(metadata.annotations ?? {}).filter(([key]) => key.startsWith(prefix));
 
-/** The profile that an annotation names, in the form of the field; null if it names none. */
+/**
+ * Converts the value of a seccomp or AppArmor annotation to the equivalent profile field, or returns null if it names
+ * no profile.
+ */
 function profileOf(value: string): Value {
   if (value.startsWith("localhost/")) return { type: "Localhost", localhostProfile: value.slice("localhost/".length) };
   if (value === "unconfined") return { type: "Unconfined" };
@@ -194,7 +200,10 @@ const fits = (value: string, field: Value) =>
 const containerOf = ({ spec }: Value, key: string): Value =>
   containersOf(spec).find(({ name }) => name === key.split("/")[1]);
 const PROFILES = ["runtime/default", "unconfined", "localhost/a"];
-/** Each profile as an annotation, beside the same and another one as a field. */
+/**
+ * Pairs of an annotation value and a profile field for the examples: each profile is paired once with the same profile,
+ * and once with a different one.
+ */
 const PAIRS = PROFILES.flatMap((value) => [value, "localhost/b"].map((other) => [value, profileOf(other)] as const));
 
 /** The rules for the annotations of a pod (ValidatePodSpecificAnnotations, validateSeccompAnnotationsAndFields). */

@@ -1,4 +1,7 @@
-/** The spec of a pod or a template (kubernetes pkg/apis/core/validation, ValidatePodSpec; pkg/apis/core/v1/defaults.go). */
+/**
+ * The validation and defaulting rules for the spec of a pod or a pod template (kubernetes pkg/apis/core/validation,
+ * ValidatePodSpec; pkg/apis/core/v1/defaults.go).
+ */
 
 import { containersOf } from "../../cluster/containers.ts";
 import { computeList, container, resources } from "./containers.ts";
@@ -57,7 +60,10 @@ const initContainer = withRules(
 );
 const sleeping = (seconds: number) => ({ containers: [{ ...main, lifecycle: { preStop: { sleep: { seconds } } } }] });
 
-/** `mounts` says whether all mounts must have a volume in the spec; a StatefulSet has more volumes. */
+/**
+ * Returns the shape of a pod spec. `mounts` says whether every volume mount must name a volume in the spec; that is not
+ * so in a StatefulSet, which gets more volumes from its claim templates.
+ */
 export function podSpec(mounts = true): Shape {
   return object(
     { containers: [main], volumes: [{ name: "data" }] },
@@ -151,7 +157,7 @@ export function podSpec(mounts = true): Shape {
   );
 }
 
-/** Whether each mount names a volume of the spec, or one of the others. */
+/** Whether each volume mount names a volume of the spec, or one of the names in `others`. */
 export function hasVolumes(spec: Value, others: readonly string[]): boolean {
   const names = [...others, ...(spec.volumes ?? []).map(({ name }: Value) => name)];
   return containersOf(spec).every(({ volumeMounts = [] }) =>
@@ -160,9 +166,9 @@ export function hasVolumes(spec: Value, others: readonly string[]): boolean {
 }
 
 /**
- * The template of a workload. Its spec has only a few examples.
+ * Returns the shape of a workload's pod template. Its spec has only a few examples.
  *
- * @param sample more fields for the spec of the sample
+ * @param sample additional fields for the spec of the sample
  */
 export function podTemplate(spec: Shape, sample: object = {}): Shape {
   const own = { ...spec, sample: { containers: [main], ...sample } };

@@ -1,4 +1,7 @@
-/** Pods (kubernetes pkg/apis/core/validation: ValidatePodUpdate, ValidatePodStatusUpdate; v1/defaults.go, SetDefaults_Pod). */
+/**
+ * The validation and defaulting rules for pods (kubernetes pkg/apis/core/validation: ValidatePodUpdate,
+ * ValidatePodStatusUpdate; v1/defaults.go, SetDefaults_Pod).
+ */
 
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { containersOf, restartsAfter } from "../../cluster/containers.ts";
@@ -9,7 +12,10 @@ import { exists, REQUIRED } from "./scheduling.ts";
 import { extended, type KindRules, prepared, rule, type Shape, type Value } from "./shape.ts";
 import { anything, main, sizeOf, subdomain, withSpec } from "./values.ts";
 
-/** The defaults that a pod has and its template has not, with those of admission that need no other object. */
+/**
+ * Adds the defaults that a pod's spec gets but a pod template does not, including those from admission plugins that
+ * depend on no other object.
+ */
 function withDefaultsOfPod(spec: Value): Value {
   const complete = ({ resources: { limits, requests, claims }, ports, ...container }: Value) => ({
     ...container,
@@ -34,7 +40,10 @@ function withDefaultsOfPod(spec: Value): Value {
   };
 }
 
-/** Only a new pod gets the default account, and the preemption policy of its class in place of its own. */
+/**
+ * Applies the changes that admission makes only to a new pod: it gets the default service account, and the preemption
+ * policy of its priority class in place of its own.
+ */
 function asAdmitted(pod: Value): Value {
   const { metadata, spec } = pod;
   if (spec === undefined || metadata?.uid !== undefined) return pod;
@@ -42,12 +51,18 @@ function asAdmitted(pod: Value): Value {
   return { ...pod, spec: { ...rest, serviceAccountName: serviceAccountName || "default" } };
 }
 
-/** An update that leaves out what the priority class has set keeps it (plugin/pkg/admission/priority, admitPod). */
+/**
+ * Restores the priority and the preemption policy from the stored pod if an update omits them
+ * (plugin/pkg/admission/priority, admitPod).
+ */
 function withPriority(pod: Value, { spec: { priority, preemptionPolicy } }: Value): Value {
   return { ...pod, spec: { priority, preemptionPolicy, ...pod.spec } };
 }
 
-/** The server completes the requests of the pod as a whole from those of its containers. */
+/**
+ * Returns the shape of the spec of a pod, as opposed to a template. The server may add pod-level resource requests,
+ * which it derives from those of the containers.
+ */
 function specOfPod(): Shape {
   const spec = podSpec();
   const resources = spec.fields!["resources"]!;
@@ -88,14 +103,17 @@ const placedBy = (...nodeSelectorTerms: readonly object[]) => ({
 });
 const termsOf = ({ affinity }: Value): readonly Value[] => affinity?.nodeAffinity?.[REQUIRED]?.nodeSelectorTerms ?? [];
 
-/** A term may get more requirements at the end of its lists, unless it has none. */
+/**
+ * Whether a node selector term differs from the old one only by requirements appended to its lists. A term without
+ * requirements must stay empty.
+ */
 function isNarrowed(term: Value, old: Value): boolean {
   const lists = ["matchExpressions", "matchFields"];
   if (lists.every((name) => sizeOf(old[name]) === 0)) return lists.every((name) => sizeOf(term[name]) === 0);
   return lists.every((name) => (old[name] ?? []).every((one: Value, i: number) => same(one, term[name]?.[i])));
 }
 
-/** The spec without what an update may change. */
+/** Returns a pod's spec without the fields that an update may change. */
 function fixedPartOf(spec: Value, isGated: boolean): object {
   const withoutImages = (containers: readonly Value[] = []) => containers.map((one) => ({ ...one, image: "" }));
   return {
@@ -111,11 +129,14 @@ function fixedPartOf(spec: Value, isGated: boolean): object {
 
 const gate = { name: "example.com/hold" };
 const toleration = { key: "a", effect: "NoExecute", tolerationSeconds: 1 };
-/** The container of the subject, and that of generated workloads. */
+/**
+ * Returns container statuses with the given state, for both container names in use: `a` in the pod that the example
+ * patches target, and `main` in generated workloads.
+ */
 const states = (state: object) =>
   ["a", "main"].map((name) => ({ name, image: "a:1", imageID: "", ready: false, restartCount: 0, state }));
 
-/** Whether no container that has ended for good has another state now. */
+/** Whether every container that has terminated permanently is still reported as terminated in the new status. */
 function staysEnded({ spec, status = {} }: Value, old: Value, list: string): boolean {
   return (old.status?.[list] ?? []).every(({ name, state }: Value) => {
     const now = status[list]?.find((one: Value) => one.name === name)?.state;

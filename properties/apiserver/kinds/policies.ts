@@ -1,4 +1,7 @@
-/** Objects that limit or steer others (kubernetes pkg/apis/{core,policy,scheduling}/validation). */
+/**
+ * The validation rules for objects that limit or steer other objects, such as quotas (kubernetes
+ * pkg/apis/{core,policy,scheduling}/validation).
+ */
 
 import { quantityOf } from "../../cluster/objects.ts";
 import { resourceList } from "./containers.ts";
@@ -74,7 +77,10 @@ const scopeRequirement = object(
 const selecting = (...scopes: readonly string[]) => ({
   scopeSelector: { matchExpressions: scopes.map((scopeName) => ({ scopeName, operator: "Exists" })) },
 });
-/** The scopes of the list, and those of the selector. Each group is checked by itself. */
+/**
+ * Returns a quota's scopes as two groups: those in `scopes`, and those in `scopeSelector`. Each group is validated
+ * separately.
+ */
 const scopesOf = ({ scopes = [], scopeSelector }: Value): readonly (readonly string[])[] => [
   scopes,
   (scopeSelector?.matchExpressions ?? []).map(({ scopeName }: Value) => scopeName),

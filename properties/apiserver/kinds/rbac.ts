@@ -1,4 +1,7 @@
-/** Roles and their bindings (kubernetes pkg/apis/rbac/validation, v1/defaults.go). */
+/**
+ * The validation and defaulting rules for roles and their bindings (kubernetes pkg/apis/rbac/validation,
+ * v1/defaults.go).
+ */
 
 import { briefly, extended, type KindRules, list, object, required, rule, type Shape, withDefault } from "./shape.ts";
 import {

@@ -1,4 +1,7 @@
-/** Webhook configurations, admission policies and their bindings (kubernetes pkg/apis/admissionregistration/validation, v1/defaults.go). */
+/**
+ * The validation and defaulting rules for webhook configurations, admission policies and their bindings (kubernetes
+ * pkg/apis/admissionregistration/validation, v1/defaults.go).
+ */
 import { clientConfig, isWord, reviewVersions } from "./definitions.ts";
 import { briefly, type KindRules, list, object, required, rule, type Shape, withDefault } from "./shape.ts";
 import {
@@ -24,7 +27,10 @@ import {
 
 const notEmptyText = (sample: string) => text(sample, rule("must not be empty", Boolean, ""));
 
-/** The rules do not compile CEL. They know only these expressions, with their types. */
+/**
+ * The only CEL expressions that the rules know, each with its type, or null if it does not compile. The rules do not
+ * compile CEL themselves.
+ */
 const TYPES: Readonly<Record<string, string | null>> = {
   true: "bool",
   "'a'": "string",
@@ -38,7 +44,10 @@ function expression(sample: string, ...types: readonly string[]): Shape {
   return text(sample, rule("must be CEL of the right type", fits, ...Object.keys(TYPES)));
 }
 
-/** Upstream compares a resource only with the wildcards before it, and `*` only with the last one without a slash. */
+/**
+ * Whether no resource in a rule's list is also covered by a wildcard in it. Like upstream, this compares a resource
+ * only with the wildcards before it, and `*` only with the last resource without a slash.
+ */
 function hasNoOverlap(all: readonly string[]): boolean {
   const isCovered = (one: string, i: number) =>
     one.includes("/") &&
@@ -146,7 +155,10 @@ const namedRule = resourceRule([...OPERATIONS, "DELETE"], { resourceNames });
 const someRules = list(briefly(namedRule, { operations: ["DELETE"] }, { resources: null }));
 const matching = (resourceRules: Shape) =>
   object({ resourceRules: [namedRule.sample] }, { ...SELECTOR_FIELDS, resourceRules, excludeResourceRules: someRules });
-/** Nothing can be mutated when it is deleted. */
+/**
+ * The shape of a mutating policy's resource rules. They must not match DELETE, because an object cannot be mutated when
+ * it is deleted.
+ */
 const mutatedRules = list(
   briefly(resourceRule(OPERATIONS, { resourceNames }), ...["DELETE", "*"].map((one) => ({ operations: [one] }))),
 );

@@ -1,4 +1,7 @@
-/** How a pod selects its node (kubernetes pkg/apis/core/validation: ValidateTolerations, validateAffinity). */
+/**
+ * The validation rules for the fields with which a pod selects its node (kubernetes pkg/apis/core/validation:
+ * ValidateTolerations, validateAffinity).
+ */
 import { NOT_READY_TAINT } from "../../../models/machinery/well-known.ts";
 import { briefly, list, object, required, rule, type Shape, type Value, withRules } from "./shape.ts";
 import {
@@ -72,7 +75,10 @@ export const nodeSelector: Shape = object(
 const withApp = { labelSelector: labelSelector.sample };
 export const exists = (key: string) => ({ key, operator: "Exists" });
 
-/** The rules for the label keys of a term or a constraint. */
+/**
+ * Adds the rules for label keys (such as `matchLabelKeys`) to the shape of a pod affinity term or a topology spread
+ * constraint.
+ */
 function withLabelKeys(shape: Shape): Shape {
   const isRepeated = ({ matchLabels = {}, matchExpressions = [] }: Value, key: string) =>
     matchExpressions.filter((one: Value) => one.key === key).length + Number(key in matchLabels) > 1;
@@ -167,7 +173,7 @@ const constraint = withLabelKeys(
 
 const gate = { name: "example.com/A" };
 
-/** These fields of a pod's spec. */
+/** The shapes of the scheduling fields of a pod's spec. */
 export const SCHEDULING_FIELDS: Readonly<Record<string, Shape>> = {
   nodeSelector: someLabels,
   tolerations: list(toleration),

@@ -1,4 +1,7 @@
-/** What an OpenAPI schema does to a value (apiextensions-apiserver: pruning, defaulting, validation). */
+/**
+ * Applies the OpenAPI schema of a custom resource to a value (apiextensions-apiserver: pruning, defaulting,
+ * validation).
+ */
 
 import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
@@ -25,7 +28,10 @@ export function isResource({ apiVersion, kind, metadata = {} }: Value): boolean 
 
 const schemaOf = (schema: Value, name: string) => schema.properties?.[name] ?? schema.additionalProperties;
 
-/** The value without unknown fields, and with defaults. A null that is not allowed counts as left out. */
+/**
+ * Returns the value with unknown fields pruned and defaults filled in. A null in a field that is not nullable counts as
+ * omitted.
+ */
 export function completedBy(schema: Value, stated: Value): Value {
   const value = stated === undefined || (stated === null && !schema.nullable) ? schema.default : stated;
   if (Array.isArray(value) && schema.items) return value.map((one) => completedBy(schema.items, one));
@@ -40,7 +46,7 @@ export function completedBy(schema: Value, stated: Value): Value {
 
 const isWithin = (size: number, least = -Infinity, most = Infinity) => size >= least && size <= most;
 
-/** By the type of a value: whether it keeps the constraints for that type. */
+/** For each type of value, a test of whether a value satisfies the schema's constraints for that type. */
 const CONSTRAINTS: Readonly<Record<string, (schema: Value, value: Value) => boolean>> = {
   number: ({ minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf }, value) =>
     isWithin(value, minimum, maximum) &&

@@ -1,4 +1,7 @@
-/** Security contexts (kubernetes pkg/apis/core/validation: ValidateSecurityContext, validateWindows, validateHostUsers). */
+/**
+ * The validation rules for security contexts (kubernetes pkg/apis/core/validation: ValidateSecurityContext,
+ * validateWindows, validateHostUsers).
+ */
 
 import { containersOf } from "../../cluster/containers.ts";
 import { briefly, list, object, type Rule, required, rule, type Shape, type Value } from "./shape.ts";

@@ -1,17 +1,17 @@
 /**
- * A second statement of the API's defaults and validation, as data. Each rule comes with examples at its edges, of which
- * some are valid and some are not. Runs send them as dry runs, and the rules say which answer is due.
+ * An independent description of the API's defaults and validation, as data. Each rule comes with boundary examples,
+ * some valid and some invalid. Runs send the examples as dry runs, and the rules predict the responses.
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: rules read manifests of any kind, also wrong ones.
 export type Value = any;
 
 export interface Rule {
-  /** What is demanded, such as `must be at least 1`. */
+  /** The requirement in words, such as `must be at least 1`. */
   readonly text: string;
-  /** `old` is the stored object, in a rule for changes. */
+  /** Whether a value satisfies the rule. In a rule for updates, `old` is the stored object. */
   readonly holds: (value: Value, old: Value) => boolean;
-  /** Values to try. Those of an object are merge patches of its sample. */
+  /** Valid and invalid values to try. In a rule for an object, they are merge patches of the shape's sample. */
   readonly examples: readonly Value[];
 }
 
@@ -19,24 +19,27 @@ export function rule(text: string, holds: Rule["holds"], ...examples: readonly V
   return { text, holds, examples };
 }
 
-/** What a field may contain. */
+/** The description of a field: its type, its validation rules, its default and a sample value. */
 export interface Shape {
   readonly type: "object" | "map" | "list" | "string" | "integer" | "boolean" | "any";
   /** A small valid value. */
   readonly sample: Value;
   readonly rules: readonly Rule[];
-  /** An object may have other fields too. Nothing is known about those. */
+  /** The shapes of an object's known fields. The object may have other fields, which the rules do not cover. */
   readonly fields?: Readonly<Record<string, Shape>>;
-  /** The elements of a list, or the values of a map. */
+  /** The shape of the elements of a list, or of the values of a map. */
   readonly each?: Shape;
   readonly isRequired?: boolean;
-  /** The default, given the object with the defaults of its earlier fields. */
+  /** Computes the field's default from the parent object, in which the earlier fields already have their defaults. */
   readonly fallback?: (parent: Value) => Value;
-  /** Makes the changes to an object that are no default of one field. */
+  /** Applies the server's changes to a value that cannot be expressed as the default of a single field. */
   readonly prepare?: (value: Value) => Value;
   /** Whether the server may set the field, or add to it, in ways that the rules do not state. */
   readonly isExtended?: boolean;
-  /** These replace all examples of a shape that has them at another place. */
+  /**
+   * If set, the only examples of this shape besides its sample. This avoids repeating examples that another use of the
+   * shape already covers.
+   */
   readonly only?: readonly Value[];
 }
 
@@ -48,7 +51,11 @@ export function list(each: Shape, ...rules: readonly Rule[]): Shape {
   return { type: "list", sample: [each.sample], each, rules };
 }
 
-/** @param keys its sample is the key of the map's sample */
+/**
+ * Returns the shape of a map with the given shapes of keys and values.
+ *
+ * @param keys the shape of the keys; its sample is the key of the map's sample
+ */
 export function map(keys: Shape, each: Shape, ...rules: readonly Rule[]): Shape {
   const ofKeys = keys.rules.map(({ text, holds, examples }) =>
     rule(
@@ -64,7 +71,12 @@ export function required(shape: Shape): Shape {
   return { ...shape, isRequired: true };
 }
 
-/** @param fallback a value, or a function of the object; undefined: it has no default there */
+/**
+ * Returns the shape with a default.
+ *
+ * @param fallback the default, or a function that computes it from the parent object and returns undefined where there
+ *   is none
+ */
 export function withDefault(
   shape: Shape,
   fallback: NonNullable<Shape["fallback"]> | object | string | number | boolean,
@@ -84,7 +96,7 @@ export function withRules(shape: Shape, ...rules: readonly Rule[]): Shape {
   return { ...shape, rules: [...shape.rules, ...rules] };
 }
 
-/** The shape with just these examples. */
+/** Returns the shape with `only` in place of all its usual examples. */
 export function briefly(shape: Shape, ...only: readonly Value[]): Shape {
   return { ...shape, only };
 }
@@ -94,18 +106,24 @@ export interface KindRules {
   readonly apiVersion: string;
   readonly kind: string;
   readonly shape: Shape;
-  /** The rules for a change. Their examples are merge patches of a stored object. */
+  /** The rules for updates. Their examples are merge patches of a stored object. */
   readonly changes?: readonly Rule[];
-  /** The same for a change of the status. */
+  /** The rules for updates of the status. Their examples are merge patches of a stored object. */
   readonly statusChanges?: readonly Rule[];
-  /** What the server restores or drops in an update. */
+  /**
+   * Returns the updated object after the server has restored or dropped fields, as it does before it validates an
+   * update.
+   */
   readonly prepareUpdate?: (object: Value, old: Value) => Value;
   /** For a custom resource: the definition for which the rules hold. */
   readonly definition?: Value;
-  /** Whether the rules hold only for their examples: they may leave out CEL, PEM, permissions or reserved names. */
+  /**
+   * Whether the rules are reliable only for their own examples, because they omit checks of CEL, PEM, permissions or
+   * reserved names.
+   */
   readonly isPartial?: boolean;
   /** Whether only an API server with CEL checks the kind. Clusters with the default admission plugins have one. */
   readonly needsCel?: boolean;
-  /** A merge patch of the sample, for an object that runs create only to try changes of it. */
+  /** A merge patch of the sample that gives the object which runs create as the target for the examples of updates. */
   readonly subject?: object;
 }

@@ -1,4 +1,7 @@
-/** Kinds with few rules (kubernetes pkg/apis/{core,networking,node}/validation; kube-aggregator apiregistration/validation). */
+/**
+ * The validation rules for kinds that have only a few (kubernetes pkg/apis/{core,networking,node}/validation;
+ * kube-aggregator apiregistration/validation).
+ */
 import { computeList } from "./containers.ts";
 import { lowerWord } from "./definitions.ts";
 import { statusRule } from "./judge.ts";

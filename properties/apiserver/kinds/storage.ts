@@ -1,4 +1,7 @@
-/** Claims, volumes and their classes (kubernetes pkg/apis/core/validation, pkg/apis/storage/validation). */
+/**
+ * The validation rules for PersistentVolumeClaims, PersistentVolumes and their classes (kubernetes
+ * pkg/apis/core/validation, pkg/apis/storage/validation).
+ */
 
 import { quantityOf, same } from "../../cluster/objects.ts";
 import { examplesOf } from "./judge.ts";
@@ -90,7 +93,7 @@ export const claimSpec: Shape = object(
   ),
 );
 
-/** The spec of a claim without what an update may change. */
+/** Returns the spec of a claim without the fields that an update may change. */
 function fixedPartOf(spec: Value, old: Value): object {
   return {
     ...spec,
@@ -128,7 +131,10 @@ export const CLAIM: KindRules = {
 };
 
 const path = object({ path: "/a" }, { path: required(downwardPath) });
-/** The examples of pods have the edges of the shared sources. */
+/**
+ * The volume sources of a PersistentVolume. The boundary examples for the sources that pods can also use are among the
+ * examples of pods.
+ */
 const SOURCES = Object.entries({ ...SHARED_SOURCES, csi: persistentCsi });
 const onAnyNode = { required: nodeSelector.sample };
 

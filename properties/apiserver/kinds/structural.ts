@@ -1,4 +1,7 @@
-/** The schemas that a definition may have (apiextensions-apiserver: apiserver/schema/validation.go, apis/apiextensions/validation). */
+/**
+ * The rules for the schemas that a CustomResourceDefinition may have (apiextensions-apiserver:
+ * apiserver/schema/validation.go, apis/apiextensions/validation).
+ */
 
 import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
@@ -24,7 +27,7 @@ const junctorsOf = ({ allOf = [], anyOf = [], oneOf = [], not }: Value): readonl
 /** A schema and its parts at any depth, without those in `allOf`, `anyOf`, `oneOf` and `not`. */
 const nodesOf = (schema: Value): readonly Value[] => [schema, ...partsOf(schema).flatMap(nodesOf)];
 
-/** A rule for each node of a schema. Its examples are schemas of a field. */
+/** Returns a rule that must hold for every node of a schema. Each example is the schema of one field. */
 function everywhere(text: string, holds: (node: Value) => boolean, ...examples: readonly object[]): Rule {
   return rule(text, (root) => nodesOf(root).every(holds), ...examples.map(field));
 }
@@ -62,7 +65,10 @@ function isOnlyConstraint(node: Value): boolean {
   );
 }
 
-/** `anyOf: [integer, string]` is the one exception, also as the first of `allOf`. */
+/**
+ * Returns the subschemas in a node's `allOf`, `anyOf`, `oneOf` and `not`, which may only contain value constraints. The
+ * one exception, `anyOf: [integer, string]`, is skipped, also when it is the first entry of `allOf`.
+ */
 function constraintsOf(node: Value): readonly Value[] {
   const plain = (one: Value) => (same(one.anyOf, [integer, string]) ? { ...one, anyOf: [] } : one);
   return junctorsOf({

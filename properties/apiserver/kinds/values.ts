@@ -1,4 +1,6 @@
-/** Values that many kinds have (apimachinery util/validation, api/validation, meta/v1/validation). */
+/**
+ * Shapes and rules for values that many kinds share (apimachinery util/validation, api/validation, meta/v1/validation).
+ */
 import { quantityOf, same } from "../../cluster/objects.ts";
 import {
   briefly,
@@ -57,7 +59,7 @@ function isPortName(value: string): boolean {
 
 const isOctet = (part: string) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) < 256;
 
-/** Of IPv6, only the characters are checked. */
+/** Whether a text is an IP address. For IPv6, only the characters are checked. */
 export function isAddress(value: string): boolean {
   return /^[\da-f]*:[\da-f:]+$/i.test(value) || (value.split(".").length === 4 && value.split(".").every(isOctet));
 }
@@ -112,7 +114,7 @@ export const quantity: Shape = {
   ],
 };
 
-/** A number or a percentage. */
+/** Returns the shape of a value that is either a non-negative number or a percentage of at most `percentMax`. */
 export function share(percentMax = 100): Shape {
   const isValid = (value: Value) =>
     typeof value === "string" ? /^\d+%$/.test(value) && Number.parseInt(value, 10) <= percentMax : value >= 0;
@@ -125,7 +127,7 @@ export const sizeOf = (value: Value): number => Object.keys(value ?? {}).length;
 export const statedIn = (value: Value, names: readonly string[]): number =>
   names.filter((name) => value[name] !== undefined).length;
 
-/** No two elements have the same key; those without a key do not count. */
+/** Returns the rule that no two elements of a list have the same key. Elements without a key are ignored. */
 export function unique(what: string, keyOf: (element: Value) => unknown, ...examples: readonly Value[]): Rule {
   const holds = (elements: readonly Value[]) => {
     const keys = elements.map(keyOf).filter((key) => key !== undefined);
@@ -134,7 +136,11 @@ export function unique(what: string, keyOf: (element: Value) => unknown, ...exam
   return rule(`must not repeat ${what}`, holds, ...examples);
 }
 
-/** @param elementOf makes the elements of the examples; left out: the limit is too high for any */
+/**
+ * Returns the rule that a list has at most `most` elements.
+ *
+ * @param elementOf creates the elements of the examples; omit it if the limit is too high for examples
+ */
 export function atMost(most: number, elementOf?: (i: number) => Value): Rule {
   const examples = elementOf && [most, most + 1].map((length) => Array.from({ length }, (_, i) => elementOf(i)));
   return rule(`must have at most ${most} elements`, ({ length }) => length <= most, ...(examples ?? []));
@@ -142,7 +148,10 @@ export function atMost(most: number, elementOf?: (i: number) => Value): Rule {
 
 export const notEmpty: Rule = rule("must not be empty", ({ length }) => length > 0, []);
 
-/** A field that no update changes. The examples are other values for it. */
+/**
+ * Returns the rule that no update may change the field at `path`. Its examples try to set the field to each of
+ * `values`.
+ */
 export function immutable(path: string, ...values: readonly Value[]): Rule {
   const steps = path.split(".");
   const read = (object: Value) => steps.reduce((value, step) => value?.[step], object);
@@ -150,7 +159,10 @@ export function immutable(path: string, ...values: readonly Value[]): Rule {
   return rule(`must not change ${path}`, (object, old) => same(read(object), read(old)), ...patches);
 }
 
-/** `In` and `NotIn` need values, `Gt` and `Lt` one, and the others none. */
+/**
+ * Returns the shape of a selector requirement. `In` and `NotIn` need at least one value, `Gt` and `Lt` exactly one, and
+ * the other operators none.
+ */
 export function requirement(values: Shape, ...operators: readonly string[]): Shape {
   const fits = ({ operator, values: { length } = [] }: Value) =>
     operator.endsWith("In") ? length > 0 : length === (operator.length === 2 ? 1 : 0);
@@ -229,7 +241,7 @@ const ownerReferences = list(
   unique("its controller", ({ controller }) => controller || undefined, [first, owner], [first, second]),
 );
 
-/** All metadata, with all its examples. */
+/** Returns the shape of an object's metadata, with the examples for all of its fields. */
 export function metadata(name: Shape): Shape {
   return object(
     { name: "sample" },
@@ -244,7 +256,7 @@ export function metadata(name: Shape): Shape {
   );
 }
 
-/** A whole object. Its metadata has only examples of names. */
+/** Returns the shape of a whole object with the given fields. The examples of its metadata vary only the name. */
 export function manifest(
   name: Shape,
   sample: object,
@@ -258,7 +270,10 @@ export function manifest(
   return object({ metadata: { name: "sample" }, ...sample }, { ...head, ...fields }, ...rules);
 }
 
-/** A whole object that consists of a spec. An extended spec may be left out. */
+/**
+ * Returns the shape of a whole object that has only a spec. The spec is required, unless the server may set it
+ * (`isExtended`).
+ */
 export function withSpec(name: Shape, spec: Shape, ...rules: readonly Rule[]): Shape {
   return manifest(name, { spec: spec.sample }, { spec: spec.isExtended ? spec : required(spec) }, ...rules);
 }
@@ -274,7 +289,7 @@ export function partsOfCount(whole: string, ...parts: readonly string[]): Rule {
   );
 }
 
-/** A rule for the status. */
+/** Returns the rule that none of the named counts in the status is negative. */
 export function notNegative(...names: readonly string[]): Rule {
   return rule(
     "must not have a negative count",
@@ -295,7 +310,10 @@ export const pathSegment: Shape = text(
   rule("must be a segment of a path", (name) => !/^\.\.?$|[/%]/.test(name), "a%"),
 );
 
-/** An object that needs each field of its sample. Those without a shape are texts, or lists of texts. */
+/**
+ * Returns the shape of an object in which every field of the sample is required. Fields without an entry in `fields`
+ * are strings, or lists of strings.
+ */
 export function needing(
   sample: object,
   fields: Readonly<Record<string, Shape>> = {},
@@ -307,12 +325,12 @@ export function needing(
   return object(sample, { ...fields, ...Object.fromEntries(needed) }, ...rules);
 }
 
-/** One patch for each of these fields. */
+/** Returns one patch for each entry of `fields`, which sets only that field. */
 export function eachOf(fields: object): readonly object[] {
   return Object.entries(fields).map(([name, value]) => ({ [name]: value }));
 }
 
-/** A number whose default also replaces 0, because Go cannot tell the two apart. */
+/** Returns the shape of a number whose default also replaces 0, because Go cannot tell 0 from an omitted value. */
 export function orIfZero(shape: Shape, fallback: number): Shape {
   return withDefault(
     prepared(shape, (value) => value || fallback),
@@ -331,7 +349,7 @@ export function exactlyOne(...names: readonly string[]): Rule {
   return rule(`must have exactly one of ${names.join(", ")}`, (value) => statedIn(value, names) === 1);
 }
 
-/** A list that is not empty, and in which `*` stands alone. */
+/** Returns the shape of a non-empty list that may contain `*` only as its sole element. */
 export function wildcardList(each: Shape, ...rules: readonly Rule[]): Shape {
   const isAlone = (all: readonly string[]) => all.length === 1 || !all.includes("*");
   return list(

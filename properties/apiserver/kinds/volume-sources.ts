@@ -1,4 +1,7 @@
-/** The storage behind volumes (kubernetes pkg/apis/core/validation: validateVolumeSource, ValidatePersistentVolumeSpec). */
+/**
+ * The validation rules for volume sources (kubernetes pkg/apis/core/validation: validateVolumeSource,
+ * ValidatePersistentVolumeSpec).
+ */
 
 import { briefly, extended, list, map, object, rule, type Shape } from "./shape.ts";
 import {
@@ -17,7 +20,10 @@ import {
 
 const byte = between(0, 255);
 const secretRef = needing({ name: "a" });
-/** The model sets the defaults of these sources only for requests over HTTP, so the rules leave them open. */
+/**
+ * The shape of a volume source field that may or may not get a default. The model sets these defaults only for requests
+ * over HTTP, so the rules accept any value.
+ */
 const defaulted = extended(anything);
 
 const TARGET = "iqn.2001-04.com.example:a";

@@ -1,4 +1,7 @@
-/** The volumes of a pod, and their use by containers (kubernetes pkg/apis/core/validation: ValidateVolumes, ValidateVolumeMounts). */
+/**
+ * The validation rules for the volumes of a pod, and for their use by containers (kubernetes pkg/apis/core/validation:
+ * ValidateVolumes, ValidateVolumeMounts).
+ */
 
 import { containersOf } from "../../cluster/containers.ts";
 import { fieldOfFile, resourceReference } from "./environment.ts";
@@ -142,7 +145,7 @@ export const volume: Shape = prepared(
   (one) => (sizeOf(one) === 1 ? { ...one, emptyDir: {} } : one),
 );
 
-/** The sample of a pod has the volume `data`. */
+/** A sample volume mount. It mounts the volume `data`, which the sample pod has. */
 export const mount = { name: "data", mountPath: "/data" };
 
 export const mounts: Shape = list(
@@ -175,7 +178,10 @@ export const mounts: Shape = list(
 );
 
 const device = { name: "disk", devicePath: "/disk" };
-/** A device needs a claim, so its examples are those of a whole spec. */
+/**
+ * The shape of a container's volume devices. A device needs a volume with a claim, so its examples are among those of
+ * the whole pod spec.
+ */
 export const devices: Shape = briefly(list(needing(device, { devicePath: downwardPath })));
 
 const claimed = (name: string, claimName = "a") => ({ name, persistentVolumeClaim: { claimName } });

@@ -61,7 +61,7 @@ const SITUATIONS: readonly Situation[] = [
     id: "apiserver/sometimes/write-done-and-answer-lost",
     source: "a request is applied and its reply lost; client-go does not know what became of it",
     calls(reach, calls) {
-      /** By client and object: the revision at which its creation was requested. */
+      /** For each client and object, the revision at which the client requested the object's creation. */
       const asked = new Map<string, number>();
       return {
         called({ request, from, sentAt }) {

@@ -7,7 +7,7 @@ import { type Situation, sometimes } from "../../cluster/situation.ts";
 import { serviceOfSlice, sliceLedgerOf } from "../slices.ts";
 import { serviceOfPlan } from "../targets.ts";
 
-/** A situation that a note shows. */
+/** Returns a situation that is reached when a process emits the given note. */
 const noted = (id: string, note: string, source: string): Situation => ({
   id: `network/sometimes/${id}`,
   source,

@@ -1,4 +1,4 @@
-/** What follows from the spec, the status and the containers of a pod. */
+/** Helpers that derive facts from the spec, the status and the containers of a pod. */
 import type { PodWorker } from "../../../models/kubelet/types.ts";
 import type {
   Container,
@@ -13,12 +13,12 @@ import { actionAfter, containersOf, isSidecar, restartsAfter } from "../../clust
 
 export const SECOND_US = 1_000_000;
 
-/** `pod default/web`. */
+/** Names a pod for a message, as in `pod default/web`. */
 export function podText({ namespace, name }: PodWorker): string {
   return `pod ${namespace}/${name}`;
 }
 
-/** `container main of pod default/web`. */
+/** Names a container for a message, as in `container main of pod default/web`. */
 export function containerText(worker: PodWorker, name: string): string {
   return `container ${name} of ${podText(worker)}`;
 }
@@ -27,12 +27,18 @@ export function secondsText(us: number): string {
   return `${Math.round(us / 1000) / 1000} s`;
 }
 
-/** Critical pods are never evicted, and preempt others (kubelet/types/pod_update.go). */
+/**
+ * Whether a pod's priority makes it critical. Critical pods are never evicted, and preempt others
+ * (kubelet/types/pod_update.go).
+ */
 export function isCritical({ spec }: Pod): boolean {
   return (spec.priority ?? 0) >= 2_000_000_000;
 }
 
-/** The wait after so many failures in a row: none at first, and then doubling up to a limit. */
+/**
+ * Returns the backoff after `failures` consecutive failures: 0 without a failure, then `firstUs`, doubling up to
+ * `maxUs`.
+ */
 export function backoffUs(failures: number, firstUs: number, maxUs: number): number {
   return failures <= 0 ? 0 : failures === 1 ? firstUs : Math.min(maxUs, firstUs * 2 ** (failures - 1));
 }
@@ -55,7 +61,10 @@ export function mustRestartAll(spec: PodSpec, snapshot: PodSnapshot): boolean {
   });
 }
 
-/** The ports that a running pod has on its host. On the host's network, the API makes each port one of them. */
+/**
+ * Returns the host ports that a running pod occupies. For a pod on the host's network, the API server turns every
+ * container port into a host port.
+ */
 export function hostPortsOf(spec: PodSpec): readonly ContainerPort[] {
   const lasting = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
   return lasting.flatMap(({ ports = [] }) => ports.filter(({ hostPort = 0 }) => hostPort > 0));

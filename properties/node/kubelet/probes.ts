@@ -12,14 +12,17 @@ export function probeOf(
   return kind === "startup" ? startupProbe : kind === "liveness" ? livenessProbe : readinessProbe;
 }
 
-/** The probes of one kind that a container has had. */
+/** The history of one kind of probe of one container. */
 interface Probed {
   sentNow: Micros;
-  /** When the last one ended; Infinity: it is in progress. */
+  /** When the last probe ended, or Infinity if it is in progress. */
   endedNow: Micros;
-  /** How many in a row have passed, or, if negative, failed. */
+  /** The number of consecutive successes, or, if negative, of consecutive failures. */
   streak: number;
-  /** Whether the last streak that reached its threshold has passed; null: none has reached it. */
+  /**
+   * Whether the last streak that reached its threshold was one of successes. Null if no streak has reached its
+   * threshold.
+   */
   result: boolean | null;
 }
 
@@ -40,7 +43,11 @@ export class ProbeHistory {
     this.#byContainer.set(containerId, kinds);
   }
 
-  /** @param success null: the probe could not be made, and does not count */
+  /**
+   * Records the outcome of a probe.
+   *
+   * @param success null if the probe could not be run, in which case it does not count
+   */
   ended({ containerId, probe }: ProbeRequest, spec: Probe | undefined, success: boolean | null, now: Micros): void {
     const probed = this.#byContainer.get(containerId)?.[probe];
     if (probed === undefined) return;

@@ -1,10 +1,10 @@
-/** What the pods of a kubelet request of its node. */
+/** Compares the resource requests of a kubelet's pods with the capacity of its node. */
 import { mapEach } from "../../../models/kernel/index.ts";
 import type { PodWorker } from "../../../models/kubelet/types.ts";
 import { quantityOf, requestOf } from "../../cluster/objects.ts";
 import type { KubeletView } from "./view.ts";
 
-/** The workers of a kubelet but one. */
+/** Returns all pod workers of a kubelet except `worker`. */
 export function othersThan({ state }: KubeletView, worker: PodWorker): readonly PodWorker[] {
   const others: PodWorker[] = [];
   mapEach(state.workers, "", null, (one) => {
@@ -13,7 +13,10 @@ export function othersThan({ state }: KubeletView, worker: PodWorker): readonly 
   return others;
 }
 
-/** The resources of which a pod requests more than these others leave. Extended ones that the node lacks do not count. */
+/**
+ * Returns the resources of which a pod requests more than the pods in `beside` leave free. Extended resources that the
+ * node does not have are ignored.
+ */
 export function lacking({ config }: KubeletView, { pod }: PodWorker, beside: readonly PodWorker[]): readonly string[] {
   const { allocatable } = config;
   return [...new Set([...Object.keys(allocatable), "ephemeral-storage"])].filter((resource) => {

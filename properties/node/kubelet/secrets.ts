@@ -1,11 +1,14 @@
-/** What a kubelet knows of the Secrets and ConfigMaps of its pods. */
+/** Helpers that read which Secrets and ConfigMaps a kubelet has in its caches. */
 import { mapGet } from "../../../models/kernel/index.ts";
 import type { PodWorker } from "../../../models/kubelet/types.ts";
 import { joinKey } from "../../cluster/objects.ts";
 import { meets, type Need } from "../../cluster/secrets.ts";
 import type { KubeletView } from "./view.ts";
 
-/** The first need that no informer of the kubelet meets. Undefined also if it does not wait for such objects. */
+/**
+ * Returns the first Secret or ConfigMap that a pod needs and that the kubelet's informers do not have with all required
+ * keys. Returns undefined if there is none, or if the kubelet does not wait for such objects.
+ */
 export function unmet(
   { config, state }: KubeletView,
   worker: PodWorker,

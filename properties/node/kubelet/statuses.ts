@@ -3,7 +3,7 @@ import type { PodStatus, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { KubeletView } from "./view.ts";
 import type { KubeletListener } from "./watch.ts";
 
-/** Describes what is wrong with a status; null: nothing. `old` is the one before it. */
+/** Describes what is wrong with a pod status, or returns null if it is correct. `old` is the previous status. */
 export type StatusCheck = (worker: PodWorker, status: PodStatus, old: PodStatus | undefined) => string | null;
 
 /** Checks each new status, and the latest one of an idle worker whenever the kubelet has learnt something since. */

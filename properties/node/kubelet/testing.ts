@@ -26,7 +26,7 @@ export function spec(name: string, more: Loose = {}): Loose {
   return { name, image: "web:1", ...more };
 }
 
-/** The spec of a pod that requests so many CPUs. */
+/** Returns the spec of a pod that requests `cpu` CPUs. */
 export function requesting(cpu: string): Loose {
   return { containers: [spec("main", { resources: { requests: { cpu } } })] };
 }
@@ -45,12 +45,12 @@ export function shown(name: string, more: Loose = {}): Loose {
   };
 }
 
-/** A kubelet whose steps the test dictates, with the pod `web`, watched by the monitor of one property. */
+/** A test harness that feeds scripted steps of a kubelet with the pod `web` to the monitor of one property. */
 export class KubeletDrill {
   readonly #drill: ClusterDrill;
   #calls = 0;
 
-  /** @param podSpec null: there is no pod yet */
+  /** @param podSpec the spec of the pod `web`, or null to start without a pod */
   constructor(property: ClusterProperty, podSpec: Loose = {}, config: Loose = {}) {
     const state = {
       config: { ...KUBELET_DEFAULTS, node: "node-1", address: "192.168.0.1", ...config },
@@ -94,7 +94,10 @@ export class KubeletDrill {
     return this;
   }
 
-  /** The informer shows a pod, as {@link podOf} makes it, and its worker has these fields. */
+  /**
+   * Simulates a step in which the informer shows a pod, created by {@link podOf} from `options`, and the pod's worker
+   * gets the given fields.
+   */
   pod(options: Loose, fields: Loose = {}, name = "web"): this {
     const pod = podOf(name, { ready: false, ...options });
     const first = { uid: pod.metadata.uid, namespace: "default", name, phase: "sync", cause: null, verdict: null };
@@ -136,7 +139,7 @@ export class KubeletDrill {
     return this.step({ reports: mapSet(this.state.reports, UID, { status, version }) });
   }
 
-  /** The kubelet calls its runtime about the pod, and waits for so many seconds. */
+  /** Simulates a call from the kubelet to its runtime about the pod, with a timeout of `seconds`. */
   ask(kind: string, fields: Loose, seconds = 0): this {
     const id = `${++this.#calls}`;
     const about = fields.containerId ?? fields.container ?? "";
@@ -146,7 +149,10 @@ export class KubeletDrill {
     return this;
   }
 
-  /** The latest call ends with a result, or without one times out. The call `next` begins in the same step. */
+  /**
+   * Ends the latest runtime call with a result, or with a timeout if `result` is omitted. The call `next` begins in the
+   * same step.
+   */
   answer(result?: Loose, next?: Loose): this {
     const id = `${this.#calls}`;
     const input = result === undefined ? { kind: "timer", name: "kubelet" } : { kind: "receive" };
@@ -158,7 +164,7 @@ export class KubeletDrill {
     return this.step(changes, { ...input, message: { kind: "criAnswer", id, result } });
   }
 
-  /** A probe of a container has these outcomes, one every second. */
+  /** Simulates runs of a container's probe with the given outcomes, one per second. */
   probed(containerId: string, probe: string, ...outcomes: readonly boolean[]): this {
     for (const success of outcomes)
       this.after(1).ask("probe", { containerId, probe }).answer({ kind: "probed", success });

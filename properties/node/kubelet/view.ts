@@ -15,27 +15,30 @@ export type Outcome = CriResult | { readonly kind: "timeout" | "broken" };
 /** A container that ran this long before its kubelet started may keep the results of earlier probes (KEP-4781). */
 export const KEPT_US = 10_000_000;
 
-/** What one incarnation of a kubelet knows and has heard. Times named `…Now` are of its monotonic clock. */
+/**
+ * A property's view of one incarnation of a kubelet: its state, and what it has heard from its runtime and the API.
+ * Times named `…Now` use the kubelet's monotonic clock.
+ */
 export class KubeletView {
   readonly config: KubeletConfig;
   readonly probes = new ProbeHistory();
-  /** Of the property that is being checked. */
+  /** The context of the property that is being checked. */
   context: ClusterContext;
   state: KubeletState;
   /** The state before the latest step. */
   before: KubeletState;
   now: Micros;
   wall: Micros;
-  /** Whether its calendar clock was ever set. */
+  /** Whether the kubelet's wall clock has ever jumped. */
   hasJumped = false;
-  /** When its timer last fired before the latest step. Everything that was due by then has been done. */
+  /** When the kubelet's timer last fired before the latest step. All work that was due by then has been done. */
   doneNow = -Infinity;
   previousTickNow = -Infinity;
-  /** When it last heard from its runtime. */
+  /** When the kubelet last heard from its runtime. */
   heardNow: Micros;
-  /** How often it has heard from a runtime that counted as down. */
+  /** How many times the kubelet has heard from its runtime again after it counted as down. */
   recoveries = 0;
-  /** Since when it has known what runs; Infinity: it does not. */
+  /** Since when the kubelet has had a current list of the runtime's containers, or Infinity if it has none. */
   syncedNow = Infinity;
   /** Since when memory has been short, or Infinity; and the last time at which it was. */
   shortNow = Infinity;
@@ -81,7 +84,10 @@ export class KubeletView {
       this.shortNow = this.#usedBytes() > this.#memoryBytesMax ? Math.min(this.shortNow, now) : Infinity;
   }
 
-  /** Takes the begin of a call. A hook with `tcpSocket` fails without one. */
+  /**
+   * Records the start of a call or hook. A postStart hook with `tcpSocket` is recorded as failed, because it fails
+   * without a call to the runtime.
+   */
   begin(worker: PodWorker, { what, about }: CriCall): void {
     if (what === "postStart" && this.containerOf(worker, about)?.spec.lifecycle?.postStart?.tcpSocket !== undefined)
       this.#failedHooks.add(about);
@@ -92,7 +98,7 @@ export class KubeletView {
     return calls.map((id) => mapGet(this.state.calls, id)).find((call) => call?.about === containerId);
   }
 
-  /** Takes the outcome of a call to the runtime. */
+  /** Records the outcome of a call to the runtime. */
   take(request: CriRequest, outcome: Outcome): void {
     if (request.kind === "postStart" && outcome.kind !== "done") this.#failedHooks.add(request.containerId);
     // A failed hook causes one stop. A container that survives it goes on like any other.
@@ -105,8 +111,9 @@ export class KubeletView {
   }
 
   /**
-   * For how long a condition has held at every tick. Call it at each tick at which the condition holds. Not every round
-   * of the kubelet is a tick, so the name must change with whatever can interrupt the condition between two ticks.
+   * Returns for how long the named condition has held at every tick. Call this at each tick at which the condition
+   * holds. Not every round of the kubelet is a tick, so the name must change whenever something may have interrupted
+   * the condition between two ticks.
    */
   heldUs(condition: string): Micros {
     const seen = this.#sightings.get(condition);
@@ -126,7 +133,7 @@ export class KubeletView {
     return cachedObject(this.state, "nodes", this.config.node) as Node | null;
   }
 
-  /** Whether its informer has the pod of a worker. */
+  /** Whether the kubelet's pod informer still has the pod of a worker. */
   isInApi({ namespace, name, uid }: PodWorker): boolean {
     return cachedObject(this.state, "pods", `${namespace}/${name}`)?.metadata.uid === uid;
   }
@@ -159,18 +166,27 @@ export class KubeletView {
     return real && spec && { real, spec };
   }
 
-  /** Whether a running container passes a probe that it has; null: an earlier kubelet has probed it, so either is right. */
+  /**
+   * Whether a running container currently passes its startup or readiness probe. Returns null if either answer is
+   * acceptable, because it has only been probed by an earlier incarnation of the kubelet.
+   */
   passes(real: RuntimeContainer, probe: "startup" | "readiness"): boolean | null {
     const result = this.probes.of(real.id, probe)?.result ?? null;
     return result ?? (real.startedAt < this.state.bootedWall - KEPT_US ? null : false);
   }
 
-  /** Whether a running container has started, as {@link passes}. */
+  /**
+   * Whether a running container has passed its startup probe, or has none. Returns null if either answer is acceptable,
+   * as {@link passes} does.
+   */
   hasStarted(spec: Container, real: RuntimeContainer): boolean | null {
     return spec.startupProbe === undefined || this.passes(real, "startup");
   }
 
-  /** Why a running container must be killed, whatever its pod does; null: there is no such reason. */
+  /**
+   * Returns why a running container must be killed, regardless of the state of its pod, or null if there is no such
+   * reason.
+   */
   whyKill(spec: Container, { id, image }: RuntimeContainer): "image" | "liveness" | "startup" | "postStart" | null {
     if (this.#failedHooks.has(id)) return "postStart";
     if (image !== spec.image) return "image";

@@ -28,9 +28,9 @@ export interface KubeletListener {
   began?(worker: PodWorker, call: CriCall): void;
   /** The kubelet has computed another status of a pod. */
   reported?(worker: PodWorker, status: PodStatus, old: PodStatus | undefined): void;
-  /** The kubelet has just done everything that was due, so whatever is due and not done is late. */
+  /** Called when the kubelet has just done all its due work, so that anything that is due and not done is late. */
   tick?(): void;
-  /** As `tick`, for each worker. */
+  /** Called like `tick`, but once for each pod worker. */
   tickOf?(worker: PodWorker): void;
   /** The kubelet sends its runtime a request about a pod. */
   asks?(worker: PodWorker, request: CriRequest): void;
@@ -68,7 +68,7 @@ function joinHooks<Name extends HookName>(
   return joined;
 }
 
-/** One incarnation of a kubelet, and its listeners. */
+/** The tracking state for one incarnation of a kubelet: its view, its pending runtime calls and its listeners. */
 class Watched {
   readonly #view: KubeletView;
   readonly #tell: Required<KubeletListener>;
@@ -180,7 +180,7 @@ const kubeletsOf = sharedByRun((context) => {
   return { watchers, feed };
 });
 
-/** A monitor that makes a listener at each start of a kubelet. */
+/** Returns a monitor that calls `listen` to create a listener each time a kubelet starts. */
 export function watchKubelets(context: ClusterContext, listen: Listen): Monitor<ClusterTypes> {
   const { watchers, feed } = kubeletsOf(context);
   watchers.push({ context, listen });

@@ -8,7 +8,7 @@ export const appendTorn: RaftProperty = {
   kind: "sometimes",
   source: 'Raft fig. 2: persistent state is "updated on stable storage before responding to RPCs"',
   monitor(context) {
-    /** By process index: the last entry on its disk before it began to write. */
+    /** For each member, by process index, the index of the last entry on its disk before it began to write. */
     const writtenUpTo: Index[] = [];
     return {
       concerns: { changes: ["log"] },

@@ -2,7 +2,7 @@ import type { Note } from "../../../models/kernel/index.ts";
 import { note } from "../../../models/raft/notes.ts";
 import type { RaftProperty } from "../raft-property.ts";
 
-/** Situations that members note themselves, with the note of the rule. */
+/** The situations that members report through notes, each with its ID, its note and its source. */
 const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
   ["leader-elected", note.electionWon, "Raft 5.2, leader election"],
   ["check-quorum-stepped-down", note.checkQuorumFailed, "Raft thesis 6.2"],
@@ -19,7 +19,7 @@ const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
   ["read-finds-lease-expired", note.readLeaseExpired, "Raft thesis 6.4.1, using clocks"],
 ];
 
-/** One `sometimes` property for each situation that members note. */
+/** The `sometimes` properties for the situations that members report through notes, one for each situation. */
 export const notedSituations: readonly RaftProperty[] = NOTED.map(([id, { name }, source]) => ({
   id: `raft/sometimes/${id}`,
   kind: "sometimes",

@@ -9,7 +9,8 @@ export const committedAndUnacknowledged: RaftProperty = {
     'Raft 8: "if the leader crashes after committing the log entry but before responding to the client, the client will retry the command with a new leader, causing it to be executed a second time"',
   monitor(context) {
     /**
-     * By process index: proposals that the last step that committed any has committed, and that are not answered yet.
+     * For each member, by process index, the proposals that its last committing step committed and that it has not
+     * answered yet.
      */
     const unanswered: RequestId[][] = [];
     return {

@@ -2,8 +2,8 @@ import { inForce, isQuorum } from "../quorum.ts";
 import type { RaftProperty } from "../raft-property.ts";
 
 /**
- * A leader steps down before a member of a higher term, while a quorum without that member still follows it: what
- * pre-vote is there to prevent.
+ * A leader steps down because of a member with a higher term, although a quorum without that member still follows it.
+ * Pre-vote exists to prevent this.
  */
 export const leaderDeposedByRejoiningMember: RaftProperty = {
   id: "raft/sometimes/leader-deposed-by-rejoining-member",
@@ -14,7 +14,7 @@ export const leaderDeposedByRejoiningMember: RaftProperty = {
     onStep(process, before, after, input) {
       if (before.role !== "leader" || after.role === "leader") return;
       if (after.currentTerm === before.currentTerm || input.kind !== "receive") return;
-      // It has asked for this itself.
+      // The leader has asked another member to campaign, so this is a leadership transfer and not a disruption.
       if (before.leader?.leaseForfeited) return;
       const following = [process.id];
       for (const { id, status, state } of context.processes)

@@ -7,7 +7,7 @@ export const leadershipTransferred: RaftProperty = {
   kind: "sometimes",
   source: "Raft thesis 3.10, leadership transfer extension",
   monitor(context) {
-    /** By process index: the term in which it campaigned at the leader's request. */
+    /** For each member, by process index, the term in which it campaigned at the leader's request. */
     const campaignedIn: Term[] = [];
     return {
       concerns: { changes: ["role", "currentTerm"] },

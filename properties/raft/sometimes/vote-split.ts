@@ -8,7 +8,7 @@ export const voteSplit: RaftProperty = {
   source:
     'Raft 5.2: "if many followers become candidates at the same time, votes could be split so that no candidate obtains a majority"',
   monitor(context) {
-    /** By process index: the last term in which it campaigned. */
+    /** For each member, by process index, the last term in which it campaigned. */
     const campaignedIn: Term[] = [];
     let latestElected: Term = 0;
     return {

@@ -1,4 +1,4 @@
-/** What a scheduler has learned in one step, as far as filters read it. */
+/** Extracts the changes that a scheduler has learned of in one step, as far as they matter to the filters. */
 import { mapDifference, mapGet, mapHas } from "../../../models/kernel/index.ts";
 import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { SchedulerState } from "../../../models/scheduler/types.ts";

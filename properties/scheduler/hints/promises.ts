@@ -1,7 +1,7 @@
 /**
- * The changes for which a plugin must have a queueing hint. Kubernetes 1.36.3 lacks the hints for the others. Those
- * that are named here are known findings, which `scheduler/waiting-pods-fit-nowhere` reports when a pod has really
- * waited in vain.
+ * Defines the changes for which a plugin must have a queueing hint. Kubernetes 1.36.3 lacks the hints for all other
+ * changes. The missing hints that this file names are known findings, which `scheduler/waiting-pods-fit-nowhere`
+ * reports when a pod has actually waited in vain.
  */
 import type { Node, Pod, PodAffinityTerm } from "../../../models/machinery/kinds/index.ts";
 import type { CSINode } from "../../../models/scheduler/framework/listers.ts";
@@ -87,7 +87,10 @@ function termsOf({ spec }: Pod, kind: "podAffinity" | "podAntiAffinity"): readon
   return spec.affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 }
 
-/** Hints do not know the labels of namespaces (kubernetes-141953). */
+/**
+ * The namespace labels that queueing hints see: none, because hints do not know the labels of namespaces
+ * (kubernetes-141953).
+ */
 export const NO_NAMESPACES: NaiveCluster["namespaces"] = {};
 const NO_OBJECTS: NaiveCluster = { nodes: [], pods: [], namespaces: NO_NAMESPACES };
 
@@ -101,13 +104,19 @@ function selectsInPart(owner: Pod, other: Pod): boolean {
   return new Set(termsOf(owner, "podAntiAffinity").map((term) => isAbout(NO_OBJECTS, owner, term, other))).size > 1;
 }
 
-/** A label in `matchLabelKeys` is not meant to change (concepts, Pod Topology Spread Constraints). */
+/**
+ * Whether a pod has kept the values of the labels that its spread constraints name in `matchLabelKeys`. Such a label is
+ * not meant to change (concepts, Pod Topology Spread Constraints).
+ */
 function hasSameSpreadKeys(before: Pod, after: Pod): boolean {
   const keys = (after.spec.topologySpreadConstraints ?? []).flatMap(({ matchLabelKeys = [] }) => matchLabelKeys);
   return keys.every((key) => before.metadata.labels?.[key] === after.metadata.labels?.[key]);
 }
 
-/** The hint compares the limits that the drivers still have. */
+/**
+ * Whether every driver that had a volume limit in a CSINode still has one. The queueing hint compares only the limits
+ * that the drivers still have.
+ */
 function keepsLimits(before: CSINode | null, after: CSINode): boolean {
   const limited = (csiNode: CSINode | null) =>
     (csiNode?.spec?.drivers ?? [])

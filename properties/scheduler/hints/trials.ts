@@ -1,6 +1,7 @@
 /**
- * Asks the naive filters whether a change helps a pod. A hint sees only the pod and the two versions of one object. So it
- * must let the pod be tried again if the change makes its plugin accept a node, whatever else is in the way.
+ * Uses the naive filters to decide whether a change helps a pod. A queueing hint sees only the pod and the two versions
+ * of one object. So it must requeue the pod if the change makes its plugin accept a node, even if something else still
+ * blocks the pod.
  */
 import { mapEntries } from "../../../models/kernel/index.ts";
 import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
@@ -15,7 +16,7 @@ import { NO_NAMESPACES } from "./promises.ts";
 /** A cluster without the change, and with it. */
 type Trial = readonly [before: View, after: View];
 
-/** What a scheduler knows, with and without one change. */
+/** Returns pairs of views of the cluster as a scheduler knows it, each without and with one change. */
 export function trialsOf(state: SchedulerState, change: Change): readonly Trial[] {
   const nodes = informed(state, "nodes").map(([, node]) => node as Node);
   const pods = mapEntries(state.cache.pods).map(([, { info }]) => info.pod);
@@ -62,7 +63,10 @@ export function trialsOf(state: SchedulerState, change: Change): readonly Trial[
   }
 }
 
-/** Of a changed pod, only the labels count: its terms are fixed, and no hint is asked when it begins to terminate. */
+/**
+ * Returns the two versions of a pod to compare. For an updated pod, they differ only in their labels: its affinity
+ * terms are immutable, and no hint is consulted when it begins to terminate.
+ */
 function versionsOfPod(before: Pod | null, after: Pod | null): readonly [Pod | null, Pod | null] {
   if (before === null || after === null) return [before, after];
   const plain = withoutAffinity(before);

@@ -2,7 +2,10 @@
 import type { StringMap } from "../../../models/machinery/kinds/index.ts";
 import { BETA_ZONE_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 
-/** The driver, the in-tree plugin that it replaces, the source of a volume, and the field that names the disk. */
+/**
+ * The in-tree plugins that have migrated to CSI: the CSI driver, the plugin that it replaces, the volume source, and
+ * the field that names the disk.
+ */
 const PLUGINS = [
   { driver: "ebs.csi.aws.com", plugin: "kubernetes.io/aws-ebs", source: "awsElasticBlockStore", field: "volumeID" },
   { driver: "pd.csi.storage.gke.io", plugin: "kubernetes.io/gce-pd", source: "gcePersistentDisk", field: "pdName" },
@@ -11,7 +14,7 @@ const PLUGINS = [
   { driver: "pxd.portworx.com", plugin: "kubernetes.io/portworx-volume", source: "portworxVolume", field: "volumeID" },
 ] as const;
 
-/** The driver that makes the volumes of a class with this provisioner. */
+/** Returns the CSI driver that provisions the volumes of a storage class with this provisioner. */
 export function driverFor(provisioner: string | undefined): string | undefined {
   return PLUGINS.find(({ plugin }) => plugin === provisioner)?.driver ?? provisioner;
 }

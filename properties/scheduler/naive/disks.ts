@@ -14,7 +14,10 @@ interface Source {
   readonly readOnly?: boolean;
 }
 
-/** The disks that a pod names itself. Two pods can only use one on the same node if both may share it. */
+/**
+ * Returns the disks that a pod names directly in its volumes. Two pods on the same node can use the same disk only if
+ * `isShared` is true for both.
+ */
 function inlineDisks({ spec }: Pod): readonly { readonly id: string; readonly isShared: boolean }[] {
   return (spec.volumes ?? []).flatMap((volume) => {
     const sources = ["gcePersistentDisk", "awsElasticBlockStore", "iscsi", "rbd"];
@@ -106,7 +109,10 @@ function volumesOf(storage: Storage, pod: Pod, driver: string): readonly string[
   return [...inline, ...claimed];
 }
 
-/** Each label of a volume's place, and the label of a node that stands in for it. */
+/**
+ * The zone and region labels of a volume, each paired with the node label that is used if the node does not have the
+ * same label.
+ */
 const PLACES = [
   [ZONE_LABEL, ZONE_LABEL],
   [REGION_LABEL, REGION_LABEL],
@@ -114,7 +120,10 @@ const PLACES = [
   [BETA_REGION_LABEL, REGION_LABEL],
 ] as const;
 
-/** A node without any such label can use all volumes. */
+/**
+ * Whether a node is in the zones and regions of the pod's volumes. A node without any zone or region label can use all
+ * volumes.
+ */
 function isInZones(storage: Storage, pod: Pod, { metadata: { labels = {} } }: Node): boolean {
   if (PLACES.every(([key]) => labels[key] === undefined)) return true;
   return namedClaims(storage, pod).every(({ spec }) =>

@@ -87,7 +87,10 @@ function meets({ key, operator, values = [] }: NodeSelectorRequirement, value: s
   return operator === "Gt" ? Number(value) > Number(values[0]) : Number(value) < Number(values[0]);
 }
 
-/** Other init containers have ended when the pod runs. */
+/**
+ * Returns the host ports of a pod's containers and sidecars. Other init containers do not count, because they have
+ * exited when the pod runs.
+ */
 function portsOf({ spec: { containers, initContainers = [] } }: Pod) {
   return [...containers, ...initContainers.filter(isSidecar)]
     .flatMap(({ ports = [] }) => ports)
@@ -112,7 +115,10 @@ function hasRoom(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
   );
 }
 
-/** A selector that also compares these labels with those of the pod, if the pod has them. */
+/**
+ * Returns the selector with an added requirement for each of `keys` that the pod has as a label, which compares that
+ * label with the pod's value.
+ */
 function withKeys(
   selector: LabelSelector | undefined,
   pod: Pod,
@@ -147,7 +153,10 @@ function spreadSelector(pod: Pod, { labelSelector, matchLabelKeys }: TopologySpr
   return withKeys(labelSelector, pod, "In", matchLabelKeys);
 }
 
-/** Whether a constraint counts the pods of a node that has all topology keys. */
+/**
+ * Whether a topology spread constraint counts the pods on a node, according to its node affinity and taint policies.
+ * The node must have all topology keys.
+ */
 export function includes(pod: Pod, constraint: TopologySpreadConstraint, node: Node): boolean {
   if (constraint.nodeAffinityPolicy !== "Ignore" && !wantsNode(pod, node)) return false;
   return constraint.nodeTaintsPolicy !== "Honor" || hardTaints(node).every((taint) => tolerated(taint, pod));
@@ -176,7 +185,7 @@ function isSpread(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
 
 // ---- Affinity
 
-/** Whether a term of one pod selects another pod. */
+/** Whether an affinity term of the pod `owner` selects another pod. */
 export function isAbout(cluster: NaiveCluster, owner: Pod, term: PodAffinityTerm, other: Pod): boolean {
   const { namespaces = [], namespaceSelector, labelSelector, matchLabelKeys, mismatchLabelKeys } = term;
   const namespace = other.metadata.namespace ?? "";

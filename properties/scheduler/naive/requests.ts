@@ -1,4 +1,4 @@
-/** What pods request and nodes offer, as whole numbers. CPU is in thousandths. */
+/** Computes the resource requests of pods and the capacity of nodes, as integers. CPU is in millicores. */
 import type { Container, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { containersOf } from "../../cluster/containers.ts";
 import { quantityOf, requestOf } from "../../cluster/objects.ts";
@@ -7,12 +7,18 @@ import { asHeld, showsResources } from "../../cluster/resizes.ts";
 /** Scores count these amounts for a container that requests none (pkg/scheduler/util/pod_resources.go). */
 const ASSUMED = { cpu: "100m", memory: "200Mi" } as const;
 
-/** Rounds up, as Kubernetes does, but not the errors of sums such as 0.1 + 0.2. */
+/**
+ * Converts an amount to an integer (millicores for CPU). It rounds up, as Kubernetes does, but ignores floating-point
+ * errors such as that of 0.1 + 0.2.
+ */
 function whole(resource: string, amount: number): number {
   return Math.max(0, Math.ceil((resource === "cpu" ? amount * 1000 : amount) - 1e-6));
 }
 
-/** Remembers amounts by the spec of the pod, because every decision sums them up again for every node. */
+/**
+ * Wraps `amountOf` with a cache by pod spec, because every decision would otherwise sum up the amounts again for every
+ * node.
+ */
 function remembered<R extends string>(amountOf: (pod: Pod, resource: R) => number) {
   const known = new WeakMap<Pod["spec"], Map<R, number>>();
   return (pod: Pod, resource: R): number => {
@@ -27,7 +33,10 @@ export const requested: (pod: Pod, resource: string) => number = remembered((pod
   whole(resource, requestOf(pod, resource)),
 );
 
-/** As {@link requested}, with the assumed amounts. With requests of the pod as a whole, any stated amount is enough. */
+/**
+ * Returns a pod's request like {@link requested}, but with the assumed amounts for containers that request none. If the
+ * pod has pod-level requests, nothing is assumed as long as any container states an amount.
+ */
 export const requestedInScores: (pod: Pod, resource: keyof typeof ASSUMED) => number = remembered((pod, resource) => {
   const { spec } = pod;
   const isStated = containersOf(spec).some(({ resources }) => resources?.requests?.[resource] !== undefined);

@@ -8,7 +8,7 @@ import type { CSINode, VolumeAttachment } from "../../../models/scheduler/framew
 import { joinKey } from "../../cluster/objects.ts";
 
 export interface Storage {
-  /** By `namespace/name`. */
+  /** The PersistentVolumeClaims, by `namespace/name`. */
   readonly claims: ReadonlyMap<string, PersistentVolumeClaim>;
   readonly volumes: readonly PersistentVolume[];
   readonly classes: ReadonlyMap<string, StorageClass>;

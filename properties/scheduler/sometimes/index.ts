@@ -11,12 +11,12 @@ const nominatedOf = (pod: Pod | null) => pod?.status?.nominatedNodeName ?? "";
 const gatesOf = (pod: Pod | null) => pod?.spec.schedulingGates ?? [];
 const isBound = ({ before, after }: Change<Pod>) => before !== null && nodeOf(before) === "" && nodeOf(after) !== "";
 
-/** A situation that a change of a pod shows. */
+/** Returns a situation that is reached when a change of a pod satisfies `shows`. */
 function ofPods(name: string, source: string, shows: (change: Change<Pod>) => boolean): Situation {
   return { id: `scheduler/sometimes/${name}`, source, changes: ["pods", shows] };
 }
 
-/** A situation that a note of a scheduler shows. */
+/** Returns a situation that is reached when a scheduler emits the given note. */
 function noted(name: string, source: string, note: string): Situation {
   return {
     id: `scheduler/sometimes/${name}`,
@@ -30,7 +30,10 @@ function noted(name: string, source: string, note: string): Situation {
   };
 }
 
-/** A situation that the reason in the condition of a pod shows. */
+/**
+ * Returns a situation that is reached when a pod's PodScheduled condition is false with a message that matches
+ * `reason`.
+ */
 function refused(name: string, plugin: string, reason: RegExp): Situation {
   return ofPods(`refused-for-${name}`, `kubernetes pkg/scheduler/framework/plugins/${plugin}`, ({ after }) => {
     const { status, message = "" } = scheduledOf(after) ?? { status: "True" };

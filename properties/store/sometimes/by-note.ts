@@ -4,7 +4,7 @@ import { note as raftNote } from "../../../models/raft/notes.ts";
 import { note } from "../../../models/store/notes.ts";
 import type { StoreProperty } from "../store-property.ts";
 
-/** Situations that members and clients note themselves, with the note of the rule. */
+/** The situations that members and clients report through notes, each with its ID, its note and its source. */
 const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
   ["backend-ahead-of-snapshot", note.backendAheadOfSnapshot, "etcd, consistent index; etcd#13766"],
   ["read-by-lease-served", raftNote.readLeaseServed, "Raft thesis 6.4.1, using clocks"],
@@ -24,7 +24,9 @@ const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
   ["leader-proclaimed", clientNote.lockProclaimed, "etcd, clientv3/concurrency, Election.Proclaim"],
 ];
 
-/** One `sometimes` property for each situation that is noted. */
+/**
+ * The `sometimes` properties for the situations that members and clients report through notes, one for each situation.
+ */
 export const notedSituations: readonly StoreProperty[] = NOTED.map(([id, { name }, source]) => ({
   id: `store/sometimes/${id}`,
   kind: "sometimes",

@@ -6,7 +6,9 @@ export const callRetriedElsewhere = callSituation(
   "call-retried-elsewhere",
   "etcd, clientv3: a call that was not carried out is tried at another endpoint",
   (context) => {
-    /** By request, which is the same object in each attempt: the member that did not answer. */
+    /**
+     * The member that did not serve each request. The key is the request object, which is the same in every attempt.
+     */
     const refusedBy = new WeakMap<StoreModelRequest, string>();
     return {
       never: ({ server, op }) => void refusedBy.set(op.request, server),

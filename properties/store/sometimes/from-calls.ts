@@ -5,7 +5,10 @@ import type { StoreContext, StoreProperty } from "../store-property.ts";
 
 const NOTHING: Monitor<StoreWorldTypes> = { concerns: { changes: [], messages: [], notes: [] } };
 
-/** A situation that clients' calls and applied commands show, or hooks of its own. */
+/**
+ * Creates a `sometimes` property for a situation that is detected in clients' calls and applied commands, or by
+ * additional monitor hooks (`own`).
+ */
 export function callSituation(
   name: string,
   source: string,

@@ -2,7 +2,7 @@ import { type LeaseListener, leaseLedgerOf } from "../lease-ledger.ts";
 import type { StoreProperty } from "../store-property.ts";
 import { type WatchLedger, type WatchListener, watchLedgerOf } from "../watch-ledger.ts";
 
-/** A situation that shows in the responses on watches. */
+/** Creates a `sometimes` property for a situation that is detected in watch responses. */
 export function watchSituation(
   name: string,
   source: string,
@@ -20,7 +20,7 @@ export function watchSituation(
   } satisfies StoreProperty;
 }
 
-/** A situation that shows in what becomes of leases. */
+/** Creates a `sometimes` property for a situation that is detected in the history of leases. */
 export function leaseSituation(name: string, source: string, listener: (reach: () => void) => LeaseListener) {
   return {
     id: `store/sometimes/${name}`,

@@ -6,7 +6,7 @@ export const leaderCrashedBeforeAnswer = callSituation(
   "leader-crashed-before-answer",
   'Raft 8: "if the leader crashes after committing the log entry but before responding to the client"',
   (context, ledger) => {
-    /** Calls whose command the member that took them was the first to apply, and that it has not answered. */
+    /** The unanswered calls whose command was first applied by the member that received the call. */
     const unanswered = new Map<RequestId, ProcessId>();
     return {
       applied({ command, member }) {

@@ -1,7 +1,7 @@
 import type { WatchId } from "../../../models/store/types.ts";
 import type { StoreProperty } from "../store-property.ts";
 
-/** A client takes in nothing for so long that its watcher falls behind. Later the watcher catches up. */
+/** A client reads no responses for so long that its watcher falls behind. Later the watcher catches up. */
 export const slowWatcherCaughtUp: StoreProperty = {
   id: "store/sometimes/slow-watcher-caught-up",
   kind: "sometimes",

@@ -19,7 +19,10 @@ interface OwnerPatch {
   readonly metadata?: { readonly uid?: string; readonly ownerReferences?: readonly { readonly $patch?: string }[] };
 }
 
-/** After a failed claim, a sync does not know which objects are its own. One that is gone or released is no failure. */
+/**
+ * Whether an adoption or a release has failed earlier in a sync, which then does not know which objects it owns. It is
+ * not a failure if the object is already gone or released.
+ */
 function afterFailedClaim({ owner, exchanges }: Sync<Owner>): boolean {
   return exchanges.some(({ request, response }) => {
     if (request.verb === "get")

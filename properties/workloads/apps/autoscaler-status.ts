@@ -1,4 +1,7 @@
-/** What the status of an autoscaler says (kubernetes tasks, HorizontalPodAutoscaler Walkthrough, Status Conditions). */
+/**
+ * Checks the contents of an autoscaler's status (kubernetes tasks, HorizontalPodAutoscaler Walkthrough, Status
+ * Conditions).
+ */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { HorizontalPodAutoscaler } from "../../../models/machinery/kinds/index.ts";
 import { milliValue } from "../../../models/machinery/quantity.ts";
@@ -15,16 +18,22 @@ type MetricStatus = Partial<
 /** The reason of each condition that a sync sets. */
 export type Reasons = Readonly<Partial<Record<"AbleToScale" | "ScalingActive" | "ScalingLimited", string>>>;
 
-/** The replicas that a sync has read, those that it should set, and what it should report. */
+/**
+ * The expected result of an autoscaler's sync: the replicas that it has read, those that it should set, and the
+ * conditions and metrics that it should report.
+ */
 export interface Step {
   readonly from: number;
   readonly to: number;
   readonly reasons: Reasons;
-  /** One for each metric. Left out: the sync reads none. */
+  /** The measurement of each metric, or null for an invalid metric. Omitted if the sync reads no metrics. */
   readonly measurements?: readonly (Measurement | null)[];
 }
 
-/** Without a valid metric, the desired replicas stay as they were. Times have whole seconds. */
+/**
+ * Describes how an autoscaler's status differs from the expected result of its sync, or returns null. Without a valid
+ * metric, the desired replicas stay as they were. Times are compared in whole seconds.
+ */
 export function wrongStatus(status: Status, { from, to, reasons, measurements }: Step, wall: Micros): string | null {
   const isStuck = /^(Failed|Ambiguous)/.test(reasons.ScalingActive ?? "");
   const wrong =

@@ -20,7 +20,7 @@ import { reportSync, syncsOf, updatedBy } from "./syncs.ts";
 const AUTOSCALERS = "horizontalpodautoscalers";
 const SECOND_US: Micros = 1_000_000;
 
-/** The longest period of a policy. */
+/** The longest `periodSeconds` that a scaling policy may have. */
 const PERIOD_MAX_US: Micros = 1800 * SECOND_US;
 
 interface Sample {
@@ -28,12 +28,15 @@ interface Sample {
   readonly atUs: Micros;
 }
 
-/** What one leader has recommended for an autoscaler, and by how much it has scaled the target. */
+/**
+ * The history of one autoscaler under one leader: its recommendations, and the changes that it has made to its target's
+ * replicas.
+ */
 interface Past {
   readonly uid: string;
   recommendations: readonly Sample[];
   changes: readonly Sample[];
-  /** That of the present sync. */
+  /** The expected result of the current sync. */
   step: Step;
 }
 
@@ -41,7 +44,11 @@ const NO_STEP: Step = { from: 0, to: 0, reasons: {} };
 
 const AMBIGUOUS: Step["reasons"] = { AbleToScale: "SucceededGetScale", ScalingActive: "AmbiguousSelector" };
 
-/** An autoscaler that takes the name of another may inherit its past, so it is not checked until the next leader. */
+/**
+ * Checks that each sync of an autoscaler sets exactly the replicas that its metrics and policies call for. An
+ * autoscaler that takes the name of a deleted one may inherit its history, so it is not checked until the next leader
+ * takes over.
+ */
 export const autoscalersFollowTheirMetrics: ClusterProperty = {
   id: "workloads/apps/autoscalers-follow-their-metrics",
   kind: "always",
@@ -51,7 +58,7 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
   monitor(context) {
     const syncs = syncsOf(context);
     const pasts = new Map<string, Past>();
-    /** By leader and autoscaler: the pods that it has measured last. */
+    /** The selector of the pods that each autoscaler measured last, by leader and autoscaler. */
     const selections = new Map<string, { readonly uid: string; readonly selector: LabelSelector }>();
     syncs.listen("horizontal-pod-autoscaler", (sync, request) => {
       const { request: last, response = null } = sync.exchanges.at(-1) ?? {};
@@ -115,7 +122,10 @@ function isWithinLimits(
   return replicas > 0 && minReplicas <= replicas && replicas <= maxReplicas;
 }
 
-/** Also records the recommendation. A target without replicas is not scaled. */
+/**
+ * Returns the replicas that an autoscaler's sync should set and the reasons that it should report, and records its
+ * recommendation in `past`. A target with zero replicas is not scaled.
+ */
 function rightStep(reading: Reading, past: Past, now: Micros): Omit<Step, "from"> {
   const { autoscaler, config, current } = reading;
   const { minReplicas = 1, maxReplicas, behavior } = autoscaler.spec;
@@ -153,7 +163,10 @@ function rightStep(reading: Reading, past: Past, now: Micros): Omit<Step, "from"
   return limited(least, within(lowest, current, highest), most);
 }
 
-/** By how many replicas the policies allow a target to grow (1) or shrink (-1) now. Percentages round up. */
+/**
+ * Returns by how many replicas the scaling policies allow a target to grow (`sign` 1) or shrink (`sign` -1) now.
+ * Percentages round up.
+ */
 function allowedChange(rules: ScalingRules | undefined, sign: number, current: number, { changes }: Past, now: Micros) {
   const { policies = [], selectPolicy } = rules ?? {};
   if (selectPolicy === "Disabled") return 0;

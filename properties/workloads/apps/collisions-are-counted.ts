@@ -31,7 +31,10 @@ function wrongCollisionCount(sync: Sync<Deployment>, request: ApiRequest | null)
   return after === before + 1 ? null : `does not count that the name ${taken} belongs to another set`;
 }
 
-/** The name that the last request could not create, if the cache shows a set of another owner or template under it. */
+/**
+ * Returns the name of the ReplicaSet that the sync's last request could not create because of a hash collision: the
+ * cache has a set of that name with another owner or template. Otherwise returns null.
+ */
 function takenName({ owner, exchanges, moments }: Sync<Deployment>): string | null {
   const last = exchanges.at(-1);
   const wanted = last !== undefined && isAlreadyExists(last.response) ? createdBy(last.request, "replicasets") : null;

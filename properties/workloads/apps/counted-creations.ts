@@ -9,10 +9,10 @@ import { type Subjects, type Sync, syncsOf } from "./syncs.ts";
 import type { Owner } from "./view.ts";
 
 /**
- * A monitor that reports each pod that a controller requests. Of the cached pods, only those are known that the sync
- * had to count.
+ * Returns a monitor that calls the listener for each pod that a controller asks to create. Of the cached pods, the
+ * listener is only given those that the sync had to count.
  *
- * @param listener also gets the set as the sync read it. The cache may have a later version.
+ * @param listener also gets the ReplicaSet or DaemonSet as the sync read it. The cache may have a later version.
  */
 export function watchCountedCreations<C extends "replicaset" | "daemonset">(
   context: ClusterContext,
@@ -33,7 +33,10 @@ export function watchCountedCreations<C extends "replicaset" | "daemonset">(
   return syncs.feed.with(watchingCreations(context));
 }
 
-/** A sync counts the pods that its set selects when it begins, and its own. It cannot count those that appear later. */
+/**
+ * Whether a sync must have counted a pod. A sync counts the pods that its set selects when it begins, and those that it
+ * has written itself. It cannot count pods that appear later.
+ */
 function isCounted(set: Owner, sync: Sync | undefined, pod: Pod): boolean {
   if (!selects(set.spec.selector, pod.metadata.labels)) return false;
   if (sync === undefined) return true;

@@ -5,7 +5,7 @@ import { conditionOf, isReady, microsOf } from "../../cluster/objects.ts";
 /** The numbers of a status, by their fields. */
 export type Counts = Readonly<Record<string, number>>;
 
-/** A calendar time at which every ready pod is available. */
+/** A wall-clock time so late that every ready pod is available by then. */
 export const END_OF_TIME: Micros = Number.POSITIVE_INFINITY;
 
 type Waiting = { readonly spec: { readonly minReadySeconds?: number } };
@@ -32,7 +32,10 @@ export function sum<T>(values: readonly T[], numberOf: (value: T) => number | un
   return values.reduce((total, value) => total + (numberOf(value) ?? 0), 0);
 }
 
-/** The first wrong field, as in "replicas is 2 instead of 3"; null: all are right. A missing field counts as 0. */
+/**
+ * Describes the first wrong count in a status, as in "replicas is 2 instead of 3", or returns null if all are right. A
+ * missing field counts as 0.
+ */
 export function wrongCount(status: object | undefined, right: Counts): string | null {
   for (const [field, number] of Object.entries(right)) {
     const told = (status as Counts | undefined)?.[field] ?? 0;

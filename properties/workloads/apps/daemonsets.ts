@@ -1,4 +1,4 @@
-/** What the documentation of DaemonSets defines. */
+/** The rules for DaemonSets, written independently from the Kubernetes documentation. */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { ControllerRevision, DaemonSet, Node, Pod } from "../../../models/machinery/kinds/index.ts";
@@ -10,7 +10,10 @@ import { hasRevision } from "./revisions.ts";
 import { type Judge, type Moment, membersIn, type Sync } from "./syncs.ts";
 import type { View } from "./view.ts";
 
-/** `wanted`: a node gets a pod. `kept`: it gets none, but one that it has stays. `refused`: it must have none. */
+/**
+ * Whether a node should run a pod of a DaemonSet. `wanted`: it gets one. `kept`: it gets no new pod, but an existing
+ * one stays. `refused`: it must have none.
+ */
 export type Eligibility = "wanted" | "kept" | "refused";
 
 export function eligibilityOf(set: DaemonSet, node: Node): Eligibility {
@@ -21,15 +24,18 @@ export function eligibilityOf(set: DaemonSet, node: Node): Eligibility {
   return against.some(({ effect }) => effect === "NoExecute") ? "refused" : "kept";
 }
 
-/** A node, and the pods of one set that are on it or made for it. */
+/** A node's eligibility for a DaemonSet, and the set's pods that are on that node or were created for it. */
 export interface Placement {
-  /** `unknown`: the node does not exist. */
+  /** The node's eligibility, or `unknown` if the node does not exist. */
   readonly eligibility: Eligibility | "unknown";
-  /** Bound pods first, then the oldest. Without those that have ended and are being deleted. */
+  /**
+   * The set's pods for this node: bound pods first, and then by age, oldest first. Pods that have terminated and are
+   * being deleted are omitted.
+   */
   readonly pods: readonly Pod[];
 }
 
-/** By the name of the node. */
+/** The placement of a DaemonSet on each node, by node name. */
 export type Placements = ReadonlyMap<string, Placement>;
 
 export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): Placements {
@@ -46,8 +52,9 @@ export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): 
 }
 
 /**
- * Judges by the nodes of a moment, with the pods of the beginning of the sync or of that moment. Each part of a sync
- * reads the pods again (daemon_controller.go, getNodesToDaemonPods).
+ * Wraps a check of a DaemonSet's requests so that it gets the placements. They are built from the nodes at the given
+ * moment, and the pods at either the start of the sync or that moment, because each part of a sync reads the pods again
+ * (daemon_controller.go, getNodesToDaemonPods).
  */
 export function byPlacements(
   isConcerned: (request: ApiRequest) => boolean,
@@ -61,7 +68,10 @@ export function byPlacements(
   };
 }
 
-/** An orphan in the cache counts if the sync has adopted it, or has seen it as its own at first or at `read`. */
+/**
+ * Returns a DaemonSet's pods at a moment of its sync. An orphan in the cache counts if the sync has adopted it, or has
+ * seen it as its own at its start or at the moment `read`.
+ */
 function podsAt(sync: Sync<DaemonSet>, { view }: Moment, read: Moment): readonly Pod[] {
   const claimed = new Set([...membersIn(sync, "pods"), ...membersIn(sync, "pods", read.view)].map(uidOf));
   const adopted = view.orphansFor<Pod>("pods", sync.owner).filter((pod) => claimed.has(uidOf(pod)));
@@ -72,7 +82,10 @@ export function changesPods(request: ApiRequest): boolean {
   return request.resource === "pods" && (request.verb === "create" || request.verb === "delete");
 }
 
-/** Whether a pod goes without regard to an update: its node refuses it, or has an older one of its sort. */
+/**
+ * Whether a DaemonSet must delete a pod regardless of any rolling update: the pod must not run on its node, or that
+ * node has an older pod that it duplicates.
+ */
 export function isSurplus(set: DaemonSet, placements: Placements, pod: Pod, update: ControllerRevision | undefined) {
   const { eligibility, pods } = placements.get(nodeOf(pod))!;
   if (eligibility === "refused" || (eligibility === "unknown" && !pod.spec.nodeName)) return true;
@@ -91,7 +104,10 @@ export function updateBoundsOf({ spec }: DaemonSet, placements: Placements) {
   return { wanted, isRolling, surges, surge: scaled(maxSurge, wanted, true), unavailable };
 }
 
-/** The first pod of each node counts. Without a revision, the updated pods are left out. */
+/**
+ * Returns the counts that a DaemonSet's status should have. Only the first pod of each node counts. Without an update
+ * revision, `updatedNumberScheduled` is omitted.
+ */
 export function daemonSetCounts(
   set: DaemonSet,
   placements: Placements,

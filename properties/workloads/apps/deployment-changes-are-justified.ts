@@ -66,7 +66,10 @@ function whyNot(sync: Sync<Deployment>, { sets, before, after }: Resize, { view 
   return before === undefined ? wrongNewSet(owner, sets, after) : null;
 }
 
-/** A rolling update first removes unavailable replicas and then available ones, each time from the oldest set on. */
+/**
+ * Describes an older ReplicaSet that should have been scaled down before this one, or returns null. A rolling update
+ * first removes unavailable replicas and then available ones, each time starting with the oldest set.
+ */
 function olderSetLeft(owner: Deployment, sets: readonly ReplicaSet[], set: ReplicaSet, size: number): string | null {
   const newSet = newSetOf(owner, sets);
   const takesAvailable = size < availableOf(set);

@@ -23,7 +23,7 @@ export const TIMED_OUT = "ProgressDeadlineExceeded";
 export const PAUSED = "DeploymentPaused";
 const CREATE_ERROR = "ReplicaSetCreateError";
 
-/** The status of the condition by its reason, unless it is True. */
+/** The status of the Progressing condition for each reason whose status is not True. */
 const STATUSES: Readonly<Record<string, string>> = {
   [PAUSED]: "Unknown",
   DeploymentResumed: "Unknown",
@@ -31,17 +31,23 @@ const STATUSES: Readonly<Record<string, string>> = {
   [CREATE_ERROR]: "False",
 };
 
-/** The largest 32-bit integer stands for no deadline (deployment/util, HasProgressDeadline). */
+/**
+ * Whether a Deployment has a progress deadline. The largest 32-bit integer stands for no deadline (deployment/util,
+ * HasProgressDeadline).
+ */
 export function hasDeadline({ spec }: Deployment): boolean {
   return (spec.progressDeadlineSeconds ?? 2 ** 31 - 1) < 2 ** 31 - 1;
 }
 
-/** When a rollout that has made no progress since this condition has failed, by the calendar clock. */
+/** Returns the wall-clock time at which a rollout fails if it makes no progress after this Progressing condition. */
 export function deadlineOf({ spec }: Deployment, { lastUpdateTime = "" }: Condition): Micros {
   return microsOf(lastUpdateTime) + (spec.progressDeadlineSeconds ?? 0) * SECOND_US;
 }
 
-/** Later writes of a sync have an old resource version, and are refused. */
+/**
+ * Checks the conditions in the first write of a Deployment by a sync. Later writes of the sync are ignored, because
+ * they have a stale resourceVersion and are refused.
+ */
 function judge(sync: Sync<Deployment>, request: ApiRequest, { wall }: Moment): string | null {
   const { owner } = sync;
   const status = updatedBy<Deployment>(request, "deployments")?.status;
@@ -49,7 +55,10 @@ function judge(sync: Sync<Deployment>, request: ApiRequest, { wall }: Moment): s
   return wrongTransition(owner, status, wall) ?? (hasDeadline(owner) ? wrongProgress(sync, status, wall) : null);
 }
 
-/** A condition has the time at which its status last changed. */
+/**
+ * Describes a condition with a wrong `lastTransitionTime`, or returns null. That time must change exactly when the
+ * condition's status changes.
+ */
 function wrongTransition(owner: Deployment, { conditions = [] }: DeploymentStatus, wall: Micros): string | null {
   const wrong = conditions.find(({ type, status, lastTransitionTime }) => {
     const old = conditionOf(owner.status?.conditions, type);
@@ -58,7 +67,10 @@ function wrongTransition(owner: Deployment, { conditions = [] }: DeploymentStatu
   return wrong === undefined ? null : `reports that ${wrong.type} last changed at ${wrong.lastTransitionTime}`;
 }
 
-/** The reason that reports how the creation of a set has ended; null: the sync has made no new one. */
+/**
+ * Returns the Progressing reason that reports the result of creating a ReplicaSet, or null if the sync has not tried to
+ * create a new one.
+ */
 function reasonOfCreation({ exchanges }: Sync<Deployment>): string | null {
   const creation = exchanges.find(({ request }) => createdBy(request, "replicasets") !== null);
   if (creation === undefined || isAlreadyExists(creation.response)) return null;
@@ -103,12 +115,12 @@ function wrongProgress(sync: Sync<Deployment>, status: DeploymentStatus, wall: M
   }
 }
 
-/** Conditions have whole seconds. */
+/** Whether a condition's timestamp is the current time, within the whole-second precision of conditions. */
 function isNow(time: string | undefined, wall: Micros): boolean {
   return time !== undefined && Math.abs(wall - microsOf(time)) < SECOND_US;
 }
 
-/** More replicas are updated, ready or available, or fewer old ones exist. */
+/** Whether a rollout has made progress: more replicas are updated, ready or available, or fewer old ones exist. */
 function isProgress(before: DeploymentStatus | undefined, after: DeploymentStatus): boolean {
   const [one, two] = [before ?? {}, after].map(
     ({ replicas = 0, updatedReplicas = 0, readyReplicas = 0, availableReplicas = 0 }) => [

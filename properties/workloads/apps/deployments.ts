@@ -1,4 +1,4 @@
-/** What the documentation of Deployments defines. */
+/** The rules for Deployments, written independently from the Kubernetes documentation. */
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Deployment, DeploymentStatus, Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isAlreadyExists, objectOf } from "../../../models/machinery/status.ts";
@@ -19,8 +19,9 @@ export function isRecreate({ spec }: Deployment): boolean {
 }
 
 /**
- * The most replicas of all sets, and the fewest available ones. Surge rounds up, unavailable rounds down, and if both
- * are 0, unavailable is 1 (deployment/util, ResolveFenceposts).
+ * Returns the maximum number of replicas across all of a Deployment's ReplicaSets, and the minimum number of available
+ * ones. `maxSurge` rounds up and `maxUnavailable` rounds down; if both are 0, `maxUnavailable` is 1 (deployment/util,
+ * ResolveFenceposts).
  */
 export function boundsOf(deployment: Deployment): { readonly most: number; readonly least: number } {
   const wanted = sizeOf(deployment);
@@ -46,12 +47,18 @@ export function revisionOf({ metadata }: ReplicaSet | Deployment): number {
   return Number(metadata.annotations?.[REVISION_ANNOTATION] ?? 0);
 }
 
-/** A set that was scaled down may still report pods that are about to go. These do not count. */
+/**
+ * Returns the available replicas of a ReplicaSet, but no more than its size. A set that was scaled down may still
+ * report pods that are about to be deleted.
+ */
 export function availableOf(set: ReplicaSet): number {
   return Math.min(set.status?.availableReplicas ?? 0, sizeOf(set));
 }
 
-/** Whether the sets are only scaled: the Deployment is paused, or has another size than one of them was scaled for. */
+/**
+ * Whether a sync only scales the ReplicaSets, and does not advance a rollout: the Deployment is paused, or its size
+ * differs from the one for which one of its sets was last scaled.
+ */
 export function isScaling(deployment: Deployment, sets: readonly ReplicaSet[]): boolean {
   const active = sets.filter((set) => sizeOf(set) > 0);
   // Recreate has no proportions, so its old sets must go whatever they were scaled for.
@@ -85,7 +92,10 @@ export function scaledSizes(deployment: Deployment, sets: readonly ReplicaSet[])
   return isRecreate(deployment) ? new Map() : proportionalSizes(deployment, active);
 }
 
-/** Each set keeps its share of the allowed total, the largest first. That one also gets what rounding leaves over. */
+/**
+ * Returns the sizes that proportional scaling gives to the active ReplicaSets. Each set keeps its share of the allowed
+ * total, starting with the largest, which also gets the remainder from rounding.
+ */
 function proportionalSizes(deployment: Deployment, active: readonly ReplicaSet[]): ReadonlyMap<string, number> {
   const total = sizeOf(deployment) === 0 ? 0 : boundsOf(deployment).most;
   let left = total - sum(active, sizeOf);
@@ -101,7 +111,9 @@ function proportionalSizes(deployment: Deployment, active: readonly ReplicaSet[]
   return new Map(order.map(({ metadata }, i) => [metadata.name, i === 0 ? Math.max(0, sizes[0]! + left) : sizes[i]!]));
 }
 
-/** Names an old set that has or reports pods which have not ended; null: there is none. */
+/**
+ * Returns the name of an old ReplicaSet that has or reports pods that have not terminated, or null if there is none.
+ */
 export function oldSetInUse(deployment: Deployment, sets: readonly ReplicaSet[], view: View): string | null {
   const newSet = newSetOf(deployment, sets);
   const hasPods = (set: ReplicaSet) => view.controlledBy<Pod>("pods", uidOf(set)).some((pod) => !isTerminal(pod));
@@ -136,7 +148,10 @@ export function isComplete(deployment: Deployment, status: DeploymentStatus | un
   return [replicas, updatedReplicas, availableReplicas].every((number) => number === sizeOf(deployment));
 }
 
-/** The sets of a sync, with the one that it has created or found under the wanted name, before it scales any. */
+/**
+ * Returns the ReplicaSets of a sync before it scales any, including the one that it has created or found under the
+ * wanted name.
+ */
 export function setsIn(sync: Sync<Deployment>): ReplicaSet[] {
   const sets = membersIn<ReplicaSet>(sync, "replicasets");
   for (const [i, { request, response }] of sync.exchanges.entries()) {
@@ -154,7 +169,7 @@ export function setsIn(sync: Sync<Deployment>): ReplicaSet[] {
 export interface Resize {
   /** The sets as they are after the earlier requests of the sync. */
   readonly sets: readonly ReplicaSet[];
-  /** Undefined: the set is created. */
+  /** The ReplicaSet before the request, or undefined if the request creates it. */
   readonly before: ReplicaSet | undefined;
   readonly after: ReplicaSet;
 }

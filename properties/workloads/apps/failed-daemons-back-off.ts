@@ -8,7 +8,10 @@ import { eligibilityOf } from "./daemonsets.ts";
 import { hasRevision, updateRevisionIn } from "./revisions.ts";
 import { deletedBy, reportSync, syncsOf } from "./syncs.ts";
 
-/** A new generation of the set, and a new leader, start again. Outdated and misplaced pods go without a backoff. */
+/**
+ * Checks that a DaemonSet replaces failed pods on a node with exponential backoff. The backoff is reset by a new
+ * generation of the set and by a new leader. Outdated and misplaced pods are deleted without a backoff.
+ */
 export const failedDaemonsBackOff: ClusterProperty = {
   id: "workloads/apps/failed-daemons-back-off",
   kind: "always",

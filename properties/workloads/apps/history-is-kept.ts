@@ -63,8 +63,8 @@ export const historyIsKept: ClusterProperty = {
 };
 
 /**
- * Whether a sync has just deleted an object of this resource, and deletes no other one next. Only a Deployment must also
- * go on after an object that was gone.
+ * Whether a sync has just deleted an object of this resource, and does not delete another one next. A NotFound response
+ * also counts as a deletion for ReplicaSets, because only a Deployment must continue after one.
  */
 function stopsDeleting({ exchanges }: Sync, next: ApiRequest | null, resource: ResourceName): boolean {
   const last = exchanges.at(-1);
@@ -95,7 +95,11 @@ function setLeft(sync: Sync<Deployment>): string | undefined {
   return old.find((set) => isUnused(set) && isBeyond(set) && !hasChanged(sync, "replicasets", set))?.metadata.name;
 }
 
-/** The same for revisions, by the pods of every moment. A DaemonSet deletes duplicates in an earlier part of its sync. */
+/**
+ * Returns the name of an unused ControllerRevision beyond the history limit that a sync has not deleted, if there is
+ * one at every moment of the sync. The deletion of a duplicate does not trigger this check, because a DaemonSet deletes
+ * duplicates in an earlier part of its sync.
+ */
 function revisionLeft(sync: Sync<Versioned>): string | undefined {
   const { owner, moments, exchanges } = sync;
   const revisions = revisionsIn(sync);
@@ -122,7 +126,10 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
   return newer >= revisionHistoryLimit ? null : `deletes ${name}, one of its last ${revisionHistoryLimit} old sets`;
 }
 
-/** A set to which the Deployment returns lists its earlier revisions, up to 2000 characters (SetNewReplicaSetAnnotations). */
+/**
+ * Describes an error in the revision history annotation of a ReplicaSet, or returns null. A set to which the Deployment
+ * rolls back lists its earlier revisions, up to 2000 characters (SetNewReplicaSetAnnotations).
+ */
 function wrongEarlierRevisions(sync: Sync<Deployment>, set: ReplicaSet): string | null {
   const before = setsIn(sync).find((one) => uidOf(one) === uidOf(set));
   const [had = "", has = ""] = [before, set].map((one) => one?.metadata.annotations?.[REVISION_HISTORY_ANNOTATION]);

@@ -24,8 +24,9 @@ export const idleDaemonSetsAreDone: ClusterProperty = {
 };
 
 /**
- * A node that goes, or that joins and wants no pod, enqueues nothing (daemon_controller.go, addNode). A sync without a
- * request cannot be observed, so its nodes are known only while none has gone.
+ * Whether a DaemonSet's latest sync saw the current set of nodes. A node that is deleted, or that joins and needs no
+ * pod, does not trigger a sync (daemon_controller.go, addNode). A sync without a request cannot be observed, so its
+ * nodes are known only while no node has been deleted.
  */
 function hasSeenTheNodes({ view, latest }: Idle<DaemonSet>, hasNodeGone: boolean): boolean {
   const nodesIn = (one: View) => one.list("nodes").map(uidOf);
@@ -57,7 +58,10 @@ function workLeft(idle: Idle<DaemonSet>, hasNodeGone: boolean): string | null {
   );
 }
 
-/** While a pod is ready and not available, the controller looks again `minReadySeconds` after each sync has ended. */
+/**
+ * Describes a DaemonSet's timer that is set too late for a pod that becomes available, or returns null. While a pod is
+ * ready but not available, the controller syncs again `minReadySeconds` after each sync has ended.
+ */
 function lateResync(idle: Idle<DaemonSet>, placements: Placements): string | null {
   const { spec, status } = idle.owner;
   const firsts = [...placements.values()].flatMap(({ eligibility, pods }) =>
@@ -73,7 +77,10 @@ function lateResync(idle: Idle<DaemonSet>, placements: Placements): string | nul
   );
 }
 
-/** A failed pod may wait for the timer of its backoff. */
+/**
+ * Describes a pod that an idle DaemonSet should have deleted, if there is one. A failed pod may wait for its backoff
+ * timer.
+ */
 function deletionLeft({ owner: set, wakeAt }: Idle<DaemonSet>, placements: Placements, update: ControllerRevision) {
   for (const { eligibility, pods } of placements.values())
     for (const pod of pods) {

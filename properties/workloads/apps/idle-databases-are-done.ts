@@ -55,7 +55,10 @@ function missing(instances: readonly Instance[]): string | null {
   return null;
 }
 
-/** An update may wait for an instance that is not ready, or for a claim that is not bound. */
+/**
+ * Describes an instance of a Database that should have been updated, or returns null. An update may wait for an
+ * instance that is not ready, or for a claim that is not bound.
+ */
 function outdated({ spec }: Database, instances: readonly Instance[]): string | null {
   const isSteady = ({ pod, claim }: Instance) =>
     pod !== undefined && isReady(pod) && !isDeleting(pod) && claim?.status?.phase === "Bound";

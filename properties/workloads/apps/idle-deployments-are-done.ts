@@ -24,7 +24,10 @@ import { sizeOf } from "./replicasets.ts";
 import { wrongAvailability } from "./statuses-match-the-view.ts";
 import type { View } from "./view.ts";
 
-/** The controller adds a second to the deadline, and the clocks of its host may drift apart. */
+/**
+ * How late the timer for a progress deadline may be. The controller adds a second to the deadline, and the clocks of
+ * its host may drift apart.
+ */
 const LATE_US: Micros = 3_000_000;
 
 export const idleDeploymentsAreDone: ClusterProperty = {
@@ -71,7 +74,10 @@ function revisionsLeft({ owner, view }: Idle<Deployment>, sets: readonly Replica
   return isDue ? `it keeps ${history.length} old sets, and its limit is ${revisionHistoryLimit}` : null;
 }
 
-/** The new set gets all annotations but those of the controller and of apply (deployment/util, annotationsToSkip). */
+/**
+ * Whether the new ReplicaSet inherits an annotation from its Deployment. It gets all except those of the controller and
+ * of `kubectl apply` (deployment/util, annotationsToSkip).
+ */
 function isInherited(annotation: string): boolean {
   return annotation !== LAST_APPLIED_ANNOTATION && !/^(deployment\.kubernetes\.io\/|deprecated\.)/.test(annotation);
 }
@@ -87,9 +93,10 @@ function scalingLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | n
 }
 
 /**
- * Recreate does nothing else until the last old pod wakes it, through the status of its set. The end of a pod does not
- * wake it by itself, so it also waits for a set with such a pod whose status is still to come. No status counts a
- * terminating pod that has lost its labels, but its removal wakes the controller.
+ * Whether a Deployment with the Recreate strategy may still wait for old pods. It does nothing else until the last old
+ * pod is gone, which triggers a sync through the status of its ReplicaSet. The termination of a pod triggers no sync by
+ * itself, so the Deployment also waits for an old set with pods whose status is not up to date yet. No status counts a
+ * terminating pod that has lost its labels, but its removal triggers a sync.
  */
 function awaitsOldPods(owner: Deployment, sets: readonly ReplicaSet[], view: View): boolean {
   if (!isRecreate(owner)) return false;

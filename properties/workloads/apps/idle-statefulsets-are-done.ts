@@ -26,7 +26,10 @@ export const idleStatefulSetsAreDone: ClusterProperty = {
   monitor: (context) => judgeIdle(context, "statefulset", ["pods", REVISIONS], workLeft),
 };
 
-/** A set with a timer may wait for a pod to become available, or for a claim to go. */
+/**
+ * Describes the work that an idle StatefulSet has left undone, or returns null. A set with a timer may wait for a pod
+ * to become available, or for a claim to be removed.
+ */
 function workLeft(idle: Idle<StatefulSet>): string | null {
   const { owner: set, view, wakeAt } = idle;
   const pods = byOrdinal(set, view.membersOf<Pod>("pods", set));

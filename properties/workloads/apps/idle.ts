@@ -12,32 +12,34 @@ import { availableAt } from "./counts.ts";
 import { type ControllerName, resourceOf, type Subjects, type Sync, syncsOf } from "./syncs.ts";
 import { type Owner, View } from "./view.ts";
 
-/** An object that its controller neither works on nor will try again, although its caches show all writes. */
+/**
+ * An object that its controller is not working on and will not retry, although the controller's caches show all writes.
+ */
 export interface Idle<O extends KubeObject> {
   readonly owner: O;
   readonly view: View;
   /** The settings of the controller. */
   readonly config: unknown;
-  /** When a timer enqueues it, by the calendar clock; null: only an event will. */
+  /** The wall-clock time at which a timer will enqueue the object, or null if only an event will. */
   readonly wakeAt: Micros | null;
-  /** False once a clock has jumped or changed its rate, so that timers and calendar times may disagree. */
+  /** False once a clock has jumped or changed its rate, so that timers and wall-clock times may disagree. */
   readonly hasSteadyClocks: boolean;
-  /** Its latest sync that made a request, if this leader has made one. */
+  /** The object's latest sync that made a request, if there was one under the current leader. */
   readonly latest: Sync | undefined;
 }
 
-/** How often a manager is checked at most. */
+/** The minimum interval between two checks of a controller manager. */
 const EVERY_US: Micros = 300_000;
 
 /** How much later than planned a timer may be set. */
 const TIMER_SLACK_US: Micros = 500_000;
 
 /**
- * A monitor that is violated when a controller is idle and has work left. Unlike convergence, this is checked during
- * faults too, and for workloads whose pods can never be ready.
+ * Returns a monitor that reports a violation when a controller is idle although it has work left. Unlike convergence,
+ * this is checked during faults too, and for workloads whose pods can never be ready.
  *
- * @param reads the resources that the controller reads, beside its own
- * @param workLeft says what is due, as in "it has 2 of 3 pods"; null: nothing
+ * @param reads the resources that the controller reads, besides its own
+ * @param workLeft describes the remaining work, as in "it has 2 of 3 pods", or returns null if there is none
  */
 export function judgeIdle<C extends Exclude<ControllerName, "horizontal-pod-autoscaler">>(
   context: ClusterContext,
@@ -90,7 +92,10 @@ function ofLeader({ election }: ControllerManagerState, sync: Sync | undefined):
   return sync?.leader === election.identity ? sync : undefined;
 }
 
-/** A controller that misses an expected event may wait until its expectations expire. */
+/**
+ * Whether a controller has a key queued, in progress or in backoff, or has unmet expectations for it. A controller that
+ * misses an expected event may wait until its expectations expire.
+ */
 function isBusy({ queue, state }: ControllerSlot, key: string): boolean {
   if (mapHas(queue.dirty, key) || mapHas(queue.processing, key) || mapHas(queue.failures, key)) return true;
   const expectations = (state as { readonly expectations?: Expectations } | null)?.expectations;
@@ -99,12 +104,12 @@ function isBusy({ queue, state }: ControllerSlot, key: string): boolean {
 }
 
 /**
- * Says that the timer of an owner comes too late for the next pod that becomes available; null: it comes in time
- * (controller_utils.go, FindMinNextPodAvailabilityCheck).
+ * Describes an owner's timer that fires too late for the next pod that becomes available, or returns null if it fires
+ * in time (controller_utils.go, FindMinNextPodAvailabilityCheck).
  *
- * @param ready the pods that its status counts as ready
- * @param available how many of them its status counts as available
- * @param allowedUs how much later the controller may look
+ * @param ready the pods that the owner's status counts as ready
+ * @param available how many of them the status counts as available
+ * @param allowedUs how much later the controller may sync
  */
 export function lateAvailability(
   { owner, wakeAt, hasSteadyClocks }: Idle<Owner & { readonly spec: { readonly minReadySeconds?: number } }>,
@@ -118,7 +123,7 @@ export function lateAvailability(
   return `its timer comes ${Math.round((wakeAt - next) / 1000)} ms after its next pod is available`;
 }
 
-/** Names an object that an owner should adopt or release; null: there is none. */
+/** Describes an object that an owner should adopt or release, or returns null if there is none. */
 export function unclaimed<O extends KubeObject>(
   { owner, view }: Idle<Owner>,
   resource: ResourceName,

@@ -51,7 +51,10 @@ function difference(owner: KubeObject, template: PodTemplateSpec, pod: Pod, set:
   return fields.find((field) => !set.includes(field) && !same(template.spec[field], pod.spec[field])) ?? null;
 }
 
-/** Below the partition, a pod gets the revision that the status calls current. */
+/**
+ * Describes what is wrong with a pod that a StatefulSet creates, or returns null. A pod below the partition must get
+ * the status's `currentRevision` instead of the update revision.
+ */
 function wrongStatefulPod(sync: Sync<StatefulSet>, pod: Pod): string | null {
   const { owner: set } = sync;
   const { name, labels = {} } = pod.metadata;

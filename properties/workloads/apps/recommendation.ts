@@ -6,7 +6,7 @@ import { milliValue } from "../../../models/machinery/quantity.ts";
 import { conditionOf, isDeleting, isReady, microsOf, phaseOf } from "../../cluster/objects.ts";
 import { count, sum } from "./counts.ts";
 
-/** What an autoscaler has read. */
+/** The inputs that an autoscaler has read in one sync. */
 export interface Reading {
   readonly autoscaler: HorizontalPodAutoscaler;
   readonly config: AutoscalerConfig;
@@ -16,25 +16,31 @@ export interface Reading {
   readonly wall: Micros;
 }
 
-/** In thousandths. */
+/** The usage and the request of a resource, in thousandths. */
 interface Usage {
   readonly used: number;
   readonly requested: number;
 }
 
-/** What one metric asks for, and what the measured pods use: on average, and in percent if the target is a share. */
+/**
+ * The result for one metric: the replicas that it asks for, the average usage of the measured pods, and their
+ * utilization in percent if the target is a utilization.
+ */
 export interface Measurement {
   readonly replicas: number;
   readonly average: number;
   readonly utilization: number | undefined;
 }
 
-/** One for each metric; null: it is not valid. */
+/** Returns the measurement for each metric of an autoscaler, or null for a metric that is not valid. */
 export function measurementsOf(reading: Reading): readonly (Measurement | null)[] {
   return (reading.autoscaler.spec.metrics ?? []).map((metric) => measure(metric, reading));
 }
 
-/** The highest number that a metric asks for; null: none is valid, or one is not and the others would scale down. */
+/**
+ * Returns the highest replica count that any metric asks for. Returns null if no metric is valid, or if one is invalid
+ * and the others would scale down.
+ */
 export function recommendationOf(measurements: readonly (Measurement | null)[], current: number): number | null {
   const valid = measurements.flatMap((one) => one?.replicas ?? []);
   const most = Math.max(...valid);
@@ -88,7 +94,10 @@ function measure({ resource, containerResource }: MetricSpec, reading: Reading):
   };
 }
 
-/** What a pod, or one of its containers, requests in thousandths; NaN: a container has no request. */
+/**
+ * Returns how much of a resource a pod, or one of its containers, requests in thousandths. Returns NaN if a container
+ * has no request.
+ */
 export function requested({ spec }: Pick<Pod, "spec">, resource: string, container?: string): number {
   const ofPod = container === undefined ? spec.resources?.requests?.[resource] : undefined;
   if (ofPod !== undefined) return milliValue(ofPod);

@@ -1,4 +1,4 @@
-/** What the documentation of ReplicaSets defines. */
+/** The rules for ReplicaSets, written independently from the Kubernetes documentation. */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isActive, isDeleting, isReady, isTerminal, selects } from "../../cluster/objects.ts";

@@ -45,7 +45,10 @@ export function updateRevisionIn(sync: Sync<Versioned>): ControllerRevision | un
   return updateRevisionOf(sync.owner, answered) ?? updateRevisionOf(sync.owner, revisionsIn(sync));
 }
 
-/** Pods of a StatefulSet have the name of their revision as a label, and those of a DaemonSet its hash. */
+/**
+ * Whether a pod belongs to a ControllerRevision. Pods of a StatefulSet have the name of their revision as a label, and
+ * pods of a DaemonSet have its hash.
+ */
 export function hasRevision({ kind }: Versioned, pod: Pod, revision: ControllerRevision | undefined): boolean {
   const label = kind === "StatefulSet" ? revision?.metadata.name : revision?.metadata.labels?.[REVISION_HASH_LABEL];
   return label !== undefined && pod.metadata.labels?.[REVISION_HASH_LABEL] === label;
@@ -56,7 +59,10 @@ export function claimsRevisions({ exchanges }: Sync): boolean {
   return exchanges.some(({ request }) => request.verb === "patch" && request.resource === REVISIONS);
 }
 
-/** Does not judge the rest of a sync that adopts or releases revisions, because it reads its pods only after that. */
+/**
+ * Wraps a check so that it skips the rest of a sync that adopts or releases revisions, because such a sync reads its
+ * pods only after that.
+ */
 export function unlessClaimingRevisions<O extends Versioned>(judge: Judge<O>): Judge<O> {
   return (sync, request, moment) => (claimsRevisions(sync) ? null : judge(sync, request, moment));
 }
@@ -75,7 +81,10 @@ export function historyOf(owner: Versioned, revisions: readonly ControllerRevisi
   return { unused, excess: revisionHistoryLimit < 0 ? 0 : Math.max(0, counted.length - revisionHistoryLimit) };
 }
 
-/** Says what is wrong with the history of an idle owner. Revisions enqueue nothing, so a sync must have seen them. */
+/**
+ * Describes what is wrong with the revision history of an idle owner, or returns null. Changes of revisions trigger no
+ * sync, so the history is checked only if the latest sync saw the current revisions.
+ */
 export function historyLeft({ owner, view, latest }: Idle<Versioned>, pods: readonly Pod[]): string | null {
   const revisions = view.membersOf<ControllerRevision>(REVISIONS, owner);
   const seen = latest?.moments[0]?.view.membersOf(REVISIONS, owner);

@@ -17,10 +17,16 @@ export const scaleDownOrder: ClusterProperty = {
   monitor: (context) => judgeRequests(context, { replicaset: judge }),
 };
 
-/** Why one pod goes before another, and a number that is lower for that pod. */
+/**
+ * A criterion for the order of scale-down: the reason why one pod is deleted before another, and a rank that is lower
+ * for that pod.
+ */
 type Criterion = readonly [why: string, rankOf: (pod: Pod) => number];
 
-/** If all pods go, their order does not matter. */
+/**
+ * Checks that a ReplicaSet deletes its pods in the order of the scale-down criteria. If it deletes all of its pods,
+ * their order does not matter.
+ */
 function judge(sync: Sync<ReplicaSet>, request: ApiRequest, moment: Moment): string | null {
   const name = deletedBy(request, "pods");
   if (name === null || sizeOf(sync.owner) === 0) return null;
@@ -58,7 +64,7 @@ function criteriaAt(set: ReplicaSet, { view, wall }: Moment): readonly Criterion
   ];
 }
 
-/** The most restarts of one of these containers. */
+/** Returns the highest restart count among these container statuses. */
 export function restartsOf(statuses: readonly { readonly restartCount: number }[] = []): number {
   return Math.max(0, ...statuses.map(({ restartCount }) => restartCount));
 }
@@ -73,7 +79,10 @@ export function readySince({ status }: Pod): string | undefined {
   return conditionOf(status?.conditions, "Ready")?.lastTransitionTime;
 }
 
-/** Ages in nanoseconds with the same number of binary digits count as equal. A missing time comes first. */
+/**
+ * Returns the logarithmic class of a timestamp's age: ages in nanoseconds with the same number of binary digits count
+ * as equal. A missing time ranks first.
+ */
 function ageClass(time: string | undefined, wall: Micros): number {
   if (time === undefined) return -1;
   return Math.max(0, (wall - microsOf(time)) * 1000).toString(2).length;

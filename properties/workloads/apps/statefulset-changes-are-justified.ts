@@ -67,7 +67,10 @@ function ofDeletion(sync: Sync<StatefulSet>, name: string, { view }: Moment): st
   return wrong === undefined ? null : `scales pod ${name} down before its claim ${wrong} has the right owner`;
 }
 
-/** A sync without a failure has repaired the claims of all pods that it came to, before it writes its status. */
+/**
+ * Checks that a StatefulSet's sync has finished its work when it writes the status. A sync without a failure must have
+ * corrected the owners of the claims of all pods that it reached.
+ */
 function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | null {
   const { owner: set } = sync;
   if (isDeleting(set) || sync.exchanges.some(({ response }) => !isSuccess(response))) return null;
@@ -83,7 +86,10 @@ function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | nul
   return isOrdered(set) ? null : leftForLater(sync, view);
 }
 
-/** A parallel set creates and removes all pods in one sync. A new pod waits only for a claim that goes. */
+/**
+ * Describes a pod that a StatefulSet with the Parallel policy has left to a later sync, or returns null. Such a set
+ * creates and deletes all pods in one sync; a new pod may only wait for a claim that is being deleted.
+ */
 function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
   const { owner: set, exchanges } = sync;
   const [pods, wanted] = [podsIn(sync), ordinalsOf(set)];
@@ -101,7 +107,7 @@ function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
   return left === undefined ? null : `leaves pod ${nameOf(left)} to a later sync, but its policy is Parallel`;
 }
 
-/** Whether a claim is being deleted, or will be with an earlier pod of this name. */
+/** Whether a claim is being deleted, or will be deleted together with an earlier pod of this name. */
 function goes({ spec }: StatefulSet, pod: string, claim: KubeObject | undefined): boolean {
   if (claim === undefined) return false;
   const isOfOldPod = claim.metadata.ownerReferences?.some(({ kind, name }) => kind === "Pod" && name === pod) ?? false;
@@ -132,7 +138,10 @@ function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: b
   return isCopy ? null : `creates claim ${name} without the spec or the labels of its template`;
 }
 
-/** A claim with another controller, such as an earlier set or pod of the same name, is left to that one. */
+/**
+ * Whether a claim's owner contradicts the StatefulSet's retention policy. A claim with another controller, such as an
+ * earlier set or pod of the same name, is left to that controller.
+ */
 function hasWrongOwner(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, ordinal: number): boolean {
   const { owner: set } = sync;
   const pod = podsIn(sync).get(ordinal);

@@ -1,4 +1,4 @@
-/** What the documentation of StatefulSets defines. */
+/** The rules for StatefulSets, written independently from the Kubernetes documentation. */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting, isReady, phaseOf } from "../../cluster/objects.ts";
@@ -6,7 +6,7 @@ import { type Counts, count, isAvailable } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
 import { membersIn, type Sync } from "./syncs.ts";
 
-/** The ordinal in the name of a pod; -1: it is not named after the set. */
+/** Returns the ordinal in a pod's name, or -1 if the pod is not named after the StatefulSet. */
 export function ordinalOf({ metadata }: StatefulSet, name: string): number {
   const suffix = name.slice(metadata.name.length + 1);
   return name.startsWith(`${metadata.name}-`) && /^\d+$/.test(suffix) ? Number(suffix) : -1;
@@ -41,7 +41,10 @@ export function isRunningAndReady(pod: Pod): boolean {
   return phaseOf(pod) === "Running" && isReady(pod);
 }
 
-/** Why the pod of an ordinal makes others wait, as in "is not ready"; null: it does not. */
+/**
+ * Returns why a StatefulSet's pod is unavailable and so blocks the others, as in "is not ready", or null if it is
+ * available.
+ */
 export function whyUnavailable(set: StatefulSet, pod: Pod | undefined, wall: Micros): string | null {
   if (pod === undefined) return "does not exist";
   if (isDeleting(pod)) return "is being deleted";
@@ -49,7 +52,7 @@ export function whyUnavailable(set: StatefulSet, pod: Pod | undefined, wall: Mic
   return isAvailable(pod, set, wall) ? null : `has not been ready for ${set.spec.minReadySeconds} s`;
 }
 
-/** Names the first of these ordinals whose pod is not available, and says why; null: all are. */
+/** Describes the first of these ordinals whose pod is not available, and why. Returns null if all are available. */
 export function firstUnavailable(
   set: StatefulSet,
   pods: ReadonlyMap<number, Pod>,

@@ -53,7 +53,10 @@ function ofReplicaSet(sync: Sync<ReplicaSet>, request: ApiRequest, { wall }: Mom
   return wrongCount(status, replicaSetCounts(sync.owner, membersIn(sync, "pods"), wall));
 }
 
-/** Writes that only record a condition, a revision or a collision leave the counts as they are. */
+/**
+ * Checks the counts in a status that a Deployment's sync writes. Writes that only record a condition, a revision or a
+ * collision leave the counts unchanged.
+ */
 function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | null {
   const { owner } = sync;
   const status = updatedBy<Deployment>(request, "deployments")?.status;
@@ -72,8 +75,9 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
 }
 
 /**
- * A rollout copies ReplicaFailure from the new set, or else from the oldest one that has it (progress.go,
- * getReplicaFailures). A sync that only scales leaves it as it is.
+ * Describes a wrong ReplicaFailure condition in a Deployment's status, or returns null. A rollout copies it from the
+ * new ReplicaSet, or else from the oldest one that has it (progress.go, getReplicaFailures). A sync that only scales
+ * leaves it unchanged.
  */
 function wrongFailure(owner: Deployment, sets: readonly ReplicaSet[], status: Deployment["status"]): string | null {
   if (isDeleting(owner) || owner.spec.paused === true || isResized(owner, sets)) return null;
@@ -86,7 +90,7 @@ function failureIn(status: Deployment["status"] | ReplicaSet["status"]): string 
   return conditionOf(status?.conditions, "ReplicaFailure")?.reason;
 }
 
-/** Says whether the condition Available contradicts the counts of a status. */
+/** Describes how a Deployment's Available condition contradicts the counts in its status, or returns null. */
 export function wrongAvailability(deployment: Deployment, status: Deployment["status"]): string | null {
   const [available, { least }] = [status?.availableReplicas ?? 0, boundsOf(deployment)];
   if (isTrue(status?.conditions, "Available") === available >= least) return null;
@@ -121,7 +125,10 @@ function ofStatefulSet(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: M
   return mayUpdate && deletes ? null : wrongCount(status, { currentReplicas: having(current) });
 }
 
-/** A write that counts a collision leaves the rest as it is. With unmet expectations, the generation stays. */
+/**
+ * Checks the counts in a status that a DaemonSet's sync writes. A write that counts a collision leaves the rest
+ * unchanged. While expectations are unmet, `observedGeneration` stays as it was.
+ */
 function ofDaemonSet(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest, { wall }: Moment) {
   const { owner: set } = sync;
   const { status } = updatedBy<DaemonSet>(request, "daemonsets")!;

@@ -7,7 +7,10 @@ import { createdBy, reportSync, resourceOf, type Sync, syncsOf, updatedBy } from
 
 const CONTROLLERS = ["replicaset", "statefulset", "daemonset"] as const;
 
-/** Expectations and conflicts hide most consequences of such a sync, so the sync itself is checked. */
+/**
+ * Checks that a workload is not synced again before the caches show the writes of its last sync. Expectations and
+ * conflicts hide most consequences of such a sync, so the property checks the sync itself.
+ */
 export const syncsSeeOwnWrites: ClusterProperty = {
   id: "workloads/apps/syncs-see-own-writes",
   kind: "always",
@@ -18,7 +21,7 @@ export const syncsSeeOwnWrites: ClusterProperty = {
   monitor(context) {
     const syncs = syncsOf(context);
     for (const controller of CONTROLLERS) {
-      /** By leader and UID. */
+      /** The latest sync of each workload, by leader and UID. */
       const latest = new Map<string, Sync>();
       syncs.listen(controller, (sync) => {
         const key = `${sync.leader} ${uidOf(sync.owner)}`;
@@ -32,7 +35,10 @@ export const syncsSeeOwnWrites: ClusterProperty = {
   },
 };
 
-/** The write with which a DaemonSet counts a collision is not waited for (daemon/update.go, snapshot). */
+/**
+ * Returns a DaemonSet's collision count, or 0 for other kinds. The controller does not wait for its cache to show the
+ * write that increments this count (daemon/update.go, snapshot).
+ */
 function collisionsOf(object: KubeObject): number {
   return object.kind === "DaemonSet" ? ((object as DaemonSet).status?.collisionCount ?? 0) : 0;
 }

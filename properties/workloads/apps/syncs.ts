@@ -1,6 +1,6 @@
 /**
- * The syncs of workload controllers, as an observer of their work queues, caches and requests can reconstruct them. What
- * a controller remembers during a sync is never read.
+ * Reconstructs the syncs of workload controllers from their work queues, caches and requests, as an outside observer. A
+ * controller's internal state during a sync is never read.
  */
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { DATABASES, type Database } from "../../../models/controllers/database-operator/types.ts";
@@ -39,17 +39,17 @@ export function resourceOf(controller: ControllerName): ResourceName {
   return controller === "database-operator" ? DATABASES : `${controller.replaceAll("-", "")}s`;
 }
 
-/** What a controller could read in one step of a sync. */
+/** The caches and clocks that a controller could read in one step of a sync. */
 export interface Moment {
   readonly view: View;
-  /** The monotonic clock of its host, and the calendar clock. */
+  /** The monotonic clock and the wall clock of the controller's host. */
   readonly now: Micros;
   readonly wall: Micros;
 }
 
 export interface Exchange {
   readonly request: ApiRequest;
-  /** Null: none came. */
+  /** The response to the request, or null if none arrived. */
   readonly response: ApiResponse | null;
 }
 
@@ -60,9 +60,9 @@ export interface Sync<O extends KubeObject = KubeObject> {
   readonly leader: string;
   /** The settings of the controller. */
   readonly config: unknown;
-  /** As the cache had it when the sync began. */
+  /** The object being synced, as the cache had it when the sync began. */
   readonly owner: O;
-  /** Its beginning, and then one for each exchange. */
+  /** The moments of the sync: its beginning, and then one after each exchange of a request and a response. */
   readonly moments: Moment[];
   readonly exchanges: Exchange[];
 }
@@ -75,7 +75,7 @@ type CallTag = { readonly slot?: number; readonly key: string } | null;
 class Syncs {
   readonly feed: FedOnce;
   readonly #listeners = new Map<string, SyncListener<KubeObject>[]>();
-  /** By process, controller and key. */
+  /** The latest sync, by process, controller and key. */
   readonly #latest = new Map<string, Sync>();
 
   constructor() {
@@ -137,10 +137,15 @@ class Syncs {
   }
 }
 
-/** The syncs of a run. A monitor that uses them must come from their `feed`. */
+/**
+ * Returns the record of syncs that all monitors of a run share. A monitor that uses it must be wrapped by its `feed`.
+ */
 export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun(() => new Syncs());
 
-/** Says what is wrong with a request if it was decided at this moment, as in "deletes pod a, but …"; null: nothing. */
+/**
+ * Describes what is wrong with a request if the controller decided on it at this moment, as in "deletes pod a, but …".
+ * Returns null if the request is justified.
+ */
 export type Judge<O extends KubeObject> = (sync: Sync<O>, request: ApiRequest, moment: Moment) => string | null;
 
 /** A monitor that is violated by a request that no moment of its sync justifies. */
@@ -162,8 +167,8 @@ export function reportSync(context: ClusterContext, { process, owner }: Sync, wh
 }
 
 /**
- * The objects that a sync works with: those that its owner controls and selects in a view, and those that the sync has
- * adopted, as its cache had them before. Left out, the view is the one with which it began.
+ * Returns the objects that a sync works with: those that its owner controls and selects in `view`, and those that the
+ * sync has adopted, as its cache had them before. `view` defaults to the one with which the sync began.
  */
 export function membersIn<O extends KubeObject>(
   { owner, moments, exchanges }: Sync<Owner>,

@@ -24,7 +24,10 @@ export const REFUSED = { kind: "status", status: { status: "Failure", reason: "F
 
 const resourceOf = ({ apiVersion, kind }: Loose) => resourceOfKind(apiVersion, kind).name;
 
-/** The controller of one object in a drill. Its caches have this object and the others that are given. */
+/**
+ * A test helper that scripts the syncs of one object's controller. The controller's caches contain that object and the
+ * other given objects.
+ */
 export class SyncStory {
   readonly #drill: ClusterDrill;
   readonly #key: string;
@@ -62,7 +65,10 @@ export class SyncStory {
     return this;
   }
 
-  /** Each request follows the answer to the one before. By default, that answer is its object. */
+  /**
+   * Lets the controller send a request, after it has received the response to the previous one. The response to this
+   * request defaults to its object.
+   */
   #sends(verb: string, object: Loose, more: Loose, response: Loose = { kind: "object", object }): this {
     const request = { verb, resource: resourceOf(object), namespace: "default", name: object.metadata.name, ...more };
     this.#step({ id: `${this.#call?.id}+`, request, tag: { slot: 0, key: this.#key } });
@@ -97,7 +103,7 @@ export class SyncStory {
     return this.#step(null);
   }
 
-  /** The object is in the queue. */
+  /** Adds the object to the controller's work queue. */
   enqueues(): this {
     this.#slot = { ...this.#slot, queue: queueAdd(EMPTY_QUEUE, this.#key) };
     return this;
@@ -145,7 +151,7 @@ export function web(kind: string, spec: Loose = {}, more: Loose = {}): Loose {
   return objectOf(kind, "web", { spec: all, ...more });
 }
 
-/** The set of the Deployment `web` with an image and a revision of this number. */
+/** Returns the ReplicaSet of the Deployment `web` whose image tag and revision are both `version`. */
 export function webSet(version: number, replicas: number, available = replicas, annotations: Loose = {}): Loose {
   return objectOf("ReplicaSet", `web-${version}`, {
     metadata: {
@@ -158,7 +164,9 @@ export function webSet(version: number, replicas: number, available = replicas, 
   });
 }
 
-/** The revision of the StatefulSet or DaemonSet `web` with an image of this number. */
+/**
+ * Returns the ControllerRevision of the StatefulSet or DaemonSet `web` whose image tag and revision are both `version`.
+ */
 export function webRevision(kind: string, version: number): Loose {
   const labels = { ...LABELS, [REVISION_HASH_LABEL]: `v${version}` };
   const data = { spec: { template: template(`web:${version}`) } };

@@ -20,7 +20,10 @@ import { statusWritten, syncsOf, type View } from "./syncs.ts";
 
 type Scalable = Pick<ReplicaSet, "metadata" | "spec">;
 
-/** The controller does not watch workloads, so a change of their size alone need not change the status. */
+/**
+ * Checks that a PodDisruptionBudget's status has the numbers that its controller sees, and follows changes within
+ * seconds. The controller does not watch workloads, so a change of their size alone need not change the status.
+ */
 export const budgetStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/budget-status-is-true",
   kind: "always",
@@ -67,7 +70,10 @@ function flawOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBudget, 
   return flawOfPods(written, cached, view, view.wall);
 }
 
-/** Compares the parts of a status that follow from the pods, the evictions in `cached`, and the time. */
+/**
+ * Describes an error in the parts of a budget's status that follow from its pods, the evictions recorded in `cached`,
+ * and the time. Returns null if there is none.
+ */
 function flawOfPods(
   { status }: PodDisruptionBudget,
   cached: PodDisruptionBudget,
@@ -93,7 +99,7 @@ function podsOf({ metadata, spec }: PodDisruptionBudget, view: View): readonly P
     .filter((pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels));
 }
 
-/** The number on which a budget is based; null: the controller of a pod has no known size. */
+/** Returns the `expectedPods` of a budget, or null if the size of a pod's controller is unknown. */
 function expectedOf(budget: PodDisruptionBudget, view: View): number | null {
   const { minAvailable, maxUnavailable } = budget.spec;
   const pods = podsOf(budget, view);

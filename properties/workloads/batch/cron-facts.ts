@@ -1,4 +1,7 @@
-/** What a CronJob and its Jobs imply, by the documentation of batch/v1 CronJobSpec and the concept page "CronJob". */
+/**
+ * Derives facts from a CronJob and its Jobs, following the documentation of batch/v1 CronJobSpec and the concept page
+ * "CronJob".
+ */
 import type { Micros } from "../../../models/kernel/index.ts";
 import { parseCron, type Schedule } from "../../../models/machinery/cron.ts";
 import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
@@ -32,7 +35,10 @@ export function intervalOf({ spec }: CronJob): Micros {
   return typeof schedule === "string" ? 0 : schedule.everyUs;
 }
 
-/** The latest time of the schedule that has come and has had no run; null: there is none, or none may start. */
+/**
+ * Returns the latest scheduled time that has passed without a run, or null if there is none or the CronJob may not
+ * start a run.
+ */
 export function latestRun(cron: CronJob, wall: Micros): Micros | null {
   const schedule = parseCron(cron.spec.schedule);
   if (typeof schedule === "string" || cron.spec.suspend === true || isDeleting(cron)) return null;
@@ -67,7 +73,10 @@ export function beyondHistory(cron: CronJob, jobs: readonly Job[]): readonly Job
   return [...withEnd("Complete").slice(successfulJobsHistoryLimit), ...withEnd("Failed").slice(failedJobsHistoryLimit)];
 }
 
-/** When the last of these Jobs succeeded, or the earlier success that the status has; empty: never. */
+/**
+ * Returns when the last of these Jobs succeeded, or the `lastSuccessfulTime` in the status if that is later. Empty if
+ * there has been no success.
+ */
 export function lastSuccessOf(cron: CronJob, jobs: readonly Job[]): string {
   const times = jobs.map(({ status }) => status?.completionTime ?? "");
   return [cron.status?.lastSuccessfulTime ?? "", ...times].sort().at(-1)!;

@@ -6,7 +6,10 @@ import { controllerOf, same, selects } from "../../cluster/objects.ts";
 import { cronJobOf, intervalOf, isOver, isTooLate, latestRun, scheduledTimeOf } from "./cron-facts.ts";
 import { type Sync, syncsOf } from "./syncs.ts";
 
-/** Concurrency is judged by the active Jobs in the status, which is all that the real controller promises. */
+/**
+ * Checks that a CronJob starts a Job only for its latest due time, and as its deadline and concurrency policy allow.
+ * Concurrency is checked against the active Jobs in the status, which is all that the real controller guarantees.
+ */
 export const cronStartsDueJobs: ClusterProperty = {
   id: "workloads/batch/cron-starts-due-jobs",
   kind: "always",

@@ -16,7 +16,10 @@ import { mayHaveMissedEvents, type Poll, wasRefused, watchDuties } from "./dutie
 import { finalConditionOf } from "./job-facts.ts";
 import { syncsOf } from "./syncs.ts";
 
-/** Jobs are named after the minute of their run, so a run is not due while a Job of the same minute exists. */
+/**
+ * Checks that, within seconds, a CronJob starts the run that is due, records finished Jobs, and trims its history. Jobs
+ * are named after the minute of their run, so a run is not due while a Job of the same minute exists.
+ */
 export const cronsActInTime: ClusterProperty = {
   id: "workloads/batch/crons-act-in-time",
   kind: "always",
@@ -47,7 +50,10 @@ function overdueCleanup(cron: CronJob, jobs: readonly Job[], poll: Poll): string
   return lastSuccessOf(cron, jobs) === lastSuccessOf(cron, []) ? null : "without the time of its last success";
 }
 
-/** After a jump of the clock, a run is overdue only if one would also be due without the jump: timers do not notice it. */
+/**
+ * Describes a run that a CronJob should already have started, or returns null. After a jump of the clock, a run is
+ * overdue only if one would also be due without the jump, because timers do not notice the jump.
+ */
 function overdueRun(cron: CronJob, jobs: readonly Job[], { view, timerWall, lastSync }: Poll): string | null {
   const at = dueRun(cron, jobs, view.wall);
   if (at === null || dueRun(cron, jobs, timerWall) === null) return null;

@@ -35,7 +35,10 @@ export const disruptionTargetsExpire: ClusterProperty = {
   },
 };
 
-/** The kubelet's condition stays, because it ends its victims without deleting them. */
+/**
+ * Returns when the disruption controller should reset a pod's stale DisruptionTarget condition, or Infinity if never. A
+ * condition that the kubelet has set stays, because the kubelet terminates its victims without deleting them.
+ */
 function expiryOf(pod: Pod, view: View): Micros {
   const target = conditionOf(pod.status?.conditions, "DisruptionTarget");
   if (target?.status !== "True" || target.reason === "TerminationByKubelet" || !isActive(pod)) return Infinity;

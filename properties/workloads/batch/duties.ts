@@ -6,23 +6,32 @@ import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { type Exchange, failsWith, isAccepted, isBusy, type Leader, type Sync, syncsOf, type View } from "./syncs.ts";
 
-/** How long a controller may be idle with a duty, beyond the time for which it collects changes. */
+/**
+ * How long a controller may stay idle while an action is expected of it, in addition to the time for which it batches
+ * changes.
+ */
 const GRACE_US: Micros = 2_000_000;
 
-/** A paused process loses time but not polls, so a duty must also last for this many of them. */
+/**
+ * The number of polls for which an expected action must also stay undone before that is a violation. A paused process
+ * loses time, but not polls.
+ */
 const GRACE_POLLS = 4;
 
-/** A leader at one poll. */
+/** The state of a leading controller manager at one poll. */
 export interface Poll {
   readonly leader: Leader;
   readonly view: View;
-  /** The calendar time that its timers have certainly reached: its clock without the jumps forward. */
+  /** The wall-clock time that the leader's timers have certainly reached: its clock without any forward jumps. */
   readonly timerWall: Micros;
   /** The latest sync of a key that made a request. */
   lastSync(key: string): Sync | undefined;
 }
 
-/** The key in the controller's queue, and what the controller fails to do, as in `does not delete Job x`. */
+/**
+ * An action that is expected of a controller: the key in its queue, and a description of the omission, as in `does not
+ * delete Job x`.
+ */
 export type Duty = readonly [key: string, omission: string];
 
 interface Waiting {
@@ -33,9 +42,10 @@ interface Waiting {
 }
 
 /**
- * Reports a violation if a duty lasts while the controller neither works on its key nor waits to retry it. The time
- * counts from a moment at which the caches of these resources were up to date, so lag is never held against it.
- * A retry is no excuse if it will fail in the same way: the last sync had such caches, and the API refused nothing.
+ * Reports a violation if an expected action stays undone while the controller neither works on its key nor waits to
+ * retry it. The time counts from a moment at which the caches of these resources were up to date, so cache lag never
+ * causes a violation. A pending retry does not count if it will fail in the same way: the last sync had up-to-date
+ * caches, and the API refused none of its requests.
  */
 export function watchDuties(
   context: ClusterContext,

@@ -10,8 +10,9 @@ import { isActive, isDeleting, isReady, isTrue, keyOf, namespaceOf, phaseOf, sel
 const BUDGETS = "poddisruptionbudgets";
 
 /**
- * The server reads pod and budgets at some moment after the request. So a deletion is right if any such moment allows
- * it, and a refusal is judged only if nothing changed meanwhile.
+ * Checks that an eviction deletes a pod exactly if its PodDisruptionBudget allows that or does not protect the pod. The
+ * server reads the pod and the budgets at some moment after the request. So a deletion is correct if any such moment
+ * allows it, and a refusal is checked only if nothing changed in the meantime.
  */
 export const evictionsAskTheBudget: ClusterProperty = {
   id: "workloads/batch/evictions-ask-the-budget",
@@ -25,9 +26,9 @@ export const evictionsAskTheBudget: ClusterProperty = {
     const { ledger } = calls;
     /** By pod: the evictions that may still take effect, with the revisions at which they were sent. */
     const attempts = new Map<string, Map<RequestId, Revision>>();
-    /** Pods that somebody has asked to delete in another way. */
+    /** The pods that a client has asked to delete directly, without an eviction. */
     const deleted = new Set<string>();
-    /** Namespaces in which somebody has asked to delete many pods at once. */
+    /** The namespaces in which a client has sent a deletecollection request for pods. */
     const emptied = new Set<string>();
     calls.listen({
       resources: ["pods"],

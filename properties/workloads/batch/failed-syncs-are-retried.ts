@@ -3,7 +3,10 @@ import { type Exchange, failsWith, isAccepted, statusWritten, syncsOf } from "./
 
 const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption"];
 
-/** A failed request causes no event, so only the retry brings the controller back to its work. */
+/**
+ * Checks that a controller queues a key again if a request of its sync has failed. A failed request causes no event, so
+ * only the retry brings the controller back to its work.
+ */
 export const failedSyncsAreRetried: ClusterProperty = {
   id: "workloads/batch/failed-syncs-are-retried",
   kind: "always",
@@ -30,7 +33,7 @@ export const failedSyncsAreRetried: ClusterProperty = {
   },
 };
 
-/** Whether a request has failed for a reason that may pass. */
+/** Whether a request has failed for a reason that may be temporary. */
 function mayPass(exchange: Exchange): boolean {
   const { response } = exchange;
   if (response === null) return true;
@@ -38,7 +41,10 @@ function mayPass(exchange: Exchange): boolean {
   return response.status.code >= 429 || failsWith(exchange, "Conflict") || failsWith(exchange, "Forbidden");
 }
 
-/** A status replaces the whole earlier one, so a sync may also write it again by itself. */
+/**
+ * Whether a failed status write was made up for by a later successful one in the same sync. A status write replaces the
+ * whole earlier status, so no retry is needed then.
+ */
 function isMadeGood(failed: Exchange, later: readonly Exchange[]): boolean {
   return statusWritten(failed) !== null && later.some((one) => statusWritten(one) !== null && isAccepted(one));
 }

@@ -8,7 +8,10 @@ import { answerOf, syncsOf } from "./syncs.ts";
 
 const CONTROLLER = "ttl-after-finished";
 
-/** The time to live may change, so the controller must read the Job from the API before it deletes it. */
+/**
+ * Checks that a finished Job is deleted when its time to live is over. The time to live may change, so the controller
+ * must read the Job from the API before it deletes it.
+ */
 export const finishedJobsExpire: ClusterProperty = {
   id: "workloads/batch/finished-jobs-expire",
   kind: "always",

@@ -7,7 +7,7 @@ import { conditionOf, microsOf } from "../../cluster/objects.ts";
 import { type JobFacts, numberIn } from "./job-facts.ts";
 import type { View } from "./syncs.ts";
 
-/** The failures that one leader has seen since the last success. */
+/** The number of pod failures that one leader has seen since the last success, and the time of the last one. */
 export interface Streak {
   readonly failures: number;
   readonly lastAt: Micros;
@@ -15,7 +15,7 @@ export interface Streak {
 
 export const NO_STREAK: Streak = { failures: 0, lastAt: -Infinity };
 
-/** A streak after the pods that have newly finished. */
+/** Returns the failure streak after taking the newly finished pods into account. */
 export function streakAfter(streak: Streak, { newSuccesses, newFailures }: JobFacts): Streak {
   const successAt = Math.max(...newSuccesses.map(finishTimeOf));
   const times = newFailures.map(finishTimeOf).filter((at) => at > successAt);
@@ -23,7 +23,10 @@ export function streakAfter(streak: Streak, { newSuccesses, newFailures }: JobFa
   return times.length === 0 ? before : { failures: before.failures + times.length, lastAt: Math.max(...times) };
 }
 
-/** When the backoff for the next pod ends. An index with several failed pods has a time for each. */
+/**
+ * Returns the possible times at which the backoff for a Job's next pod ends. An index with several failed pods has one
+ * time for each of them.
+ */
 export function backoffEnds(facts: JobFacts, streak: Streak, index: number | null, view: View): readonly Micros[] {
   const { podBackoffUs, podBackoffMaxUs } = view.slot("job")!.config as JobConfig;
   const streaks = facts.limitsEachIndex ? facts.predecessorsOf(index).map(streakOfIndex) : [streak];

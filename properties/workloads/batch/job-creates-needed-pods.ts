@@ -38,7 +38,10 @@ function whyUnneeded({ sync, facts, ending }: JobSync): string | null {
   return `too many: ${count} beside ${active.length} active and ${terminating.length} terminating ones, but the Job wants ${wanted}`;
 }
 
-/** A sync creates pods in batches of 1, 2, 4, …, up to its limit, and stops after a batch with a failure. */
+/**
+ * Returns why a sync creates a pod too early, or null. A sync creates pods in batches of 1, 2, 4, …, up to its limit,
+ * and stops after a batch with a failure.
+ */
 function whyTooFast({ sync, view }: JobSync): string | null {
   const earlier = sync.exchanges.filter(podCreated).slice(0, -1);
   const { burst } = view.slot("job")!.config as JobConfig;

@@ -49,8 +49,9 @@ function isBehind(one: Pod, two: Pod): boolean {
 }
 
 /**
- * The criteria of controller_utils.go, ActivePods, in their order: a node, the phase, readiness, for how long, few
- * restarts of containers, few of sidecars, and age. A missing time counts as the latest one.
+ * Returns a pod's ranks for the order in which surplus pods are deleted, by the criteria of controller_utils.go,
+ * ActivePods: whether it has a node, its phase, its readiness, how long it has been ready, few restarts of containers,
+ * few restarts of sidecars, and its age. A missing time counts as the latest.
  */
 function progressOf(pod: Pod): readonly number[] {
   const { metadata, spec, status } = pod;

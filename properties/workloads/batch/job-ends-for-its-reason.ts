@@ -16,7 +16,7 @@ export const jobEndsForItsReason: ClusterProperty = {
     "kubernetes API, JobSpec: completions, backoffLimit, activeDeadlineSeconds, podFailurePolicy, maxFailedIndexes, successPolicy; concepts, Jobs, Terminal Job conditions; kubernetes#109485",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** By UID of the pod: the leader that was told that it has created it. */
+    /** For each pod UID, the leader that received the response to the pod's creation. */
     const creators = new Map<string, Leader>();
     syncsOf(context).listen("job", {
       answered({ leader }, exchange) {

@@ -1,4 +1,6 @@
-/** What a Job and its pods imply, by the documentation of batch/v1 JobSpec and the concept page "Jobs". */
+/**
+ * Derives facts from a Job and its pods, following the documentation of batch/v1 JobSpec and the concept page "Jobs".
+ */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Job, Pod, PodFailurePolicyRule, Uid } from "../../../models/machinery/kinds/index.ts";
 import {
@@ -32,7 +34,7 @@ export class JobFacts {
   /** Pods that still have to be recorded in the status when they finish. */
   readonly unrecorded: readonly Pod[];
   readonly newSuccesses: readonly Pod[];
-  /** With those that a policy ignores. */
+  /** The pods that have newly failed, including those whose failure the pod failure policy ignores. */
   readonly newFailures: readonly Pod[];
   readonly completedIndexes: ReadonlySet<number>;
   readonly failedIndexes: ReadonlySet<number>;
@@ -94,7 +96,7 @@ export class JobFacts {
     return next;
   }
 
-  /** Null: the Job has no such index, or no indexes. */
+  /** Returns a pod's completion index, or null if the Job is not indexed or has no such index. */
   indexOf(pod: Pod): number | null {
     const index = Number(pod.metadata.annotations?.[JOB_INDEX_ANNOTATION]);
     return this.isIndexed && index >= 0 && index < (this.job.spec.completions ?? 0) ? index : null;
@@ -116,7 +118,10 @@ export class JobFacts {
     return ofIndex.some(isActive) ? [] : ofIndex.filter((pod) => isTracked(pod) && this.hasFailed(pod));
   }
 
-  /** Why the Job must stop its pods at this time, with the precedence of syncJob; null: it goes on. */
+  /**
+   * Returns why the Job must stop its pods at this time, with the same precedence of reasons as in syncJob, or null if
+   * it continues.
+   */
   endingAt(wall: Micros): Ending | null {
     const announced = announcedEnding(this.job);
     if (announced !== null) return announced;
@@ -168,7 +173,7 @@ export class JobFacts {
     return this.completedIndexes.has(index) || this.failedIndexes.has(index);
   }
 
-  /** The valid indexes of a text and of some pods. */
+  /** Returns the valid completion indexes that appear in a text such as `0,2-4` or belong to the given pods. */
   #indexes(text: string | undefined, pods: readonly Pod[]): ReadonlySet<number> {
     const named = indexesIn(text).filter((index) => index < (this.job.spec.completions ?? 0));
     return new Set([...named, ...pods.flatMap((pod) => this.indexOf(pod) ?? [])].sort((one, two) => one - two));

@@ -51,7 +51,7 @@ function flawOfTotals({ facts, view }: JobSync, job: Job): string | null {
   const counted = facts.unrecorded.filter((pod) => facts.counts(pod) && !hasSucceeded(pod));
   const stopped = type === "FailureTarget" ? counted.filter((pod) => !facts.hasFailed(pod)).length : 0;
   const waiting = counted.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).includes(pod)).length;
-  // One write lists only so many pods.
+  // A status write lists at most `maxUncountedPods` pods, so with more pods the totals may be incomplete.
   const { maxUncountedPods } = view.slot("job")!.config as JobConfig;
   const mayBeCut = facts.pods.length >= maxUncountedPods;
   const [succeeded, failed] = [totalOf(job, "succeeded"), totalOf(job, "failed")];

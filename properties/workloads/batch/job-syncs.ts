@@ -26,24 +26,24 @@ export interface JobSync {
   readonly view: View;
   readonly facts: JobFacts;
   readonly ending: Ending | null;
-  /** Null: unknown. */
+  /** The Job's streak of pod failures as the leader has seen it, or null if that is unknown. */
   readonly streak: Streak | null;
 }
 
-/** What a leader has learnt about a Job from the answers to its own requests. */
+/** The facts that a leader has learned about a Job from the responses to its own requests. */
 interface Memory {
   readonly released: Set<Uid>;
   streak: Streak | null;
 }
 
-/** Says what is wrong with a request, as in `creates a pod although…`; null: nothing is. */
+/** Describes what is wrong with a request, as in `creates a pod although…`, or returns null if it is correct. */
 type Judge = (jobSync: JobSync, exchange: Exchange) => string | null;
 
 class JobSyncs {
   readonly #context: ClusterContext;
   readonly #judges: ((jobSync: JobSync, exchange: Exchange) => void)[] = [];
   readonly #memories = new Map<Leader, Map<Uid, Memory>>();
-  /** By manager and key. */
+  /** The latest sync of each Job, by manager and key. */
   readonly #latest = new Map<string, JobSync>();
 
   constructor(context: ClusterContext) {

@@ -2,7 +2,10 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { backoffEnds, NO_STREAK } from "./job-backoff.ts";
 import { jobSyncsOf, podCreated } from "./job-syncs.ts";
 
-/** Failures count as far as the leader has seen them: a new one starts with those that are not recorded yet. */
+/**
+ * Checks that a Job replaces a failed pod only after an exponential backoff. Only the failures that the leader has seen
+ * count: a new leader starts with those that are not yet recorded in the status.
+ */
 export const jobWaitsForBackoff: ClusterProperty = {
   id: "workloads/batch/job-waits-for-backoff",
   kind: "always",

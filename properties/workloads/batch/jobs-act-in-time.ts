@@ -9,8 +9,9 @@ import { jobSyncsOf, podCreated } from "./job-syncs.ts";
 import { type Sync, syncsOf } from "./syncs.ts";
 
 /**
- * If a list may have hidden the creation of a pod, the controller waits for it for minutes (its expectations). It must
- * then still stop the pods of a Job that ends, and keep the counts.
+ * Checks that, within seconds, a Job ends at its deadline or limit, adjusts its pods to its spec, and updates its
+ * status. If a relist may have hidden the creation of a pod, the controller waits for that pod for minutes (its
+ * expectations). Even then it must stop the pods of a Job that ends, and keep the counts up to date.
  */
 export const jobsActInTime: ClusterProperty = {
   id: "workloads/batch/jobs-act-in-time",

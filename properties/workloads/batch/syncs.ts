@@ -12,13 +12,13 @@ import { cachedObject } from "../../cluster/informers.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
 
-/** The time between two looks at what a leader has left undone, by its own clock. */
+/** The interval at which a leader is checked for undone work, by its own clock. */
 const POLL_US: Micros = 1_000_000;
 
-/** What a controller manager knows at one step. */
+/** The caches and the clock of a controller manager at one step. */
 export class View {
   readonly state: ControllerManagerState;
-  /** Its calendar clock. */
+  /** The manager's wall-clock time. */
   readonly wall: Micros;
 
   constructor(state: ControllerManagerState, wall: Micros) {
@@ -48,17 +48,17 @@ export class View {
 export interface Exchange {
   readonly request: ApiRequest;
   readonly view: View;
-  /** Null until the controller has an answer, and if it gives up waiting. */
+  /** The response. Null until the controller has received one, and permanently if it gives up waiting. */
   response: ApiResponse | null;
 }
 
-/** One pass of a controller over a key of its queue. */
+/** A sync: one pass of a controller over a key from its work queue. */
 export interface Sync {
   readonly leader: Leader;
   readonly key: string;
-  /** In their order. There is at least one. */
+  /** The sync's requests with their responses, in order. There is at least one. */
   readonly exchanges: Exchange[];
-  /** The value of {@link Leader.lists} when it began. */
+  /** The value of {@link Leader.lists} when the sync began. */
   readonly lists: number;
 }
 
@@ -67,15 +67,18 @@ export interface Leader {
   readonly id: ProcessId;
   /** The latest sync that made a request, by the name of its controller and its key. */
   readonly syncs: Map<string, Sync>;
-  /** How many lists its informers have taken. A list skips the events before it. */
+  /** The number of lists that the leader's informers have received. A list skips the events before it. */
   lists: number;
-  /** The least by which its calendar clock was ahead of its monotonic one. Timers do not notice a jump forward. */
+  /**
+   * The smallest offset by which the leader's wall clock has been ahead of its monotonic clock. Timers do not notice a
+   * forward jump of the wall clock.
+   */
   leastOffsetUs: Micros;
   polledAt: Micros;
 }
 
 export interface SyncListener {
-  /** The exchange is the last one of the sync. */
+  /** Called when a sync sends a request. `exchange` is the sync's latest exchange. */
   requested?(sync: Sync, exchange: Exchange): void;
   answered?(sync: Sync, exchange: Exchange): void;
   /** The sync has made its last request. `isRetried`: its key waits for a retry, or was queued again anyway. */
@@ -100,12 +103,18 @@ class Syncs {
     this.#context = context;
   }
 
-  /** @param controller its name in the controller manager */
+  /**
+   * Registers a listener for the syncs of a controller.
+   *
+   * @param controller the controller's name in the controller manager
+   */
   listen(controller: string, listener: SyncListener): void {
     this.#listeners.set(controller, [...(this.#listeners.get(controller) ?? []), listener]);
   }
 
-  /** The monitor of a property that listens. */
+  /**
+   * Returns the monitor for a property that listens to syncs. It passes each event to this tracker and then to `own`.
+   */
   monitor(own: Monitor<ClusterTypes> = {}): Monitor<ClusterTypes> {
     return clusterLedgerOf(this.#context).with(this.#feed.with(own));
   }
@@ -173,7 +182,10 @@ function callsOnlyIn(one: ControllerManagerState, other: ControllerManagerState,
   return calls;
 }
 
-/** The client repeats a read after a broken connection, under another id. For the sync, that is still one request. */
+/**
+ * Whether a pending call has this tag. After a broken connection, the API client repeats a read under another ID but
+ * with the same tag, and for the sync that is still one request.
+ */
 function hasTag({ api }: ControllerManagerState, tag: unknown): boolean {
   for (const [, call] of mapEntries(api.calls)) if (call.tag === tag) return true;
   return false;
@@ -195,7 +207,7 @@ export function isBusy({ dirty, processing, failures }: WorkQueue, key: string):
   return mapHas(dirty, key) || mapHas(processing, key) || mapHas(failures, key);
 }
 
-/** The syncs of the run that a monitor watches. */
+/** Returns the record of syncs that all monitors of a run share. */
 export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun((context) => new Syncs(context));
 
 /** The object with which a request was answered, or null. */

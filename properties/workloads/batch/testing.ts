@@ -39,7 +39,7 @@ export class SyncStory {
     this.drill.process("controller-manager-1").state = { kind: "controllerManager", ...this.#state() } as never;
   }
 
-  /** The store has these objects, and its informers show them. */
+  /** Writes these objects to the store, and lets the manager's informers show them. */
   sees(...objects: readonly Loose[]): this {
     for (const object of objects) {
       this.drill.put(object);
@@ -50,7 +50,7 @@ export class SyncStory {
     return this.#step();
   }
 
-  /** It sends the next request of its sync, or begins one. */
+  /** Lets the controller send the next request of its sync, or begin a sync with this request. */
   sends(request: Loose): this {
     const id = `call-${++this.#ids}`;
     const call = { id, request: { namespace: "default", ...request }, tag: { slot: 0, key: this.#key } };
@@ -78,12 +78,14 @@ export class SyncStory {
     return this.sends({ verb: "patch", resource: "pods", name, patch });
   }
 
-  /** Its last request is answered with this object, and its sync goes on. */
+  /** Answers the controller's last request with this object. The sync continues. */
   told(object: Loose): this {
     return this.#answered({ kind: "object", object });
   }
 
-  /** Its last request fails for this reason. Its sync goes on, unless `then` says how it ends. */
+  /**
+   * Fails the controller's last request with this code and reason. The sync continues, unless `then` says how it ends.
+   */
   refused(code: number, reason: string, then?: "retries" | "forgets"): this {
     if (then !== undefined) this.#slot = { ...this.#slot, queue: this.#queue(then === "retries") };
     return this.#answered({ kind: "status", status: { status: "Failure", code, reason } });
@@ -99,7 +101,7 @@ export class SyncStory {
     return { ...EMPTY_QUEUE, failures: hasFailed ? mapSet(emptyOrderedMap(), this.#key, 1) : emptyOrderedMap() };
   }
 
-  /** Its sync ends. With `failed`, the key waits for a retry. */
+  /** Ends the controller's sync. With `failed`, the key waits for a retry. */
   ends({ failed = false } = {}): this {
     this.#slot = { ...this.#slot, queue: this.#queue(failed) };
     return this.#step();
@@ -114,7 +116,7 @@ export class SyncStory {
     return this;
   }
 
-  /** Its calendar clock jumps forward. */
+  /** Lets the manager's wall clock jump forward. */
   jumps(seconds: number): this {
     this.#jumpUs += seconds * 1_000_000;
     return this;
@@ -151,7 +153,7 @@ function resourceOf({ apiVersion, kind }: Loose): string {
   return resourceOfKind(apiVersion, kind).name;
 }
 
-/** The time of the API at this second of a run. */
+/** Returns the API timestamp for this second of a run. */
 export function at(seconds: number): string {
   return timeOf(seconds * 1_000_000);
 }
@@ -172,7 +174,7 @@ export function jobOf(spec: Loose = {}, status: Loose = {}): Loose {
   });
 }
 
-/** A pod of that Job, with its finalizer. See `podOf`. */
+/** Returns a pod of the Job `work`, with the Job's tracking finalizer. See `podOf`. */
 export function jobPodOf(name: string, { index, annotations, exitCode, endedAt = 0, ...more }: Loose = {}): Loose {
   const indexed = index === undefined ? {} : { [JOB_INDEX_ANNOTATION]: `${index}` };
   const containerStatuses = [{ name: "main", state: { terminated: { exitCode, finishedAt: at(endedAt) } } }];
@@ -197,7 +199,9 @@ export function cronOf(spec: Loose = {}, status: Loose = {}): Loose {
   });
 }
 
-/** The Job of that CronJob for a minute, perhaps with the condition that finished it. */
+/**
+ * Returns the Job that the CronJob `work` creates for a minute. `end` is the condition that finished the Job, if any.
+ */
 export function runOf(minute: number, end?: string): Loose {
   const time = at(60 * minute);
   return objectOf("Job", `work-${minute}`, {

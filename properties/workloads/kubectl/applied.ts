@@ -1,14 +1,20 @@
-/** What `kubectl apply` must make of an object (tasks, Declarative Management, How apply calculates differences). */
+/**
+ * Checks the object that results from `kubectl apply` (tasks, Declarative Management, How apply calculates
+ * differences).
+ */
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf } from "../../../models/machinery/patch.ts";
 import { KNOWN_RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
 import { LAST_APPLIED_ANNOTATION as LAST_APPLIED } from "../../../models/machinery/well-known.ts";
 import { same } from "../../cluster/objects.ts";
 
-/** One field in the manifest applied last, in the new manifest, in the stored object, and after the command. */
+/**
+ * The four values of a field: in the manifest applied last, in the new manifest, in the stored object, and after the
+ * command.
+ */
 type Versions = readonly [original: unknown, wanted: unknown, live: unknown, result: unknown];
 
-/** The path of a field that is wrong in the result; null: none is. */
+/** Returns the path of a field that is wrong in the result of `kubectl apply`, or null if none is. */
 export function wrongField(manifest: KubeObject, live: KubeObject | undefined, result: KubeObject): string | null {
   const { name, namespaced } = resourceOfKind(manifest.apiVersion, manifest.kind);
   const { namespace = namespaced ? "default" : undefined, annotations } = manifest.metadata;

@@ -18,7 +18,10 @@ import { type Exchange, editOf, itemsIn, objectIn, refusalIn } from "./exchanges
 
 type Of<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
 
-/** Other writers may change an object at any time, so a command is judged only by what it has read and sent. */
+/**
+ * Checks that a successful kubectl command has made the change that it names, and no other. Other writers may change an
+ * object at any time, so a command is checked only against what it has read and sent.
+ */
 export const commandsTakeEffect: ClusterProperty = {
   id: "workloads/kubectl/commands-take-effect",
   kind: "always",

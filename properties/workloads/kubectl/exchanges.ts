@@ -18,12 +18,15 @@ export function itemsIn(exchange: Exchange | undefined): readonly KubeObject[] |
   return exchange?.response.kind === "list" ? exchange.response.items : undefined;
 }
 
-/** The reason for which the API has refused a request; null: it has not. */
+/** Returns the reason for which the API has refused a request, or null if it has not. */
 export function refusalIn({ response }: Exchange): string | null {
   return response.kind === "status" && response.status.status !== "Success" ? response.status.reason : null;
 }
 
-/** The object that these requests have read last, and what the last of them makes of it, without the server's part. */
+/**
+ * Returns the object that these requests read last, and the result of applying the last request to it, without the
+ * server's own changes.
+ */
 export function editOf<O extends KubeObject>(exchanges: readonly Exchange[]): { read?: O; result?: O } {
   const read = objectIn(exchanges.findLast(({ request }) => request.verb === "get")) as O | undefined;
   const { request } = exchanges.at(-1)!;

@@ -4,18 +4,19 @@ import { keyOfRequest } from "../../cluster/calls.ts";
 import { isSuccess, type Sync } from "./sync.ts";
 import type { Term } from "./terms.ts";
 
-/** After a pause, timers that are due fire in any order. */
+/** A tolerance for the controller's timers, because after a pause the timers that are due fire in any order. */
 const SLACK_US: Micros = 2_000_000;
 
 /**
- * The longest time for which a controller may have missed each node. An earlier absence counts until the controller must
- * have found the node again, in its informer or in the API (podgc/gc_controller.go, discoverDeletedNodes).
+ * Tracks the longest time for which a controller may have considered each node missing. An earlier absence counts until
+ * the controller must have found the node again, in its informer or in the API (podgc/gc_controller.go,
+ * discoverDeletedNodes).
  */
 export class Absences {
   readonly #term: Term;
   /** When each node was first missing: deleted, or named by a pod without being known. */
   readonly #missingSince = new Map<string, Micros>();
-  /** For how long the controller has had nothing to do in this term. */
+  /** The total time for which the controller has been idle since its manager became the leader. */
   #idleUs: Micros = 0;
   /** The value of `#idleUs` when the informer began to show each node. */
   readonly #shownAt = new Map<string, Micros>();
@@ -56,7 +57,10 @@ export class Absences {
     });
   }
 
-  /** The controller reads a node before it acts on its absence. A read that finds the node ends the absence. */
+  /**
+   * Follows the controller's reads of nodes. It reads a node before it acts on its absence, and a read that finds the
+   * node ends the absence.
+   */
   #followReads(controller: string): void {
     const reads = new Map<string, { readonly sync: Sync; readonly atUs: Micros }>();
     this.#term.judge(controller, (request, sync) => {

@@ -31,14 +31,15 @@ export const attachmentsFollowPods: ClusterProperty = {
     "kubernetes concepts, Node Shutdowns, Forced storage detach on timeout; pkg/controller/volume/attachdetach/reconciler/reconciler.go, reconcile",
   monitor: eachTerm((term) => {
     if (term.slot(CONTROLLER) === undefined) return;
-    /** By attachment: since when no pod needs it, at the earliest. */
+    /** For each attachment, the earliest time since which no pod may have needed it. */
     const unneededSince = new Map<Uid, Micros>();
     const deletedNodes = new Map<string, readonly Node[]>();
     /** The attachments whose node was deleted while it did not have their volume mounted. */
     const abandoned = new Set<Uid>();
     term.onSeen<Node>("nodes", (name, before, after) => {
       if (before !== undefined && after !== undefined) return;
-      // One batch of events may show the last status of a node and its deletion.
+      // Also consider the node's last stored version, because one batch of events may contain both its last status and
+      // its deletion.
       const last = term.ledger.lastChanges("nodes").get(name)?.before as Node | null | undefined;
       const versions = after === undefined ? [before!, ...(last ? [last] : [])] : [];
       deletedNodes.set(name, versions);
@@ -151,7 +152,10 @@ function whyWrong(
   return `${detaches}, which may still have it mounted, ${Math.round(waitedUs / 1_000)} ms after its last use`;
 }
 
-/** A CSI volume is attached by its driver, unless that needs no attachment (pkg/volume/csi/csi_plugin.go, CanAttach). */
+/**
+ * Describes a new VolumeAttachment with the wrong attacher, or returns null. A CSI volume is attached by its driver,
+ * unless that driver needs no attachment (pkg/volume/csi/csi_plugin.go, CanAttach).
+ */
 function wrongAttacher(term: Term, request: ApiRequest): string | null {
   if (request.verb !== "create") return null;
   const { attacher, source } = (request.object as VolumeAttachment).spec;
@@ -163,7 +167,10 @@ function wrongAttacher(term: Term, request: ApiRequest): string | null {
   return `names ${attacher} as the attacher of volume ${source.persistentVolumeName}`;
 }
 
-/** The API must confirm what the cache says of an unmounted volume (verifyVolumeIsSafeToDetach). */
+/**
+ * Describes a detachment that the controller has not verified, or returns null. If its cache says that the volume is
+ * unmounted, it must confirm that by reading the Node from the API (verifyVolumeIsSafeToDetach).
+ */
 function whyUnverified({ views }: Term, request: ApiRequest, sync: Sync): string | null {
   const attachment = request.verb === "delete" ? views.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
   if (attachment === undefined) return null;
@@ -175,7 +182,12 @@ function whyUnverified({ views }: Term, request: ApiRequest, sync: Sync): string
   return isConfirmed ? null : `detaches volume ${name} from ${nodeName} before the API says that it is unmounted`;
 }
 
-/** @param version counts what the informers have shown. Any pod may need a volume for a moment, and a wait then begins again. */
+/**
+ * Yields the actions that are expected of the attach-detach controller.
+ *
+ * @param version counts the changes that the informers have shown. Any pod may need a volume for a moment, and the
+ *   controller's wait then begins again.
+ */
 function* dutiesOf(term: Term, version: number, abandoned: ReadonlySet<Uid>): Iterable<Duty> {
   const { views } = term;
   for (const attachment of views.all<VolumeAttachment>(ATTACHMENTS)) {

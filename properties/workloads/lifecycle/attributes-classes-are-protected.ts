@@ -11,7 +11,7 @@ import { hasFinalizer, versionOf } from "./views.ts";
 const CONTROLLER = "volumeattributesclass-protection";
 const USERS = ["persistentvolumes", "persistentvolumeclaims"];
 
-/** A volume or a claim. */
+/** A volume or a claim, either of which may name a VolumeAttributesClass. */
 interface User extends KubeObject {
   readonly spec?: { readonly volumeAttributesClassName?: string };
   readonly status?: {
@@ -22,7 +22,10 @@ interface User extends KubeObject {
 
 const isProtected = (one: KubeObject) => hasFinalizer(one, ATTRIBUTES_PROTECTION_FINALIZER);
 
-/** The controller decides by its informers, so a class may go just after a claim has begun to name it. */
+/**
+ * Checks that a VolumeAttributesClass keeps its finalizer while a volume or claim names it. The controller decides by
+ * its informers, so a class may be removed just after a claim has begun to name it.
+ */
 export const attributesClassesAreProtected: ClusterProperty = {
   id: "workloads/lifecycle/attributes-classes-are-protected",
   kind: "always",

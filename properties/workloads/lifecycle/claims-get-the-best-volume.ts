@@ -25,7 +25,10 @@ import type { Sync } from "./sync.ts";
 import { eachTerm } from "./terms.ts";
 import { type Views, versionOf } from "./views.ts";
 
-/** Of the volumes that suit a claim, those with the fewest access modes come first, and among them the smallest. */
+/**
+ * Checks that a claim is bound at once to the best volume that suits it. Among the suitable volumes, those with the
+ * fewest access modes are preferred, and among them the smallest.
+ */
 export const claimsGetTheBestVolume: ClusterProperty = {
   id: "workloads/lifecycle/claims-get-the-best-volume",
   kind: "always",
@@ -83,7 +86,7 @@ function whyNotProvisioned(views: Views, volume: Volume): string | null {
   return mismatch === null ? null : `${provisions} that ${mismatch}`;
 }
 
-/** Judges a write that gives a volume to a claim. */
+/** Describes what is wrong with a write that reserves a volume for a claim, or returns null. */
 function whyNotChosen({ object, name }: UpdateRequest, sync: Sync): string | null {
   const { views } = sync;
   const [volume, written] = [sync.known<Volume>(VOLUMES, name), object as Volume];
@@ -106,7 +109,7 @@ function isBetter(one: Volume, two: Volume, claim: Claim): boolean {
   return isReservedFor(one, claim) || capacityOf(one) < capacityOf(two);
 }
 
-/** Judges a write of a claim by the volume that it names. */
+/** Describes how a write of a claim contradicts the volume that the claim names, or returns null. */
 function whyUntrue({ object, subresource }: UpdateRequest, sync: Sync): string | null {
   const claim = object as Claim;
   const key = keyOf(claim);

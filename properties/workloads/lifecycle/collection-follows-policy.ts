@@ -18,10 +18,17 @@ import { isMissing, type Sync } from "./sync.ts";
 import { eachTerm, type Term } from "./terms.ts";
 import { hasFinalizer, type Views, versionOf } from "./views.ts";
 
-/** A waiting owner is being deleted in the foreground. An unconfirmed one exists, or could, and was not read. */
+/**
+ * The state of an owner for the garbage collector. `solid`: it exists. `waiting`: it is being deleted in the
+ * foreground. `absent`: it does not exist. `unconfirmed`: it exists or could exist, and the collector has not read it.
+ */
 type OwnerState = "solid" | "waiting" | "absent" | "unconfirmed";
 
-/** Only dependents that the collector has seen can hold up their owner (kubernetes concepts, Garbage Collection). */
+/**
+ * Checks that the garbage collector deletes objects and removes owner references only as the owners and their
+ * propagation policies demand. Only dependents that the collector has seen can delay the deletion of their owner
+ * (kubernetes concepts, Garbage Collection).
+ */
 export const collectionFollowsPolicy: ClusterProperty = {
   id: "workloads/lifecycle/collection-follows-policy",
   kind: "always",
@@ -53,7 +60,7 @@ function stateOf({ ledger }: Term, sync: Sync, item: KubeObject, reference: Owne
   return ledger.get(place.resource, place.key)?.object.metadata.uid === reference.uid ? "unconfirmed" : "absent";
 }
 
-/** The object as the sync has read it first. It decides on this version. */
+/** Returns the object of a request as the sync first read it. The collector decides on this version. */
 function itemOf({ exchanges: [first] }: Sync, request: ApiRequest): KubeObject | undefined {
   if (first?.request.verb !== "get") return undefined;
   const isIt = first.request.resource === request.resource && keyOfRequest(first.request) === keyOfRequest(request);
@@ -87,7 +94,10 @@ function whyNotGarbage(term: Term, request: DeleteRequest, sync: Sync): string |
   return `collects ${nameOf(item)} with the policy ${options.propagationPolicy}, not ${allowed.join(" or ")}`;
 }
 
-/** A foreground deletion passes on to dependents that have their own. Otherwise the object's finalizers decide. */
+/**
+ * Returns the acceptable propagation policies for the deletion of a dependent. A foreground deletion is passed on to
+ * dependents that have dependents of their own. Otherwise the object's finalizers decide.
+ */
 function policiesFor(term: Term, item: KubeObject, isAwaited: boolean, sync: Sync): readonly string[] {
   const own = hasFinalizer(item, ORPHAN) ? "Orphan" : hasFinalizer(item, FOREGROUND) ? "Foreground" : "Background";
   if (!isAwaited) return [own];
@@ -128,7 +138,10 @@ function whyStillHeld(term: Term, request: ApiRequest, patch: Partial<ObjectMeta
   return `removes the finalizer ${removed[0]} of ${nameOf(owner)}, which still has the dependent ${nameOf(left)}`;
 }
 
-/** Whether the foreground deletion of an object waits for that of another. In such a cycle, one has to go first. */
+/**
+ * Whether the foreground deletion of an object waits, directly or indirectly, for that of another. If they wait for
+ * each other in a cycle, one of them has to be deleted first.
+ */
 function waitsFor(views: Views, object: KubeObject, other: Uid, visited = new Set<Uid>()): boolean {
   const uid = uidOf(object);
   if (uid === other) return true;

@@ -2,32 +2,39 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { Term } from "./terms.ts";
 
-/** Something that a controller has to do, by what its informers show. */
+/** An action that is expected of a controller, given what its informers show. */
 export interface Duty {
-  /** Follows "has not": `deleted pod default/web`. */
+  /** The action, worded to follow "has not", as in `deleted pod default/web`. */
   readonly what: string;
-  /** Changes whenever the controller may start to wait again, for example with the version of an object. */
+  /** A value that changes whenever the controller may restart its wait, such as the version of an object. */
   readonly version?: string | number;
   /** How long the controller may wait; by default not at all. */
   readonly withinUs?: Micros;
 }
 
-/** A duty that was found at each look since some time. */
+/** An expected action that has been found undone at every check since `sinceUs`. */
 interface Open {
-  /** Infinity while the controller still waits for answers to earlier requests: its timers begin after those. */
+  /**
+   * Since when the action has been expected. Infinity while the controller still waits for responses to earlier
+   * requests, because its timers start only after those.
+   */
   sinceUs: Micros;
   lateLooks: number;
 }
 
-/** The time between two looks at the duties of a controller. */
+/** The interval between two checks of the actions that are expected of a controller. */
 const EVERY_US: Micros = 1_000_000;
 
-/** After a pause, timers that are due fire in any order. So a duty must be late at so many looks. */
+/**
+ * The number of checks at which an expected action must be overdue before that is a violation, because after a pause
+ * the timers that are due fire in any order.
+ */
 const LATE_LOOKS = 2;
 
 /**
- * Reports a duty that is late although nothing hinders its controller: it waits for no answer, has no failure to try
- * again, and its informers of these resources have seen every change, so also those of its own writes.
+ * Reports a violation if an expected action is overdue although nothing hinders its controller: the controller waits
+ * for no response, has no failure to retry, and its informers of these resources have seen every change, including its
+ * own writes.
  */
 export function expectInTime(
   term: Term,

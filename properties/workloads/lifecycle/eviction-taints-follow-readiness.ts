@@ -8,7 +8,10 @@ import { evicts, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts
 import { eachTerm, type Term } from "./terms.ts";
 import { versionOf } from "./views.ts";
 
-/** `workloads/no-eviction-in-full-disruption` covers the normal rate, and taints while no node is ready. */
+/**
+ * Checks that a node gets the NoExecute taint for its Ready condition as soon as the state of its zone allows, and no
+ * sooner. `workloads/no-eviction-in-full-disruption` covers the normal rate, and taints while no node is ready.
+ */
 export const evictionTaintsFollowReadiness: ClusterProperty = {
   id: "workloads/lifecycle/eviction-taints-follow-readiness",
   kind: "always",
@@ -38,7 +41,10 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
       if (health.mayBe(name, "True") || health.mayBeFullDisruption()) return null;
       return `removes the taint ${nameOfTaint(removed)} of node ${name}, which is still not ready`;
     });
-    /** The taints that the controller saw when it last certainly knew of a ready node. It removes no later ones. */
+    /**
+     * The NoExecute taints that the controller saw when it last certainly knew of a ready node. In a full disruption it
+     * removes only these, and no later ones.
+     */
     let seen: readonly string[] = [];
     const idOf = (node: Node) => JSON.stringify([node.metadata.uid, taintsOf(node).filter(evicts)]);
     /** By zone: how many nodes have left it that may still be in its queue. */
@@ -71,12 +77,15 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
   }),
 };
 
-/** Whether a zone with so many nodes, of which so many are not ready, is partially disrupted. */
+/** Whether a zone with `size` nodes, of which `lost` are not ready, is partially disrupted. */
 function isPartial(term: Term, lost: number, size: number): boolean {
   return lost > 2 && lost < size && lost * 100 >= size * term.setting(NODE_LIFECYCLE, "unhealthyZonePercent", 55);
 }
 
-/** The time between two taints in a partially disrupted zone. A small one gets none. */
+/**
+ * Returns the interval between two taints in a partially disrupted zone. It is infinite for a small zone, which gets no
+ * taints.
+ */
 function reducedIntervalOf(term: Term, size: number): Micros {
   const isLarge = size > term.setting(NODE_LIFECYCLE, "largeClusterThreshold", 50);
   return isLarge ? term.setting(NODE_LIFECYCLE, "secondaryEvictionIntervalUs", 100_000_000) : Number.POSITIVE_INFINITY;
@@ -85,12 +94,15 @@ function reducedIntervalOf(term: Term, size: number): Micros {
 /** The sizes that a zone may have had when it became partially disrupted, beside its present one. */
 type SizesOf = (zone: string) => readonly number[];
 
-/** The controller sets the rate of a zone only when its state changes, and not with its size (handleDisruption). */
+/**
+ * Tracks the sizes that each zone may have had when it became partially disrupted. The controller sets a zone's
+ * eviction rate only when its state changes, and not when its size does (handleDisruption).
+ */
 function followZoneSizes(term: Term, health: NodeHealth): SizesOf {
   const members = new Map<string, Set<string>>();
   const sizes = new Map<string, Set<number>>();
   const groupOf = (node: Node | undefined) => (node !== undefined && isCounted(node) ? zoneOf(node) : null);
-  /** The members of a zone, which are about to change. */
+  /** Returns the members of a zone that are about to change, and records their number if the zone may be disrupted. */
   const changing = (zone: string) => {
     const names = members.get(zone) ?? new Set();
     members.set(zone, names);
@@ -128,7 +140,10 @@ function partialDisruptionLimit(term: Term, health: NodeHealth, sizesOf: SizesOf
   };
 }
 
-/** In each zone with nodes that wait for their taint, one of them has to get it. */
+/**
+ * Yields the taints that are expected of the controller: in each zone with nodes that wait for their taint, one of
+ * those nodes must get it.
+ */
 function* taintsDue(
   term: Term,
   health: NodeHealth,
@@ -146,7 +161,8 @@ function* taintsDue(
     const reducedUs = reducedIntervalOf(term, Math.min(peers.length, ...sizesOf(zone)));
     const intervalUs = isPartial(term, lost, peers.length) ? reducedUs : normalUs;
     const names = waiting.filter((node) => members.includes(node)).map(({ metadata }) => metadata.name);
-    // Each deleted node uses up a turn (RateLimitedTimedQueue.Try), and so does one that a stale cache shows untainted.
+    // A deleted node uses up a turn in the rate-limited queue (RateLimitedTimedQueue.Try), and so does a tainted node
+    // that a stale cache shows as untainted.
     const turns = 2 + (departed.get(zone) ?? 0) + members.filter((node) => taintsOf(node).some(evicts)).length;
     const withinUs = turns * intervalUs + health.periodUs;
     yield { what: `tainted any of the lost nodes ${names.join(", ")}`, version: health.changes, withinUs };

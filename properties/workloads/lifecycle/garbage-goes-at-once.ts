@@ -18,7 +18,10 @@ import {
 import { eachTerm, type Term } from "./terms.ts";
 import { type Views, versionOf } from "./views.ts";
 
-/** A dependent that comes after its owner's foreground deletion has begun may stay until that owner is gone. */
+/**
+ * Checks that the garbage collector is never idle while it has work to do. A dependent that appears after its owner's
+ * foreground deletion has begun may stay until that owner is gone.
+ */
 export const garbageGoesAtOnce: ClusterProperty = {
   id: "workloads/lifecycle/garbage-goes-at-once",
   kind: "always",

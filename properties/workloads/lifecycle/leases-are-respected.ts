@@ -12,7 +12,10 @@ interface Candidate {
   readonly election: ElectionState;
 }
 
-/** What a candidate was told since its start. Times are those of its own clock. */
+/**
+ * The lease as a candidate has seen it since its start, and when it last changed and was renewed. Times use the
+ * candidate's own clock.
+ */
 interface Memory {
   readonly identity: string;
   lease: Lease | null;
@@ -20,19 +23,22 @@ interface Memory {
   renewedAt: Micros;
 }
 
-/** One step of a candidate. */
+/** The events in one step of a candidate that matter for leader election. */
 interface Step {
   readonly now: Micros;
   /** The request that was answered with the lease in this step. */
   readonly answered: ApiRequest | null;
-  /** Its next request for the lease. */
+  /** The candidate's next request for the lease, or null. */
   readonly next: ApiRequest | null;
   readonly wasLeading: boolean;
   readonly isLeading: boolean;
   readonly isTimer: boolean;
 }
 
-/** Judged by each candidate's own clock, so it also holds under the faults that exempt `workloads/one-acting-leader`. */
+/**
+ * Checks that a candidate takes over a lease, and a leader gives it up, at exactly the right times. Each candidate is
+ * checked by its own clock, so the property also holds under the faults that exempt `workloads/one-acting-leader`.
+ */
 export const leasesAreRespected: ClusterProperty = {
   id: "workloads/lifecycle/leases-are-respected",
   kind: "always",

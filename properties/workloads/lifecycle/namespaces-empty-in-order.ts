@@ -22,10 +22,11 @@ export const namespacesEmptyInOrder: ClusterProperty = {
   monitor: eachTerm((term) => {
     const graceUs = term.setting(CONTROLLER, "gracePeriodUs", 5_000_000);
     const resources = [...BUILT_IN, ...term.setting<readonly ResourceName[]>(CONTROLLER, "customResources", [])];
-    /** By name, as the work queue has it: when a namespace was first seen being deleted. */
+    /** When each namespace was first seen being deleted. The key is its name, as in the controller's work queue. */
     const deletedAt = new Map<string, Micros>();
     term.onSeen("namespaces", (name, before, after) => {
-      // One batch of events may show a deletion and the end of it.
+      // A namespace that is gone or replaced also counts, because one batch of events may contain both the start and
+      // the end of its deletion.
       const mayBeDeleted = after === undefined || isDeleting(after) || (before && uidOf(before) !== uidOf(after));
       if (mayBeDeleted && !deletedAt.has(name)) deletedAt.set(name, term.nowUs);
     });
@@ -42,7 +43,10 @@ export const namespacesEmptyInOrder: ClusterProperty = {
       if (resource === "pods" || (hasAsked && (sync.listed("pods") ?? []).length === 0)) return null;
       return `deletes the ${resource} of namespace ${name} before its pods are gone`;
     });
-    /** The controller comes back after half of the longest time that anything may take to go. */
+    /**
+     * The longest time that any object in a namespace may take to be deleted. The controller syncs again after half of
+     * this time.
+     */
     let longestSeconds = term.setting(CONTROLLER, "finalizerEstimateSeconds", 15);
     term.onSeen<Pod>("pods", (_key, _before, pod) => {
       longestSeconds = Math.max(longestSeconds, pod?.spec.terminationGracePeriodSeconds ?? 0);
@@ -58,7 +62,10 @@ export const namespacesEmptyInOrder: ClusterProperty = {
   }),
 };
 
-/** The next thing that is due in a terminating namespace; null: it waits for objects that are being deleted. */
+/**
+ * Returns the next action that is expected for a terminating namespace, or null if the controller only waits for
+ * objects that are being deleted.
+ */
 function nextStep({ ledger }: Term, { metadata, status }: Namespace, resources: readonly ResourceName[]): Duty | null {
   const namespace = metadata.name;
   const inside = (resource: ResourceName) =>
@@ -76,7 +83,10 @@ function nextStep({ ledger }: Term, { metadata, status }: Namespace, resources: 
   return isReported ? null : { what: `reported what remains in namespace ${namespace}`, version };
 }
 
-/** Judges the finalization of a namespace, and its conditions, by the lists that the sync has made. */
+/**
+ * Checks a write that finalizes a namespace or sets its conditions against the lists that the sync has made. Returns
+ * what is wrong, or null.
+ */
 function whyUntrue(request: ApiRequest & { verb: "update" }, sync: Sync, all: readonly ResourceName[]): string | null {
   const { spec, status } = request.object as Namespace;
   const { name } = request;

@@ -1,4 +1,4 @@
-/** What the node lifecycle controller can know of the health of nodes. */
+/** Tracks what the node lifecycle controller can know about the health of nodes. */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Lease, Node } from "../../../models/machinery/kinds/index.ts";
 import { EXCLUDE_DISRUPTION_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
@@ -12,19 +12,22 @@ export type Readiness = "True" | "False" | "Unknown" | "none";
 
 const NEVER: Micros = Number.NEGATIVE_INFINITY;
 
-/** What was seen of a node. */
+/** The observed health of one node. */
 interface Health {
   node: Node;
-  /** The last sign of life that the controller must have counted, by the term's `nowUs`. */
+  /** The time of the last heartbeat that the controller must have counted, by the `nowUs` of the current leadership. */
   signAt: Micros;
-  /** How often its heartbeat or its lease has changed. */
+  /** The number of times the node's status heartbeat or its lease has changed. */
   signs: number;
-  /** The latest renewTime of its lease. */
+  /** The latest renewTime of the node's lease. */
   renewTime: string;
-  /** Until when it had each readiness, by the term's `awakeUs`. */
+  /** Until when the node had each readiness, by the `awakeUs` of the current leadership. */
   readonly until: Partial<Record<Readiness, Micros>>;
   hasMoved: boolean;
-  /** When a look of the controller last found it silent, by the term's `awakeUs`, and its `signs` at that time. */
+  /**
+   * When the controller's periodic check last found the node silent, by the `awakeUs` of the current leadership, and
+   * the value of `signs` at that time.
+   */
   foundSilent?: { readonly atUs: Micros; readonly signs: number };
 }
 
@@ -41,16 +44,25 @@ export function isCounted({ metadata }: Node): boolean {
   return metadata.labels?.[EXCLUDE_DISRUPTION_LABEL] === undefined;
 }
 
-/** The controller looks at all nodes once in a period, so it may act on any state that a node has had recently. */
+/**
+ * Tracks the states that the node lifecycle controller may assume for each node. The controller checks all nodes once
+ * per period, so it may act on any state that a node has had recently.
+ */
 export class NodeHealth {
   readonly periodUs: Micros;
   /** Counts the changes of readiness, and of the nodes of any zone. */
   changes = 0;
   readonly #term: Term;
   readonly #nodes = new Map<string, Health>();
-  /** When a node last came, went, or changed its zone. At the start of the controller, all nodes come. */
+  /**
+   * When a node was last added, removed, or moved to another zone. When the controller starts, all nodes count as
+   * added.
+   */
   #regroupedAt: Micros = 0;
-  /** When a key last waited for a worker. The look at all nodes may have been among them. */
+  /**
+   * When a key last waited in the controller's queue for a worker. The periodic check of all nodes may have been among
+   * the waiting keys.
+   */
   #backlogAt: Micros = NEVER;
 
   constructor(term: Term) {
@@ -79,7 +91,7 @@ export class NodeHealth {
       : this.#term.setting(NODE_LIFECYCLE, "nodeMonitorGraceUs", 50_000_000);
   }
 
-  /** For how long a node has given no sign of life, at most. */
+  /** Returns the longest time for which the controller may have seen no heartbeat from a node. */
   silenceOf(name: string): Micros {
     return this.#term.nowUs - (this.#nodes.get(name)?.signAt ?? NEVER);
   }
@@ -96,7 +108,10 @@ export class NodeHealth {
     return states.some((state) => present.includes(state) || this.#isRecent(health.until[state] ?? NEVER));
   }
 
-  /** Whether the controller's last look has certainly found a node not ready. Making it Unknown shows that at once. */
+  /**
+   * Whether the controller's last check has certainly found a node not ready. If the controller sets the node to
+   * Unknown, that is known at once.
+   */
   isLost(name: string): boolean {
     if (!this.mayBe(name, "True")) return true;
     const { foundSilent, signs, node } = this.#nodes.get(name) ?? {};
@@ -109,7 +124,7 @@ export class NodeHealth {
     return !this.#isRecent(this.#regroupedAt) && this.#nodes.get(name)?.hasMoved === false;
   }
 
-  /** Whether the controller's last look has certainly found no ready node among those that it has now. */
+  /** Whether the controller's last check has certainly found none of its current nodes ready. */
   isFullDisruption(): boolean {
     const counted = this.#term.views.all<Node>("nodes").filter(isCounted);
     return counted.length > 0 && counted.every(({ metadata }) => this.isLost(metadata.name));
@@ -135,7 +150,10 @@ export class NodeHealth {
     for (const state of this.#statesOf(health)) health.until[state] = this.#term.awakeUs;
   }
 
-  /** A deleted node is remembered: the controller does not notice if it is created again before its next look. */
+  /**
+   * Records a change of a node in the informer. A deleted node is remembered, because the controller does not notice if
+   * it is created again before its next check.
+   */
   #nodeSeen(name: string, before: Node | undefined, after: Node | undefined): void {
     const { nowUs, awakeUs } = this.#term;
     const groupOf = (node: Node | undefined) => node && `${zoneOf(node)} ${isCounted(node)}`;
@@ -176,7 +194,7 @@ function heartbeatOf({ status }: Node): string | undefined {
 
 const BY_TERM = new WeakMap<Term, NodeHealth>();
 
-/** The health of nodes in a term, shared by its properties. */
+/** Returns the node health tracker that all properties share during one manager's leadership. */
 export function nodeHealthOf(term: Term): NodeHealth {
   const health = BY_TERM.get(term) ?? new NodeHealth(term);
   BY_TERM.set(term, health);

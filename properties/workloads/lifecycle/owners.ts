@@ -14,7 +14,10 @@ const COLLECTED: readonly ResourceName[] = RESOURCES.map(({ name }) => name).fil
   (name) => name !== "events" && name !== "leases",
 );
 
-/** With discovery, the collector gets the events of all informers. Only discovery watches pod templates. */
+/**
+ * Returns the resources whose objects the garbage collector handles. With discovery, it gets the events of all
+ * informers. An informer of pod templates shows that discovery is on, because only discovery watches them.
+ */
 export function collectedIn({ informers }: Views): readonly ResourceName[] {
   const all = informers.map(({ spec }) => spec.resource);
   return all.includes("podtemplates") ? all.filter((name) => name !== "leases") : COLLECTED;
@@ -43,7 +46,10 @@ export function blocks(dependent: KubeObject, owner: Uid): boolean {
   return referenceTo(dependent, owner)?.blockOwnerDeletion === true;
 }
 
-/** Where a reference says that the owner is; null: a cluster-scoped dependent cannot name a namespaced owner. */
+/**
+ * Returns the resource and key of the owner that a reference names. Returns null if the reference is invalid, because a
+ * cluster-scoped dependent cannot have a namespaced owner.
+ */
 export function placeOfOwner(
   { metadata: { namespace = "" } }: KubeObject,
   { apiVersion, kind, name }: OwnerReference,
@@ -52,7 +58,10 @@ export function placeOfOwner(
   return namespaced && namespace === "" ? null : { resource, key: joinKey(namespaced ? namespace : "", name) };
 }
 
-/** The collector neither deletes such an object nor changes its references (kubernetes concepts, Garbage Collection). */
+/**
+ * Whether a cluster-scoped object names a namespaced owner. The collector neither deletes such an object nor changes
+ * its references (kubernetes concepts, Garbage Collection).
+ */
 export function hasInvalidOwner(object: KubeObject): boolean {
   return ownersOf(object).some((reference) => placeOfOwner(object, reference) === null);
 }

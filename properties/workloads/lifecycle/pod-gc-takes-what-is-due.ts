@@ -30,7 +30,9 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
       if (before === undefined || after === undefined) nodeChanges++;
     });
 
-    /** What the informers showed when a sync chose its pods: after it had asked for the missing nodes. */
+    /**
+     * The informers' contents when each sync chose its pods, which is after it had read the missing nodes from the API.
+     */
     const chosenIn = new WeakMap<Sync, Views>();
     term.judge(CONTROLLER, (request, sync) => {
       if (request.resource !== "pods") return null;
@@ -75,12 +77,15 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
   }),
 };
 
-/** Only finalizers keep it. */
+/** Whether a pod has terminated and been deleted without a grace period, so that only finalizers keep it. */
 function isRemoved(pod: Pod): boolean {
   return isTerminal(pod) && pod.metadata.deletionGracePeriodSeconds === 0;
 }
 
-/** It is being deleted, and has no node, or one that is not ready and out of service. */
+/**
+ * Whether a pod is being deleted and no kubelet will finish that: it has no node, or its node is not ready and out of
+ * service.
+ */
 function isStranded(views: Views, pod: Pod): boolean {
   const { nodeName = "" } = pod.spec;
   if (!isDeleting(pod) || nodeName === "") return isDeleting(pod);
@@ -89,7 +94,10 @@ function isStranded(views: Views, pod: Pod): boolean {
   return taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT);
 }
 
-/** It has finished, and enough other finished pods may stay in its place. Evicted pods go first, then older ones. */
+/**
+ * Whether a terminated pod may be collected, because at least `threshold` other terminated pods may stay in its place.
+ * Evicted pods are collected first, then older ones.
+ */
 function isSurplus(views: Views, pod: Pod, threshold: number): boolean {
   if (threshold === 0 || !isTerminal(pod)) return false;
   const rank = ({ status, metadata }: Pod) => `${status?.reason === "Evicted" ? 0 : 1} ${metadata.creationTimestamp}`;
@@ -99,7 +107,11 @@ function isSurplus(views: Views, pod: Pod, threshold: number): boolean {
   return later.length >= threshold;
 }
 
-/** Controllers that count pods must see an end, and only the loss of a node is a disruption. */
+/**
+ * Describes what is wrong with the way in which the pod garbage collector fails or deletes a pod, or returns null. It
+ * must mark a pod as failed before deleting it, so that controllers that count pods see its end. Only the loss of the
+ * pod's node counts as a disruption.
+ */
 function whyImproper({ views }: Term, request: ApiRequest, sync: Sync, isOrphan: boolean): string | null {
   const key = keyOfRequest(request);
   const cached = views.get<Pod>("pods", key);

@@ -7,7 +7,11 @@ import { NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, type Readiness, readines
 import { isSuccess, type Sync } from "./sync.ts";
 import { eachTerm, type Term } from "./terms.ts";
 
-/** `workloads/lost-nodes-have-no-ready-pods` covers nodes that become Unknown without the controller being told so. */
+/**
+ * Checks that pods are marked as not ready when their node fails or stops sending heartbeats, and never on a healthy
+ * node. `workloads/lost-nodes-have-no-ready-pods` covers nodes that become Unknown without the controller getting a
+ * response that says so.
+ */
 export const podReadinessFollowsNodes: ClusterProperty = {
   id: "workloads/lifecycle/pod-readiness-follows-nodes",
   kind: "always",
@@ -43,7 +47,10 @@ export const podReadinessFollowsNodes: ClusterProperty = {
 
 const STATES: readonly Readiness[] = ["True", "False", "Unknown", "none"];
 
-/** Returns whether something has happened recently for which the controller may mark the pods of a node. */
+/**
+ * Returns a function that says whether something has recently happened to a node that allows the controller to mark its
+ * pods as not ready.
+ */
 function followCauses(term: Term, health: NodeHealth): (node: string) => boolean {
   /** By node: when it last got a pod, or was new. */
   const changedAt = new Map<string, Micros>();
@@ -71,13 +78,19 @@ function followCauses(term: Term, health: NodeHealth): (node: string) => boolean
 /** A pod that was ready when its node failed, and has been ready since. */
 interface Unmarked {
   readonly nodeName: string;
-  /** The sync that makes the node Unknown, which counts only if it succeeds; null: the informer has shown the failure. */
+  /**
+   * The sync that sets the node to Unknown, which counts only if it succeeds. Null if the informer has shown the
+   * failure.
+   */
   readonly cause: Sync | null;
   /** The last sync that has tried to mark the pod. */
   attempt?: Sync;
 }
 
-/** By key. A kubelet may make a pod ready again after it was marked. Only the next failure of its node changes that. */
+/**
+ * Tracks the pods, by key, that the controller still has to mark as not ready. A kubelet may make a pod ready again
+ * after it was marked; such a pod has to be marked again only after the next failure of its node.
+ */
 function followUnmarkedPods(term: Term, health: NodeHealth): ReadonlyMap<string, Unmarked> {
   const unmarked = new Map<string, Unmarked>();
   const fail = (nodeName: string, cause: Sync | null) => {

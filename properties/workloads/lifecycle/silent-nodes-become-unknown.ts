@@ -7,7 +7,11 @@ import { eachTerm } from "./terms.ts";
 
 const OF_KUBELET: readonly string[] = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
-/** A sign of life is a new heartbeat in the status, or a renewed lease. The end of a full disruption is one for all. */
+/**
+ * Checks that a node's conditions become Unknown when it has sent no heartbeat for the grace period, and not before. A
+ * new heartbeat time in the status and a renewed lease both count. The end of a full disruption counts as a heartbeat
+ * of all nodes.
+ */
 export const silentNodesBecomeUnknown: ClusterProperty = {
   id: "workloads/lifecycle/silent-nodes-become-unknown",
   kind: "always",
@@ -47,7 +51,10 @@ export const silentNodesBecomeUnknown: ClusterProperty = {
   }),
 };
 
-/** The conditions of others stay as they are, and those of the kubelet keep the time of its last report. */
+/**
+ * Whether a node condition is preserved correctly when the node is set to Unknown. Conditions that the kubelet does not
+ * own must stay unchanged, and the kubelet's must keep the time of its last heartbeat.
+ */
 function isCarriedOver(before: Condition, after: Condition | undefined): boolean {
   if (!OF_KUBELET.includes(before.type) || before.status === "Unknown") return same(before, after);
   return before.lastHeartbeatTime === after?.lastHeartbeatTime;

@@ -26,7 +26,7 @@ export function capacityOf({ spec }: Volume): number {
   return quantityOf(spec.capacity?.["storage"]);
 }
 
-/** The key of the claim that a volume names; empty: it names none. */
+/** Returns the key of the claim that a volume names, or an empty string if it names none. */
 export function claimKeyOf({ spec: { claimRef } }: Volume): string {
   return joinKey(claimRef?.namespace, claimRef?.name ?? "");
 }
@@ -44,7 +44,7 @@ export function wasBound({ metadata }: Claim): boolean {
   return metadata.annotations?.[BIND_COMPLETED_ANNOTATION] !== undefined;
 }
 
-/** What makes a volume useless for a claim, whoever has chosen it; null: nothing. */
+/** Returns why a volume cannot serve a claim, regardless of who has chosen it, or null if it can. */
 export function mismatchOf(volume: Volume, claim: Claim): string | null {
   const { accessModes = [], volumeMode = "Filesystem", resources } = claim.spec;
   if (isDeleting(volume)) return "is being deleted";
@@ -56,7 +56,7 @@ export function mismatchOf(volume: Volume, claim: Claim): string | null {
   return classNameOf(volume) === classNameOf(claim) ? null : "has another class";
 }
 
-/** Why a claim that is not bound cannot get this volume now; null: it can. */
+/** Returns why an unbound claim cannot get this volume now, or null if it can. */
 export function whyUnsuitable(views: Views, volume: Volume, claim: Claim): string | null {
   const { volumeName = "", selector } = claim.spec;
   if (volumeName !== "" && volumeName !== volume.metadata.name) return "is not the one that the claim names";
@@ -73,7 +73,10 @@ export function suitableVolumes(views: Views, claim: Claim): readonly Volume[] {
   return views.all<Volume>(VOLUMES).filter((volume) => whyUnsuitable(views, volume, claim) === null);
 }
 
-/** The class that provisions a volume for this claim if none suits it; null: it has to wait. */
+/**
+ * Returns the storage class that provisions a volume for this claim if no existing one suits it, or null if the claim
+ * has to wait.
+ */
 export function provisionerOf(views: Views, claim: Claim): StorageClass | null {
   const found = views.get<StorageClass>("storageclasses", classNameOf(claim));
   if (found === undefined || found.provisioner === NO_PROVISIONER) return null;
@@ -100,7 +103,10 @@ export function scheduledUsers(pods: readonly Pod[], claim: Claim): readonly Pod
   );
 }
 
-/** The pods that keep a deleted claim. That of an ephemeral volume is kept only by its owner, until that has shut down. */
+/**
+ * Returns the pods that keep a deleted claim from being removed. The claim of an ephemeral volume is kept only by the
+ * pod that owns it, until that pod has shut down.
+ */
 export function protectors(pods: readonly Pod[], claim: Claim): readonly Pod[] {
   return scheduledUsers(pods, claim).filter(
     ({ metadata, spec }) =>

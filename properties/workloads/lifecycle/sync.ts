@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { keyOfRequest, objectAnswered } from "../../cluster/calls.ts";
 import type { Views } from "./views.ts";
 
-/** A request and its answer; null: none came. */
+/** A request and its response, which is null if none arrived. */
 interface Exchange {
   readonly request: ApiRequest;
   readonly response: ApiResponse | null;
@@ -11,11 +11,11 @@ interface Exchange {
 
 /** The work of a controller on one key, from its first request to its last answer. */
 export class Sync {
-  /** What the informers showed when it began. */
+  /** The contents of the informers when the sync began. */
   readonly views: Views;
   /** Whether the last sync of its key has failed. */
   readonly isRetry: boolean;
-  /** Its earlier requests, in order. */
+  /** The sync's earlier requests with their responses, in order. */
   readonly exchanges: Exchange[] = [];
 
   constructor(views: Views, isRetry: boolean) {
@@ -27,7 +27,10 @@ export class Sync {
     return this.exchanges.length === 0;
   }
 
-  /** The answer to its last request with this verb for an object; null: it has made none, or got none. */
+  /**
+   * Returns the response to the sync's last request with this verb for an object, or null if it made no such request or
+   * got no response.
+   */
   answerTo(verb: ApiRequest["verb"], resource: ResourceName, key: string): ApiResponse | null {
     const isIt = ({ request }: Exchange) =>
       request.verb === verb && request.resource === resource && keyOfRequest(request) === key;
@@ -43,12 +46,14 @@ export class Sync {
     return undefined;
   }
 
-  /** The version of an object on which it works: the one that it was told last, or else the cached one. */
+  /**
+   * Returns the version of an object that the sync works on: the one in the latest response, or else the cached one.
+   */
   known<O extends KubeObject>(resource: ResourceName, key: string): O | undefined {
     return this.told<O>(resource, key) ?? this.views.get<O>(resource, key);
   }
 
-  /** The items of its last list of a resource; null: it has made none, or that list has failed. */
+  /** Returns the items of the sync's last list of a resource, or null if it made no such list or the list failed. */
   listed<O extends KubeObject>(resource: ResourceName): readonly O[] | null {
     const { response } =
       this.exchanges.findLast(({ request: r }) => r.verb === "list" && r.resource === resource) ?? {};

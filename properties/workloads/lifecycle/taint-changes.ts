@@ -3,7 +3,7 @@ import type { Node, Taint } from "../../../models/machinery/kinds/index.ts";
 import { LIFECYCLE_TAINTS } from "../recovered-nodes-are-untainted.ts";
 import type { Sync } from "./sync.ts";
 
-/** What a request does to the taints of a node, by the version of the node on which it is based. */
+/** The changes that a request makes to a node's taints, relative to the version of the node on which it is based. */
 interface TaintChange {
   readonly node: Node;
   readonly added: readonly Taint[];
@@ -12,7 +12,7 @@ interface TaintChange {
   readonly isConditional: boolean;
 }
 
-/** Null: the request changes no taints. */
+/** Returns the changes that a request makes to a node's taints, or null if it does not write taints. */
 export function taintChangeOf(request: ApiRequest, sync: Sync): TaintChange | null {
   if (request.verb !== "patch" || request.resource !== "nodes") return null;
   const { metadata, spec } = request.patch as Partial<Node>;
@@ -39,7 +39,9 @@ export function nameOfTaint({ key, effect }: Taint): string {
   return `${key}:${effect}`;
 }
 
-/** Whether it is one of the two taints that evict the pods of a lost node. */
+/**
+ * Whether a taint is one of the two NoExecute taints (not-ready and unreachable) that evict the pods of a lost node.
+ */
 export function evicts({ key, effect }: Taint): boolean {
   return effect === "NoExecute" && LIFECYCLE_TAINTS.includes(key);
 }

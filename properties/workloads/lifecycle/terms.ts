@@ -13,26 +13,38 @@ import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
 import { isMissing, isSuccess, Sync } from "./sync.ts";
 import { Views } from "./views.ts";
 
-/** Is called when an informer shows another version of an object. Undefined: it has none under this key. */
+/**
+ * A listener that is called when an informer shows another version of an object. `before` or `after` is undefined if
+ * the informer has no object under this key.
+ */
 type Seen<O> = (key: string, before: O | undefined, after: O | undefined) => void;
 
-/** Says why a request of a controller is wrong, as a phrase that follows the manager's name; null: it is justified. */
+/**
+ * Describes why a controller's request is wrong, as a phrase that follows the manager's name, or returns null if the
+ * request is justified.
+ */
 type Judge = (request: ApiRequest, sync: Sync) => string | null;
 
-/** Says which controller has made a call, and for which key. Calls of informers and of the election have neither. */
+/**
+ * Identifies the controller that has made a call, and the key for which it did. Calls of informers and of the leader
+ * election have neither.
+ */
 type CallTag = { readonly slot?: number; readonly key: string } | null;
 
-/** A property that watches terms. */
+/** A property that observes each period in which a manager leads. */
 interface Watcher {
   readonly context: ClusterContext;
   readonly watch: (term: Term) => void;
 }
 
-/** The time during which one manager leads. All times are those of the manager's own clock. */
+/**
+ * The period during which one controller manager leads, with what its informers show and what its controllers request.
+ * All times use the manager's own clock.
+ */
 export class Term {
   readonly ledger: ClusterLedger;
   views = new Views([]);
-  /** What the informers showed before their last change. */
+  /** The contents of the informers before their last change. */
   earlierViews = this.views;
   nowUs: Micros;
   /** Like {@link nowUs}, but it stands still while the process is paused. Delays are measured by it. */
@@ -68,7 +80,7 @@ export class Term {
     return (this.#state.config.settings[controller]?.[name] as T | undefined) ?? byDefault;
   }
 
-  /** The work queue and the state of a controller; undefined: the manager does not run it. */
+  /** Returns the work queue and the state of a controller, or undefined if the manager does not run it. */
   slot(controller: string): ControllerSlot | undefined {
     return this.#state.slots.find(({ name }) => name === controller);
   }
@@ -84,7 +96,10 @@ export class Term {
     return this.#failedAt.get(controller) ?? 0;
   }
 
-  /** `*`: all resources but leases, which change all the time. */
+  /**
+   * Registers a listener for the changes that the informer of a resource shows. `*` stands for all resources except
+   * leases, which change all the time.
+   */
   onSeen<O extends KubeObject>(resource: ResourceName, listener: Seen<O>): void {
     this.#seen.set(resource, [...(this.#seen.get(resource) ?? []), listener as Seen<KubeObject>]);
   }
@@ -207,7 +222,10 @@ const termsOf = sharedByRun((context) => {
   return { watchers, feed };
 });
 
-/** The monitor of a property about leading managers. `watch` is called at the beginning of each term. */
+/**
+ * Returns the monitor of a property about leading controller managers. `watch` is called each time a manager becomes
+ * the leader.
+ */
 export function eachTerm(watch: (term: Term) => void): (context: ClusterContext) => Monitor<ClusterTypes> {
   return (context) => {
     const { watchers, feed } = termsOf(context);

@@ -26,7 +26,10 @@ export class TermStory {
   readonly #settings: Loose;
   #objects = new Map<string, OrderedMap<Loose>>();
   #calls = emptyOrderedMap<Loose>();
-  /** The answer to its last request. It arrives in the step of the next one, which continues the sync. */
+  /**
+   * The response to the controller's last request. It arrives in the step of the next request, which continues the
+   * sync.
+   */
   #answer: Loose = null;
   #ids = 0;
   #queue = EMPTY_QUEUE;
@@ -68,7 +71,10 @@ export class TermStory {
     return stored ?? object;
   }
 
-  /** The controller requests something for an object. It is told the stored object, unless `response` says otherwise. */
+  /**
+   * Lets the controller send a request about an object. The response is the stored object, unless `response` says
+   * otherwise.
+   */
   asks(verb: string, object: Loose, more: Loose = {}, response?: Loose): this {
     const { name, namespace = "" } = object.metadata;
     const resource = resourceOfKind(object.apiVersion, object.kind).name;
@@ -111,7 +117,9 @@ export class TermStory {
     return this;
   }
 
-  /** The last request gets no answer. Its key has failed, and is taken again with the next request. */
+  /**
+   * Lets the last request time out. Its key counts as failed, and is taken from the queue again with the next request.
+   */
   timesOut(): this {
     this.#answer = null;
     this.#queue = queueAddRateLimited(this.#queue, "key", 0);

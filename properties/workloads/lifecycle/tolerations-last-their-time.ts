@@ -12,7 +12,7 @@ import { versionOf } from "./views.ts";
 
 const CONTROLLER = "taint-eviction";
 
-/** The time in which a pod has been, without a break, under taints that it does not tolerate for ever. */
+/** An uninterrupted period in which a pod has been under NoExecute taints that it does not tolerate indefinitely. */
 interface Exposure {
   readonly sinceUs: Micros;
   /** The shortest toleration that has applied in this time. */
@@ -20,8 +20,9 @@ interface Exposure {
 }
 
 /**
- * The time counts from the first taint, so that it goes on when `unreachable` replaces `not-ready`. A longer toleration
- * that comes later need not extend it (kubernetes#102993).
+ * Checks that a pod under a NoExecute taint is evicted exactly when its toleration ends. The time counts from the first
+ * taint, so that it continues when `unreachable` replaces `not-ready`. A longer toleration that comes later need not
+ * extend it (kubernetes#102993).
  */
 export const tolerationsLastTheirTime: ClusterProperty = {
   id: "workloads/lifecycle/tolerations-last-their-time",
@@ -50,7 +51,10 @@ export const tolerationsLastTheirTime: ClusterProperty = {
             versions.map((taints) => toleratedUs(pod, taints)),
           );
     });
-    /** The keys of pods that a list has shown in the place of an exposed one, whose eviction may still be planned. */
+    /**
+     * The keys of pods that a relist has shown in place of a tainted pod of the same name, whose eviction may still be
+     * scheduled.
+     */
     const successors = new Set<string>();
     term.onSeen<Pod>("pods", (key, before, after) => {
       if (after === undefined) successors.delete(key);
@@ -100,7 +104,10 @@ function skipped<O extends Node | Pod>(
   return found;
 }
 
-/** An eviction begins with its first request. The real controller does not stop it after that. */
+/**
+ * Describes an eviction that begins before the pod's toleration has ended, or returns null. An eviction begins with its
+ * first request, and the real controller does not stop it after that.
+ */
 function whyEarly(term: Term, request: ApiRequest, exposures: ReadonlyMap<Uid, Exposure>): string | null {
   const key = keyOfRequest(request);
   const pod = term.views.get<Pod>("pods", key);

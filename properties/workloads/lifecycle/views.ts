@@ -6,7 +6,7 @@ import type { ClusterLedger } from "../../cluster/ledger.ts";
 
 const NOTHING = emptyOrderedMap<KubeObject>();
 
-/** What the informers of a component show at one moment. */
+/** The contents of a component's informers at one moment. */
 export class Views {
   readonly informers: readonly Informer[];
 

@@ -49,7 +49,10 @@ export const volumesAreReclaimedByPolicy: ClusterProperty = {
   }),
 };
 
-/** What a volume is for the claim under the name that it has: `surplus` if that claim has another volume. */
+/**
+ * Classifies a volume by its relation to the claim that its `claimRef` names. `surplus` means that this claim has
+ * another volume.
+ */
 function roleOf(volume: Volume, claim: Claim | undefined): "free" | "abandoned" | "binding" | "bound" | "surplus" {
   if (claimUidOf(volume) === "") return "free";
   if (claim === undefined || uidOf(claim) !== claimUidOf(volume)) return "abandoned";
@@ -114,7 +117,9 @@ function whyUntrue(before: Volume, { object, subresource, name }: UpdateRequest,
   return phase !== "Released" || isConfirmed ? null : `releases volume ${name} without asking the API for its claim`;
 }
 
-/** Judges the removal of finalizers. */
+/**
+ * Describes why a finalizer must not be removed from a volume or claim yet, or returns null if the write is allowed.
+ */
 function whyProtected(before: KubeObject, after: KubeObject, sync: Sync): string | null {
   const removed = before.metadata.finalizers?.find((one) => after.metadata.finalizers?.includes(one) !== true);
   if (removed === undefined) return null;

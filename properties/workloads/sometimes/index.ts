@@ -306,7 +306,7 @@ export const workloadSituations: readonly ClusterProperty[] = SITUATIONS.filter(
   sometimes,
 );
 
-/** Those of {@link RARE}. */
+/** The `sometimes` properties for the situations in {@link RARE}. */
 export const rareSituations: readonly ClusterProperty[] = SITUATIONS.filter(({ id }) => RARE.includes(id)).map(
   sometimes,
 );

@@ -1,30 +1,42 @@
-/** When clients come. At random times alone, two requests would hardly ever be in progress together. */
+/**
+ * Generates the arrival times of clients in groups. With uniformly random times, two requests would hardly ever be in
+ * progress together.
+ */
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite.ts";
 
-/** One request, or the start of one client function. */
+/** The arrival of one request, or the start of one client function. */
 export interface Arrival<Kind> {
   readonly kind: Kind;
   readonly atMs: number;
   readonly to: ProcessId;
-  /** For its generated value. Arrivals with the same seed repeat each other, like a double click. */
+  /**
+   * The seed for the generated request or client input. Arrivals with the same seed repeat each other, like a double
+   * click.
+   */
   readonly seed: number;
 }
 
-/** A burst is larger than the usual pool of ten connections, and a flood exceeds the usual rate limit of 100. */
+/**
+ * The number of requests in a burst and in a flood. A burst is larger than the usual pool of ten connections, and a
+ * flood exceeds the usual rate limit of 100.
+ */
 const BURST = { min: 12, max: 40 };
 const FLOOD = { min: 105, max: 130 };
-/** A client function makes several requests, so fewer of them make a burst. */
+/**
+ * The number of client functions in a burst. It is lower than for requests, because each function sends several
+ * requests.
+ */
 const CLIENT_BURST = { min: 11, max: 16 };
-/** The most groups beside a burst. */
+/** The maximum number of arrival groups in a run, not counting a burst. */
 const GROUPS_MAX = 6;
 
 /**
- * Groups of one to four arrivals within a few milliseconds. Two runs in five also have a burst, and one in twenty a
- * flood, if the profile has room for it.
+ * Generates groups of one to four arrivals within a few milliseconds. Two runs in five also have a burst, and one in
+ * twenty a flood, if the profile allows that many operations.
  *
- * @returns at most `operationsMax`, in the order of time
+ * @returns at most `operationsMax` arrivals, sorted by time
  */
 export function arrivals<Kind extends "request" | "client">(
   kinds: readonly Kind[],

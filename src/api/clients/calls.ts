@@ -3,13 +3,13 @@ import type { Observer, ProcessView } from "../../engine/simulator/system.ts";
 import type { World } from "../../engine/simulator/world.ts";
 import { type AnswerOf, type ClientCall, Ledger, type Outcome, type RequestOf } from "./history.ts";
 
-/** How a call ends. */
+/** The result of a client call: its outcome, and either the answer or an error. */
 export type CallResult<T extends MachineTypes> = { readonly outcome: Outcome } & (
   | { readonly answer: AnswerOf<T> }
   | { readonly error: string }
 );
 
-/** The error of a call that finds no process. */
+/** The error message of a call to a process that is down. */
 export const HOST_DOWN = "the process is down";
 
 interface OpenCall<T extends MachineTypes> {
@@ -28,7 +28,11 @@ export class CallTracker<T extends MachineTypes> implements Observer<T> {
     this.ledger = new Ledger(world.processes, () => world.now);
   }
 
-  /** @param onEnd is called once, perhaps in the middle of a step */
+  /**
+   * Sends a request to a process and records the call in the history.
+   *
+   * @param onEnd is called once when the call ends, possibly in the middle of a step
+   */
   send(client: string, id: RequestId, host: ProcessId, request: RequestOf<T>, onEnd?: OpenCall<T>["onEnd"]): void {
     this.#open.set(id, { call: this.ledger.startCall({ id, client, host, request }), onEnd });
     const isDown = this.isDown(this.#world.process(host));
@@ -36,7 +40,7 @@ export class CallTracker<T extends MachineTypes> implements Observer<T> {
     if (isDown) this.end(id, { outcome: "failed", error: HOST_DOWN });
   }
 
-  /** Does nothing if the call has ended before. */
+  /** Records the result of a call. Does nothing if the call has already ended. */
   end(id: RequestId, { outcome, ...result }: CallResult<T>): void {
     const open = this.#open.get(id);
     if (open === undefined) return;

@@ -6,7 +6,10 @@ import { truncate } from "../../engine/narration/text.ts";
 import { described, optional } from "../../engine/simulator/schema.ts";
 import { conditionError, mistake } from "../conditions.ts";
 
-/** A run needs only `value`. The seed and the path lead fast-check back to it, because `map` cannot be undone. */
+/**
+ * A generated value as a scenario stores it. A run needs only `value`. The seed and the path let fast-check regenerate
+ * the value for shrinking, because `map` cannot be undone.
+ */
 export const GeneratedSchema = Schema.Struct({
   value: described(Schema.Unknown, "The request, or the input of the client."),
   seed: optional(Schema.Int, "The seed with which fast-check generated it. Only shrinking uses it."),
@@ -15,16 +18,16 @@ export const GeneratedSchema = Schema.Struct({
 
 export type Generated = typeof GeneratedSchema.Type;
 
-/** Also true for those of another copy of fast-check. */
+/** Whether a value is a fast-check arbitrary, even one from another installed copy of fast-check. */
 export function isArbitrary(value: unknown): value is Arbitrary<unknown> {
   const { generate, shrink } = Object(value) as Partial<Arbitrary<unknown>>;
   return typeof generate === "function" && typeof shrink === "function";
 }
 
-/** The simpler values that are tried for one value. Each costs a run. */
+/** The maximum number of simpler values to try when shrinking one value. Each attempt costs a run. */
 const SHRINKS_MAX = 24;
 
-/** Generates and shrinks the values of one option. */
+/** Generates and shrinks values from the arbitrary that the user gave in one option (`request` or `client`). */
 export class ValueSource {
   readonly #option: string;
   readonly #arbitrary: Arbitrary<unknown>;
@@ -37,7 +40,11 @@ export class ValueSource {
     this.#isSentAsJson = isSentAsJson;
   }
 
-  /** @throws ConditionError if the arbitrary throws, or a file could not hold its value */
+  /**
+   * Generates the value for a seed.
+   *
+   * @throws ConditionError if the arbitrary throws, or if the value cannot be stored in a JSON file
+   */
   generate(seed: number): Generated {
     let value: unknown;
     try {
@@ -52,7 +59,7 @@ export class ValueSource {
     );
   }
 
-  /** Simpler values, in fast-check's order. */
+  /** Yields simpler versions of a generated value, in fast-check's order. */
   *shrink(generated: Generated): Iterable<Generated> {
     for (const { value, ...origin } of this.#shrinksOf(generated)) {
       const stored = this.#store(value);
@@ -73,7 +80,10 @@ export class ValueSource {
     return [...arbitrary.shrink(value, undefined).take(SHRINKS_MAX)].map((less) => ({ value: less.value }));
   }
 
-  /** The value as a file gives it back; undefined if that would be another. */
+  /**
+   * Returns the value after a round trip through JSON. Returns undefined if the value cannot be serialized, or if it
+   * would change although it is not sent as JSON.
+   */
   #store(value: unknown): unknown {
     if (!this.#isSentAsJson && !survivesJson(value)) return undefined;
     try {
@@ -84,7 +94,7 @@ export class ValueSource {
   }
 }
 
-/** A field that is undefined counts as left out. */
+/** Whether a round trip through JSON leaves a value unchanged. A field that is undefined counts as absent. */
 function survivesJson(value: unknown): boolean {
   if (typeof value === "number") return Number.isFinite(value);
   if (typeof value !== "object" || value === null) return value === null || /string|boolean/.test(typeof value);

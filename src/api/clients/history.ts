@@ -1,15 +1,15 @@
-/** The history of a run: what its clients asked, what they were told, and when. */
+/** The client history of a run: the requests, the answers, and their times. */
 import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import type { MonitorContext } from "../../engine/checkers/property.ts";
 import { ConditionError } from "../../engine/harness/condition-error.ts";
 
 /**
- * What a client knows about the effect of a call, as in Jepsen.
+ * The outcome of a call, which says what the client knows about its effect, as in Jepsen.
  *
- * - `ok`: a machine has answered, or a program with a status below 400.
- * - `failed`: it had no effect. The host was down, nothing listened, or the status is from 400 to 499.
- * - `unknown`: it may take effect at any time, or never. It is still open, its answer never came, or the status is 500
- *   or above.
+ * - `ok`: a machine has answered, or a program has answered with a status below 400.
+ * - `failed`: the call had no effect. The host was down, nothing was listening, or the status is from 400 to 499.
+ * - `unknown`: the call may take effect at any time, or never. It is still open, its answer never came, or the status
+ *   is 500 or above.
  */
 export type Outcome = "ok" | "failed" | "unknown";
 
@@ -25,27 +25,33 @@ export type AnswerOf<T extends MachineTypes> = T extends { readonly client: { re
 
 /** The client and the times of a call or an operation. */
 export interface HistoryEntry {
-  /** `client0`, `client1`, … for the option `client`. Each request of the option `request` is a client of its own. */
+  /**
+   * The client's name: `client0`, `client1`, … for the option `client`. Each request from the option `request` counts
+   * as a separate client.
+   */
   readonly client: string;
   readonly outcome: Outcome;
   /** Virtual time, in milliseconds from the start of the run. */
   readonly startMs: number;
   /** When the client was answered or gave up; null while it waits. */
   readonly endMs: number | null;
-  /** The position of the start among all starts and ends of the run. No two are equal, unlike times. */
+  /**
+   * The position of this entry's start in the sequence of all starts and ends of the run. Unlike times, positions are
+   * unique.
+   */
   readonly invokedAt: number;
-  /** The position of the end; Infinity if the outcome is unknown. */
+  /** The position of this entry's end in the sequence of all starts and ends; Infinity if the outcome is unknown. */
   readonly returnedAt: number;
 }
 
-/** One request of a client, and its answer. */
+/** A single request of a client, and its answer. */
 export interface ClientCall<T extends MachineTypes> extends HistoryEntry {
-  /** Its name in a replay, such as `op3`. */
+  /** The call's name in a replay, such as `op3`. */
   readonly id: RequestId;
-  /** The process that was asked. */
+  /** The process that the request was sent to. */
   readonly host: ProcessId;
   readonly request: RequestOf<T>;
-  /** Undefined: there is none, or none yet. */
+  /** The answer, or undefined if none has arrived. */
   readonly answer: AnswerOf<T> | undefined;
   /** Why the call has ended without an answer; otherwise null. */
   readonly error: string | null;
@@ -59,7 +65,7 @@ export interface RecordedOperation<Input = unknown, Output = unknown> extends Hi
   readonly output: Output | undefined;
 }
 
-/** Everything that clients have done so far, in the order of the starts. Probes are not in it. */
+/** All calls and operations of the clients so far, in the order in which they started. Probes are not included. */
 export interface ClientHistory<T extends MachineTypes> {
   readonly calls: readonly ClientCall<T>[];
   readonly operations: readonly RecordedOperation[];
@@ -68,14 +74,14 @@ export interface ClientHistory<T extends MachineTypes> {
 type Listener<T extends MachineTypes> = (ended: ClientCall<T> | RecordedOperation) => void;
 type Started<Entry> = Omit<Entry, Exclude<keyof HistoryEntry, "client">>;
 
-/** Writes the history of one run. An entry stays the same object, and changes once: at its end. */
+/** Records the client history of one run. Each entry keeps its identity and is mutated once, when it ends. */
 export class Ledger<T extends MachineTypes> {
   readonly history = { calls: [] as ClientCall<T>[], operations: [] as RecordedOperation[] };
   readonly listeners: Listener<T>[] = [];
   readonly #now: () => Micros;
   #position = 0;
 
-  /** @param processes all of the run; {@link historyOf} finds the ledger by any of them */
+  /** @param processes all processes of the run; {@link historyOf} finds the ledger through any of them */
   constructor(processes: readonly object[], now: () => Micros) {
     this.#now = now;
     for (const process of processes) ledgers.set(process, this);
@@ -107,9 +113,9 @@ export class Ledger<T extends MachineTypes> {
 
 const ledgers = new WeakMap<object, unknown>();
 
-/** The part of a monitor's context that leads to the history. */
+/** The part of a monitor's context that is needed to find the history of its run. */
 export interface HistoryContext<T extends MachineTypes> extends Pick<MonitorContext<T>, "processes"> {
-  /** Whether the run has met a limit of the sandbox, after which properties see no more. */
+  /** Whether the run has hit a limit of the sandbox, after which properties observe nothing more. */
   readonly isBlocked?: () => boolean;
 }
 
@@ -117,7 +123,10 @@ function ledgerOf<T extends MachineTypes>({ processes: [first] }: HistoryContext
   return first && (ledgers.get(first) as Ledger<T> | undefined);
 }
 
-/** An empty history would let every condition on it hold. */
+/**
+ * The history of a run that keeps none. It throws when read, because an empty history would make every condition on it
+ * hold.
+ */
 const NOT_KEPT: ClientHistory<never> = {
   get calls(): never {
     throw new ConditionError("only simulations of a machine or a program keep a history of their clients");

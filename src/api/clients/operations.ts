@@ -10,32 +10,36 @@ import type { ClientRequest } from "./requests.ts";
 /** An operation of a simulation's clients. Faults are aimed at the process in `to`, if it has one. */
 export type ClientOperation = Operation & { readonly to?: ProcessId };
 
-/** What the clients of a simulation do. */
+/** The workload of a simulation: how the operations of its clients are generated, performed and shrunk. */
 export interface Workload<T extends MachineTypes, Op extends ClientOperation = ClientOperation> {
   /** The schema of one operation. */
   readonly schema: Schema.Codec<unknown, unknown>;
-  /** The most operations that a run of each profile has. */
+  /** The maximum number of operations in a run, for each profile. */
   readonly sizes: Readonly<Record<"smoke" | "quick" | "ci" | "long", number>>;
   /**
-   * The operations of a run, in the order of time, from 0 to `profile.chaosMsMax`. A run with a long fault postpones
-   * the later ones by changing their `atMs`.
+   * Generates the operations of a run, sorted by time, from 0 to `profile.chaosMsMax`. A run with a long fault
+   * postpones the later operations by changing their `atMs`.
    */
   arbitrary(profile: Profile): Arbitrary<readonly Op[]>;
-  /** The operations of the run without faults, from which the system's timers are learnt. */
+  /** Returns the operations for the fault-free run, which is used to observe the durations of the system's timers. */
   faultFree(chaosMs: number): readonly Op[];
-  /** Called at the start of each run, before any operation. */
+  /** Creates the clients of a run. Called at the start of each run, before any operation. */
   clients?(world: World<T>, scenario: Scenario): RunClients<T>;
-  /** See `Suite.hasAsyncClients`. */
+  /** Whether the clients are async functions. See `Suite.hasAsyncClients`. */
   readonly isAsync?: boolean;
-  /** @param index its place in the workload */
+  /**
+   * Performs one operation.
+   *
+   * @param index the operation's position in the workload
+   */
   perform(world: World<T>, operation: Op, index: number): void;
-  /** Scenarios with a simpler workload. The shrinker itself removes operations and rounds their times. */
+  /** Yields scenarios with a simpler workload. The shrinker already removes operations and rounds their times. */
   simplify?<S extends Scenario<unknown, Op>>(scenario: S): Iterable<S>;
   /** Simpler versions of an operation, the largest changes first. */
   simplifyOperation?(operation: Op): Iterable<Op>;
 }
 
-/** Requests to these processes, numbered in the order of time. */
+/** Generates requests to the processes in `asked`, numbered in time order. */
 export function requestsTo(
   asked: readonly ProcessId[],
   { chaosMsMax, operationsMax }: Profile,

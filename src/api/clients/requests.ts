@@ -7,7 +7,7 @@ import { integer, Milliseconds, withDefault } from "../../engine/harness/schema.
 export interface ClientRequest extends Operation {
   readonly kind: "request";
   readonly to: ProcessId;
-  /** Which request it is: the argument of `request`. */
+  /** The request's number, which is passed to the user's `request` function. */
   readonly n: number;
 }
 

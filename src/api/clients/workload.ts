@@ -13,14 +13,17 @@ import type { RequestOf } from "./history.ts";
 import type { Workload } from "./operations.ts";
 import { requestSchema } from "./requests.ts";
 
-/** The n-th request of a run, from 0; or a fast-check arbitrary, whose requests are shrunk with the faults. */
+/**
+ * The source of requests: a function that returns the n-th request of a run, starting at 0, or a fast-check arbitrary,
+ * whose requests are shrunk together with the faults.
+ */
 export type Requests<Request> = ((n: number) => Request) | Arbitrary<Request>;
 
-/** One request, or the start of a client function. */
+/** A workload operation that sends one request or starts a client function. */
 export interface ClientStart extends Operation {
   readonly kind: "request" | "client";
   readonly to: ProcessId;
-  /** Its number among those of its kind. */
+  /** The number of this operation among the operations of the same kind. */
   readonly n: number;
   readonly generated?: Generated;
 }
@@ -28,13 +31,16 @@ export interface ClientStart extends Operation {
 type Kind = ClientStart["kind"];
 export type Sources = Readonly<Partial<Record<Kind, ValueSource>>>;
 
-/** The processes that a scenario may ask, and those that generated runs ask. */
+/**
+ * The targets of requests: `ids` are the processes that any scenario may address, and `asked` are those that generated
+ * runs use.
+ */
 export interface Targets {
   readonly ids: readonly ProcessId[];
   readonly asked: readonly ProcessId[];
 }
 
-/** The requests of a machine's clients. */
+/** Creates the workload that sends client requests to a state machine. */
 export function machineWorkload<T extends MachineTypes>(
   targets: Targets,
   request: Requests<T["request"]> | undefined,
@@ -58,12 +64,18 @@ export function requestOf(start: ClientStart, request: Requests<unknown> | undef
   return generatedValueOf(start, sources);
 }
 
-/** A scenario that was written by hand, or before the option became an arbitrary, may have no value. */
+/**
+ * Returns the generated value stored in an operation, or generates one if it has none. A scenario may lack the value if
+ * it was written by hand, or before the option became an arbitrary.
+ */
 export function generatedValueOf({ kind, n, generated }: ClientStart, sources: Sources): unknown {
   return (generated ?? sources[kind]?.generate(n))?.value;
 }
 
-/** The starts in the run without faults: enough for a `request` that takes turns with several routes. */
+/**
+ * The number of requests and client functions in the fault-free run: enough for a `request` function that cycles
+ * through several routes.
+ */
 const FAULT_FREE = { request: 8, client: 3 };
 
 export function generatedStarts(

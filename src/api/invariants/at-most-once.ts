@@ -5,14 +5,15 @@ import { always, type ConditionArguments } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn, propertyMistake } from "./functions.ts";
 
 /**
- * A safety property: nothing is in a list twice, such as a payment, a mail, or a number that clients were given.
+ * A safety property: no item appears twice in a list of effects, such as payments, mails, or numbers that clients were
+ * given.
  *
  *     atMostOnce((nodes, { bank }) => bank?.state.exports?.charges.map(({ order }) => order))
  *
- * WARNING: a list in the memory of a process is lost when that crashes, and with it the first of two effects. Keep the
- * list on disk, in a service with `mayFail: false`, or take it from the history.
+ * WARNING: a list in a process's memory is lost in a crash, and with it the first of two duplicates. Keep the list on
+ * disk or in a service with `mayFail: false`, or take it from the history.
  *
- * @param effects lists what has happened so far; nothing if that cannot be read now
+ * @param effects lists the effects so far; returns null or undefined if they cannot be read now
  */
 export function atMostOnce<T extends MachineTypes>(
   effects: (...seen: ConditionArguments<T>) => Iterable<unknown> | null | undefined,

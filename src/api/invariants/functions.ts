@@ -1,21 +1,21 @@
-/** What the ready properties share: their options, and the calls of users' functions. */
+/** Shared code of the ready-made properties: their options, and calls to users' functions. */
 import { canonicalJson } from "../../../models/kernel/equality.ts";
 import { isObject } from "../../engine/checkers/plain-data.ts";
 import { ConditionError } from "../../engine/harness/condition-error.ts";
 import { printable, quoteValue } from "../../engine/narration/text.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "../conditions.ts";
 
-/** The options of a ready property. */
+/** The options of a ready-made property. */
 export interface InvariantOptions {
-  /** A few words, of which `simulate` makes the property's id. Needed to use the same property twice. */
+  /** A short name, from which `simulate` derives the property's id. Needed to use the same property twice. */
   readonly name?: string;
 }
 
 /**
- * The name of a property.
+ * Validates a property's options and returns its name, which defaults to `otherwise`.
  *
- * @param others the names of its options beside `name`
- * @throws ConditionError if the options are wrong
+ * @param others the names of the allowed options besides `name`
+ * @throws ConditionError if the options are invalid
  */
 export function nameIn(options: InvariantOptions, otherwise: string, others: readonly string[] = []): string {
   const known = ["name", ...others];
@@ -26,15 +26,16 @@ export function nameIn(options: InvariantOptions, otherwise: string, others: rea
   return name;
 }
 
-/** A mistake in what a user has given to the property of this name. */
+/** Creates the error for an invalid argument that a user has passed to the named property. */
 export function propertyMistake(name: string, message: string): ConditionError {
   return new ConditionError(printable(`${JSON.stringify(name)}: ${message}`));
 }
 
 /**
- * A user's function, whose errors name the property. It only reads, so a failed assertion in it is a mistake, too.
+ * Wraps a user's function so that its errors name the property. The function should only read values, so a failed
+ * assertion in it counts as an error too, not as a violation.
  *
- * @param expected what the function is, for the message if it is none
+ * @param expected a description of the function, for the error message if `read` is not a function
  */
 export function guardFunction<Args extends readonly unknown[], Result>(
   name: string,
@@ -57,7 +58,10 @@ export function itemsOf(name: string, value: unknown): readonly unknown[] {
   throw propertyMistake(name, `expected its function to return a list, not ${quoteValue(value)}`);
 }
 
-/** JSON that is the same for equal values. The order of fields, and that in a Map or a Set, does not matter. */
+/**
+ * Returns canonical JSON, which is the same for equal values. The order of fields, and of the entries in a Map or a
+ * Set, does not matter.
+ */
 export function identityOf(value: unknown): string {
   return canonicalJson(JSON.parse(JSON.stringify(value, unordered) ?? "null"));
 }

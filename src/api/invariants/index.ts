@@ -1,4 +1,4 @@
-/** Ready properties for programs and machines. */
+/** Ready-made properties for programs and machines. */
 export { atMostOnce } from "./at-most-once.ts";
 export type { InvariantOptions } from "./functions.ts";
 export { type LinearizableOptions, linearizable, type OperationOf } from "./linearizable.ts";

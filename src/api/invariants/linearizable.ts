@@ -11,20 +11,26 @@ import { type Attempt, type Model, modelOfAttempts, normalizeOperation, type Ope
 
 /** The options of {@link linearizable}. */
 export interface LinearizableOptions<T extends MachineTypes> extends InvariantOptions {
-  /** Whether the answer to a call leaves its outcome open, such as 202 or a machine's "timeout". Left out: none does. */
+  /**
+   * Whether the answer to a call leaves its outcome unknown, such as status 202 or a machine's "timeout". By default,
+   * no answer does.
+   */
   readonly isUnknown?: (call: ClientCall<T>) => boolean;
-  /** The steps of the model after which the search gives up, and the run is undecided [1,000,000]. */
+  /** The number of model steps after which the search gives up, and the run is undecided [1,000,000]. */
   readonly stepsMax?: number;
 }
 
-/** Gives the model's operation for an entry of the history; nothing or `false` leaves the entry out. */
+/** Maps a history entry to an operation of the model. Return null, undefined or `false` to skip the entry. */
 export type OperationOf<Entry, Op> = (entry: Entry) => Op | null | undefined | false;
 
 const STEPS_MAX = 1_000_000;
 const MEMORY_BYTES_MAX = 128 * 2 ** 20;
-/** Refusals that depend on the data: not found, conflict, precondition failed. Others, such as 429, say nothing. */
+/**
+ * The HTTP error statuses that depend on the stored data: not found, conflict, precondition failed. Others, such as
+ * 429, say nothing about the state.
+ */
 const STATUSES_ABOUT_STATE: readonly unknown[] = [404, 409, 412];
-/** Calls at the end of the longest order that the evidence shows. */
+/** The number of calls that the evidence shows from the end of the longest linearization found. */
 const CALLS_SHOWN = 8;
 
 /**
@@ -70,7 +76,7 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
     const normal = normalizeOperation<Op>(model, op, entry.outcome !== "unknown");
     if ("error" in normal) throw propertyMistake(name, `the operation for ${label} ${normal.error}`);
     const { invokedAt, returnedAt } = entry;
-    // A client may have several calls open, so each call is a process of its own.
+    // A client may have several calls open at once, so the checker treats each call as a separate process.
     return [{ process: label, op: { op: normal.op, isRefused: entry.outcome === "failed" }, invokedAt, returnedAt }];
   }
 
@@ -83,7 +89,8 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
     monitor: (context) => ({
       atEnd() {
         const calls = entriesOf(context).flatMap(toCall);
-        // Answers that the initial state explains would be the same if nothing had ever been written.
+        // The property is exercised only if some answer does not fit the initial state. Other answers would be the same
+        // if nothing had ever been written.
         const needsWrite = ({ op, returnedAt }: Call<Attempt<Op>>) =>
           Number.isFinite(returnedAt) && ofAttempts.step(ofAttempts.initial, op) === undefined;
         if (calls.some(needsWrite)) context.reach();
@@ -95,10 +102,10 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
   };
 }
 
-/** An entry of the history, with what the user's function has made of it. */
+/** A history entry, with the operation that the user's function has mapped it to. */
 interface Mapped<Op> {
   readonly entry: HistoryEntry;
-  /** Unique in the run. */
+  /** A name for the entry that is unique in the run. */
   readonly label: string;
   readonly op: Op | null | undefined | false;
 }

@@ -1,4 +1,4 @@
-/** The models with which `linearizable` compares a history: ours, or a user's. */
+/** The sequential models against which `linearizable` checks a history: built-in ones, or a user's own. */
 import type { SequentialModel } from "../../engine/checkers/history.ts";
 import { type KvOp, kvModel } from "../../engine/checkers/models/kv.ts";
 import { type CasRegisterOp, casRegisterModel, registerModel } from "../../engine/checkers/models/register.ts";
@@ -7,7 +7,7 @@ import { quoteValue, truncate } from "../../engine/narration/text.ts";
 import { guardFunction, identityOf, propertyMistake } from "./functions.ts";
 
 /**
- * What the tested system is meant to be, as a sequential object. Only `initial` and `step` are needed.
+ * The sequential specification of the tested system. Only `initial` and `step` are required.
  *
  *     const counter = { initial: 0, step: (n, { result }) => (result === undefined || result === n + 1 ? n + 1 : undefined) };
  */
@@ -21,7 +21,10 @@ export type OperationFor<Op> = Op extends CasRegisterOp | KvOp
 
 type DeepReadonly<T> = unknown extends T ? T : { readonly [Field in keyof T]: DeepReadonly<T[Field]> };
 
-/** An operation, and whether it was refused: then its answer must fit, but it has changed nothing. */
+/**
+ * An operation, and whether the system refused it. A refused operation changes nothing, but its answer must still fit
+ * the state.
+ */
 export interface Attempt<Op> {
   readonly op: Op;
   readonly isRefused: boolean;
@@ -30,7 +33,10 @@ export interface Attempt<Op> {
 const TEXT_LENGTH_MAX = 120;
 const describeData = (value: unknown) => truncate(identityOf(value), TEXT_LENGTH_MAX);
 
-/** The model of attempts, with defaults for what the user has left out. Throws ConditionError if it is no model. */
+/**
+ * Adapts a user's model to take `Attempt`s, and fills in defaults for its optional methods. Throws ConditionError if
+ * `model` is not a valid model.
+ */
 export function modelOfAttempts<State, Op>(name: string, model: Model<State, Op>): SequentialModel<State, Attempt<Op>> {
   if (!isObject(model) || model.initial === undefined || typeof model.step !== "function")
     throw propertyMistake(name, "expected a model first, such as registerModel, kvModel or { initial, step }");
@@ -60,7 +66,10 @@ export function modelOfAttempts<State, Op>(name: string, model: Model<State, Op>
   };
 }
 
-/** The search returns to earlier states, so a step that changes one would make any verdict possible. */
+/**
+ * Wraps a model's `step` so that it throws if it mutates the state. The search backtracks to earlier states, so a
+ * mutation could cause any verdict.
+ */
 function pureStep<State, Op>(name: string, step: (state: State, op: Op) => State | undefined): typeof step {
   return (state, op) => {
     if (typeof state !== "object") return step(state, op);
@@ -72,7 +81,7 @@ function pureStep<State, Op>(name: string, step: (state: State, op: Op) => State
   };
 }
 
-/** For each kind of operation: its fields. One with `?` is part of the answer. */
+/** The field names of each kind of operation. A name with `?` is part of the answer. */
 type OperationFields = Readonly<Record<string, readonly string[]>>;
 
 const REGISTER: OperationFields = { read: ["value?"], write: ["value"] };
@@ -83,8 +92,9 @@ const FIELDS = new Map<unknown, OperationFields>([
 ]);
 
 /**
- * An operation as one of our models needs it, or what is wrong with it. These models take an undefined answer for an
- * unknown one, which fits every state. They compare strings, so other values become JSON.
+ * Converts an operation to the form that a built-in model needs, or returns a validation error. The built-in models
+ * treat an undefined answer as unknown, which fits every state. They compare strings, so other values are converted to
+ * JSON.
  */
 export function normalizeOperation<Op>(
   model: object,

@@ -6,13 +6,14 @@ import { type ConditionArguments, eventually } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn } from "./functions.ts";
 
 /**
- * A liveness property: after the faults, the system has everything that it has acknowledged. It is for writes that
- * nothing overwrites or deletes, such as orders; use `linearizable` for others.
+ * A liveness property: after the faults, the system still has every write that it has acknowledged. Use it for writes
+ * that are never overwritten or deleted, such as orders; use `linearizable` for others.
  *
  *     noLostWrites(({ answer }) => answer.json.id, (nodes) => nodes[0]?.state.exports?.orders.map(({ id }) => id))
  *
- * @param writeOf what a call with the outcome `ok` has written, such as an id; nothing or `false` if it is no write
- * @param stored the same for all writes that the system has now; nothing if they cannot be read yet
+ * @param writeOf returns the value that a call with the outcome `ok` has written, such as an id; nothing or `false` if
+ *   the call is not a write
+ * @param stored returns these values for all writes that the system has now; nothing if they cannot be read yet
  */
 export function noLostWrites<T extends MachineTypes>(
   writeOf: (call: ClientCall<T> & { readonly answer: AnswerOf<T> }) => unknown,

@@ -1,4 +1,4 @@
-/** What `simulate` does for ready and built-in properties, before it makes a suite. */
+/** Validates and adds the ready-made and built-in properties, before `simulate` creates a suite. */
 import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { type ProcessSample, unreadableReason } from "../../engine/checkers/state-format.ts";
@@ -7,7 +7,7 @@ import { raftInvariants } from "./raft/index.ts";
 import type { RaftOption } from "./raft/status.ts";
 import { needsProbe } from "./replicas-converge.ts";
 
-/** The options that matter here, of a machine, a program or a cluster. */
+/** The options of a machine, program or cluster simulation that this module reads. */
 interface Options {
   readonly properties: readonly Property<MachineTypes>[];
   readonly raft?: RaftOption<MachineTypes>;
@@ -37,7 +37,10 @@ export function withInvariants<S extends object>(simulation: S, samples?: readon
   return { ...simulation, properties: [...raftInvariants(raft, nodes > 1 && faults?.length !== 0), ...properties] };
 }
 
-/** The state of a program is never that of a model. */
+/**
+ * Returns sample processes, for checking that the properties can read their states. Returns none for a program, because
+ * its state is never that of a model.
+ */
 function samplesOf({ machine, processes = {} }: Options): readonly ProcessSample[] {
   if (machine === undefined) return [];
   const reading = { now: 0, wall: 0, hostBoots: 1 };

@@ -7,7 +7,7 @@ import { type RunningProcess, runningProcesses } from "../properties.ts";
 import { hasExited } from "./exited.ts";
 import { guardFunction, type InvariantOptions, identityOf, nameIn, propertyMistake } from "./functions.ts";
 
-/** The properties that compare the answers to the option `probe`, by their monitors. */
+/** The `monitor` functions of the properties that compare the answers to the option `probe`. */
 const needingProbe = new WeakSet<object>();
 
 /** Whether a property needs the option `probe`. */
@@ -15,17 +15,17 @@ export function needsProbe({ monitor }: { readonly monitor: object }): boolean {
   return needingProbe.has(monitor);
 }
 
-/** What a replica has, or why that is not known yet. */
+/** The content of a replica, or the reason why it is not known yet. */
 type Content = { readonly identity: string; readonly isEmpty: boolean } | { readonly pending: string };
 
 /**
- * A liveness property: after the faults, all running processes have the same content. The order of fields, and that in
- * a `Map` or a `Set`, does not matter; that in a list does.
+ * A liveness property: after the faults, all running processes have the same content. The order of fields, and of the
+ * entries in a `Map` or a `Set`, does not matter; the order in a list does.
  *
  *     replicasConverge(({ state }) => state.table)
  *
- * @param contentOf the content of one process. Left out: a program's answer to `probe`, which must have a status below
- *   500.
+ * @param contentOf returns the content of one process. Defaults to a program's answer to `probe`, which must have a
+ *   status below 500.
  */
 export function replicasConverge<T extends MachineTypes>(
   contentOf?: (node: RunningProcess<T>) => unknown,
@@ -64,7 +64,10 @@ function contentFrom(value: unknown): Content {
   return { identity, isEmpty: isEmpty(JSON.parse(identity)) };
 }
 
-/** Replicas that were never written to are equal, and so is a misspelt field. */
+/**
+ * Whether a value contains no truthy data. Equal empty contents prove nothing: replicas that were never written to are
+ * equal, and so are the values of a misspelt field.
+ */
 function isEmpty(value: unknown): boolean {
   return typeof value === "object" && value !== null ? Object.values(value).every(isEmpty) : !value;
 }
@@ -91,7 +94,7 @@ function parsed(body: string): unknown {
 
 const EXCERPT_LENGTH = 100;
 
-/** Two texts from shortly before their first difference. */
+/** Returns an excerpt of each text, starting shortly before their first difference. */
 function excerpts(one: string, other: string): readonly string[] {
   let same = 0;
   while (same < one.length && one[same] === other[same]) same++;

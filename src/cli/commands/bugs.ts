@@ -55,7 +55,10 @@ function describeResult({
     : `${id}: NOT FOUND in ${pluralize(runs, "run")}, ${formatSeconds(seconds)}`;
 }
 
-/** Says which rows of the table do not measure a search, and which bugs needed one. */
+/**
+ * Returns the notes below the table of seeded bugs: how many bugs were found by replaying a recorded run, so that their
+ * rows do not measure a search, and which bugs were found only by a search.
+ */
 function renderRecorded(rows: readonly BugResult[], isRecording: boolean): string {
   const count = rows.filter(({ recorded }) => recorded).length;
   const searched = rows.filter(({ found, recorded }) => found && !recorded).map(({ id }) => id);

@@ -52,7 +52,10 @@ export async function checkHistoryCommand(
   return output.complete ? statusOf(results) : EXIT.fault;
 }
 
-/** A file that could not be checked matters more than any verdict on the others. */
+/**
+ * Returns the exit status for the results of several history files. A file that could not be checked takes precedence
+ * over any verdict on the others.
+ */
 function statusOf(results: readonly HistoryResult[]): ExitStatus {
   const some = (verdict: HistoryResult["verdict"]) => results.some((result) => result.verdict === verdict);
   if (some(null)) return EXIT.usage;
@@ -60,7 +63,10 @@ function statusOf(results: readonly HistoryResult[]): ExitStatus {
   return some("unknown") ? EXIT.undecided : EXIT.holds;
 }
 
-/** `file:line: field: what was expected`, for each of a file's first errors, and its warnings. */
+/**
+ * Formats a history file's warnings and its first validation errors, each error as `file:line: field: what was
+ * expected`.
+ */
 function diagnosticsOf({ file, warnings, flaws, flawsFound, hint }: HistoryResult): readonly string[] {
   const lines = flaws.map(({ line, field, message }) =>
     [line === null ? file : `${file}:${line}`, ...(field === null ? [] : [field]), message].join(": "),

@@ -70,7 +70,10 @@ async function runProgram(program: Program, flags: readonly string[]): Promise<E
   }
 }
 
-/** Waits for a signal, or for the end of the test: a suite that fails or times out often stops nothing. */
+/**
+ * Resolves on a termination signal, or when the parent process exits. A test suite that fails or times out often exits
+ * without stopping its children.
+ */
 function untilStopped(): Promise<void> {
   const parent = process.ppid;
   return new Promise((stop) => {

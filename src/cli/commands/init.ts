@@ -6,7 +6,7 @@ import type { DetectedService } from "../../init/service.ts";
 import { writeFirstSimulation, writeOperatorSimulation } from "../../init/simulation.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
-/** Writes a first simulation for the project in the current directory. */
+/** Writes a starter simulation for the project in the current directory. */
 export async function initCommand(given: string | undefined): Promise<ExitStatus> {
   const written = writeOperatorSimulation(given);
   const lines = written === null ? await initService(given) : describeOperator(written.file, written.operator);

@@ -22,7 +22,7 @@ import { violationOf } from "../../runner/tasks/replay.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { colorsFor } from "../paint.ts";
 
-/** The length of a line where the output is not a terminal. */
+/** The line width to use when the output is not a terminal. */
 const WIDTH = 120;
 
 export interface ReplayCommandOptions extends ReplaySourceOptions {
@@ -32,11 +32,11 @@ export interface ReplayCommandOptions extends ReplaySourceOptions {
   readonly json?: boolean;
   readonly traceFile?: string;
   readonly html?: string;
-  /** `true`: to the default file. */
+  /** The file to save the scenario to, or `true` for the default file. */
   readonly save?: string | true;
-  /** Left out: only before a regression test is saved. */
+  /** Whether to shrink the scenario first. By default, it is shrunk only before it is saved as a regression test. */
   readonly shrink?: boolean;
-  /** In seconds. */
+  /** The time limit for one run, in seconds. */
   readonly runTimeout?: number;
 }
 
@@ -80,7 +80,7 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
   }
 }
 
-/** Prints the verdict, the requested part of the trace, and the figures of the run. */
+/** Replays a scenario, and prints the verdict, the requested part of the trace, and the statistics of the run. */
 async function replayAndPrint(replayer: Replayer, source: report.ReplaySource, options: ReplayCommandOptions) {
   const { json = false, all = false, trace = false, traceFile: file = null } = options;
   const format = { json, all, width: process.stdout.columns ?? WIDTH };
@@ -110,7 +110,10 @@ function statusOf(replayed: report.ReplayedRun, output: OutputFiles): ExitStatus
   return outcome.result.verdict.kind === "unknown" ? EXIT.undecided : EXIT.holds;
 }
 
-/** Whether the run is the one of the report whose command this is. */
+/**
+ * Returns the lines that say whether the replay matches the report that the command was copied from, according to
+ * `--check`.
+ */
 function compareWithReport({ check }: ReplayCommandOptions, hash: string): string[] {
   if (check === undefined) return [];
   if (check.trace === undefined) return ["  This is the scenario of the report."];
@@ -119,7 +122,7 @@ function compareWithReport({ check }: ReplayCommandOptions, hash: string): strin
     : ["  This is the scenario of the report. Its run differs, so the code has changed since."];
 }
 
-/** Writes a regression test, and returns the lines that say so. */
+/** Writes a regression test file, and returns the lines that tell the user about it. */
 function saveRegression(regression: Regression, given: string | undefined, output: OutputFiles): string[] {
   const { suite, scenario } = regression;
   const file = given ?? regressionFile(regression);
@@ -133,7 +136,10 @@ function saveRegression(regression: Regression, given: string | undefined, outpu
   return [`  Saved: ${printable(displayPath(file))}`, ...warning, `  ${use}`];
 }
 
-/** Only its owner may read a file with values of Secrets. */
+/**
+ * Returns the file mode for a saved scenario. If the scenario contains values of Secrets, only the file's owner may
+ * read it.
+ */
 function modeOf({ suite, scenario }: Pick<Regression, "suite" | "scenario">): { readonly mode?: number } {
   return holdsSecrets(suite, scenario) ? { mode: 0o600 } : {};
 }

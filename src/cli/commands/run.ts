@@ -50,7 +50,10 @@ function chooseSeed({ seed, shard }: RunOptions): { readonly seed: number; reado
   return { seed: drawn, how: `random; repeat these runs with --seed ${drawn}` };
 }
 
-/** An object that is not ready in the steady state fails in every run, and faults have nothing to do with it. */
+/**
+ * Warns about objects in the user's manifests that are not ready even without faults. Such an object fails in every
+ * run, whatever faults are injected.
+ */
 async function warnOfManifests(plans: readonly SuitePlan[]): Promise<void> {
   const given = plans.find(({ suite }) => suite.name === "control-plane")?.plan.given;
   if (given === undefined) return;
@@ -58,7 +61,11 @@ async function warnOfManifests(plans: readonly SuitePlan[]): Promise<void> {
   for (const text of steadyStateProblems(given as readonly KubeObject[])) warn(`without any fault: ${printable(text)}`);
 }
 
-/** @param how where the seed comes from */
+/**
+ * Describes the planned campaign for the user: its suites, profile and seed.
+ *
+ * @param how where the seed comes from
+ */
 function describePlans(plans: readonly SuitePlan[], how: string): string {
   const { profile, seed } = plans[0]!.plan;
   const shownSeed = plans.some(({ plan }) => plan.runs > 0) ? `, seed ${seed} (${how})` : "";

@@ -1,26 +1,32 @@
 import type { Key, KeyValue, Revision } from "../../../models/store/types.ts";
 
-/** How many revisions are remembered. Later ones push out the earliest. */
+/** The maximum number of revisions to remember. Beyond it, the oldest are evicted. */
 const REVISIONS_MAX = 65_536;
 
-/** One change of a committed revision. */
+/** A change to one key in a committed revision. */
 export interface CommittedEvent {
   /** The version after the change; a tombstone for a delete. */
   readonly kv: KeyValue;
-  /** The version before the change; null: the key did not exist; undefined: unknown. */
+  /** The version before the change. Null if the key did not exist, and undefined if that is unknown. */
   readonly previous: KeyValue | null | undefined;
 }
 
 /** A store that was never written to has this revision. */
 const FIRST: Revision = 1;
 
-/** The changes of each revision of a store, from the first member that applied it. Revisions are added in order. */
+/**
+ * Records the changes in each revision of a store, as seen on the first member that applied the revision. Revisions
+ * must be added in order.
+ */
 export class CommittedEvents {
   #base: Revision = FIRST + 1;
   #revisions: (readonly CommittedEvent[] | null)[] = [];
   /** The latest version of each key. */
   readonly #current = new Map<Key, KeyValue>();
-  /** Earlier revisions are missing, so a key without a version in {@link #current} may have had one. */
+  /**
+   * The first revision after the latest gap in the record. If there was a gap, a key that is missing from
+   * {@link #current} may still exist in the store.
+   */
   #completeFrom: Revision = FIRST + 1;
 
   /** The latest revision that is known. */
@@ -28,7 +34,10 @@ export class CommittedEvents {
     return this.#base + this.#revisions.length - 1;
   }
 
-  /** The changes of a revision, in their order; null: the revision is still to come, missing or forgotten. */
+  /**
+   * Returns the changes of a revision, in order. Returns null if the revision is in the future, was skipped, or has
+   * been evicted.
+   */
   at(revision: Revision): readonly CommittedEvent[] | null {
     const position = revision - this.#base;
     return position >= 0 && position < this.#revisions.length ? this.#revisions[position]! : null;

@@ -2,19 +2,27 @@ import type { Input, MachineTypes, ProcessId, RequestId } from "../../../models/
 import type { Observer, ProcessView } from "../simulator/system.ts";
 import type { Call } from "./history.ts";
 
-/** How to recognise the calls of clients in a world. */
+/** Tells a history recorder how to recognize client calls and their outcomes in a simulated world. */
 export interface CallFormat<T extends MachineTypes, Op> {
   /** Kinds of the messages that may be calls. */
   readonly messages: readonly string[];
-  /** The call that a message makes, its answer still unknown; null: it makes none. */
+  /**
+   * Returns the call that a message invokes, with its response still unknown. Returns null if the message is not a
+   * call.
+   */
   invocation(message: T["message"]): { readonly id: RequestId; readonly op: Op } | null;
-  /** Visits the calls whose answer a process waited for before a step, but not after it. */
+  /**
+   * Visits the ids of the calls that a process was waiting for before a step, and is no longer waiting for after it.
+   */
   ended(before: T["state"], after: T["state"], visit: (id: RequestId) => void): void;
-  /** The outcome of a call, as far as an input shows it. */
+  /** Determines the outcome of a call from the input of the step that ended it. */
   outcome(id: RequestId, op: Op, input: Input<T>): CallOutcome<Op>;
 }
 
-/** The outcome of a call. `op` includes the answer. */
+/**
+ * The outcome of a call: it returned (`op` then includes the response), it certainly had no effect (`never`), or it is
+ * unknown.
+ */
 export type CallOutcome<Op> =
   | { readonly kind: "returned"; readonly op: Op }
   | { readonly kind: "never" }
@@ -32,26 +40,29 @@ export interface RecordedCall<Op> extends Call<Op> {
 export interface CallListener<Op> {
   invoked?(call: RecordedCall<Op>): void;
   returned?(call: RecordedCall<Op>): void;
-  /** The call certainly did not happen, and will not. */
+  /** Called when it is certain that a call has not taken effect and never will. */
   never?(call: RecordedCall<Op>): void;
-  /** The client has stopped waiting for the answer. */
+  /** Called when the client stops waiting for the response, which leaves the outcome unknown. */
   unknown?(call: RecordedCall<Op>): void;
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
- * Records the calls of all clients of a run as a history. A call lasts from when its message is sent until the client
- * takes the answer. If the client has given up or crashed before, the outcome is unknown.
+ * Records the calls of all clients in a run as a history. A call lasts from when its message is sent until the client
+ * receives the response. If the client gives up or crashes first, the outcome is unknown.
  *
- * This is an observer. A monitor that also watches other things must pass its hooks on.
+ * The recorder is an observer. A monitor that also observes other things must forward its hooks to the recorder.
  */
 export class HistoryRecorder<T extends MachineTypes, Op> implements Observer<T> {
   readonly #format: CallFormat<T, Op>;
   readonly #listener: CallListener<Op>;
   readonly #calls: Mutable<RecordedCall<Op>>[] = [];
   readonly #open = new Map<RequestId, Mutable<RecordedCall<Op>>>();
-  /** By client: names of processes without an open call. After an unknown outcome, the name is never used again. */
+  /**
+   * For each client, its process names in the history that have no open call and can be reused. A name is never reused
+   * after a call with an unknown outcome.
+   */
   readonly #idle = new Map<ProcessId, string[]>();
   readonly #named = new Map<ProcessId, number>();
   #position = 0;

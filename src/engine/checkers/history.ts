@@ -1,62 +1,78 @@
 /**
- * A history says what clients asked, what they were answered, and when.
+ * A history records the requests of clients, the responses that they got, and the time of each.
  *
- * It is a list of calls in the order of their invocations. Times are positions in one order of all events, such as line
+ * It is a list of calls in order of invocation. Times are positions in a total order of all events, such as line
  * numbers, so no two are equal.
  */
 
-/** One call of a client: an operation, from its invocation to its answer. */
+/** A client's call of one operation, from its invocation to its response. */
 export interface Call<Op> {
-  /** The caller. It makes one call after the other, and none after a call that was never answered. */
+  /**
+   * The name of the caller. A caller makes one call at a time, and makes no further calls after one that was never
+   * answered.
+   */
   readonly process: string;
   /** The request and, if known, the answer, as the model understands them. */
   readonly op: Op;
   readonly invokedAt: number;
-  /** Infinity: the outcome is unknown. The call may take effect at any time after the invocation, or never. */
+  /**
+   * The time of the response, or Infinity if the outcome is unknown. Such a call may take effect at any time after its
+   * invocation, or never.
+   */
   readonly returnedAt: number;
 }
 
 /**
- * A sequential object, with which a history is compared.
+ * The sequential specification of an object, against which a history is checked.
  *
- * States are immutable. `Op` includes the answer. If that is unknown, the model allows every answer.
+ * States are immutable. `Op` includes the response. If the response is unknown, the model accepts any response.
  */
 export interface SequentialModel<State, Op> {
   readonly name: string;
   readonly initial: State;
-  /** The state after the operation; undefined: in this state, the operation has another answer. Pure. */
+  /**
+   * Returns the state after the operation, or undefined if the operation would give a different response in this state.
+   * Must be pure.
+   */
   step(state: State, op: Op): State | undefined;
-  /** A key for a Map: the same for equal states, and different for all others. */
+  /** Returns a Map key for a state. Two states must have the same key exactly if they are equal. */
   identity(state: State): string | number;
-  /** Whether two states have the same identity, for a model that can tell without building it. */
+  /**
+   * Whether two states have the same identity. An optional shortcut for models that can compare states without
+   * computing their identities.
+   */
   equals?(one: State, two: State): boolean;
   /**
-   * The key that an operation is about, if operations with different keys do not affect each other. Then each key can
-   * be checked alone (Herlihy and Wing 1990, locality). Left out: there is only one object.
+   * Returns the key that an operation acts on. Define this if operations on different keys do not affect each other, so
+   * that each key can be checked separately (Herlihy and Wing 1990, locality). By default, all operations act on one
+   * object.
    */
   partition?(op: Op): string | null;
-  /** The effect of an operation in every state, which prunes the search. Left out: `other` for all operations. */
+  /**
+   * Classifies how an operation affects the state, which lets the search prune. Defaults to `other` for all operations.
+   */
   effect?(op: Op): OperationEffect;
   /**
-   * The only state of its partition in which an operation is possible; undefined: there are several. Together with
-   * {@link mayMake}, this shows the search early that an answer cannot be reached. Left out: nothing is known.
+   * Returns the only state of its partition in which an operation is possible, or undefined if there are several.
+   * Together with {@link mayMake}, this lets the search detect early that a response is unreachable. By default, the
+   * search does not look ahead.
    */
   needs?(op: Op): State | undefined;
-  /** Whether an operation can lead from another state to this one. It may say true if in doubt. */
+  /** Whether an operation can produce `state` from some other state. Return true if in doubt. */
   mayMake?(op: Op, state: State): boolean;
   /**
-   * `merge` maps states which no sequence of these operations can tell apart to one of them. A hard
-   * search then visits only that one. Left out: all states differ.
+   * Returns a `merge` function that maps all states that no sequence of `ops` can distinguish to one representative. A
+   * hard search then visits only the representative. By default, all states are distinct.
    */
   mergeStates?(ops: readonly Op[]): { merge(state: State): State };
   /**
-   * The same only for operations that do the same, answers included, in every state. Then the search tries one of them
-   * instead of all. Left out: all operations differ.
+   * Returns a key that two operations share only if they have the same effect and response in every state. The search
+   * then tries only one of the equivalent operations. By default, all operations are distinct.
    */
   opIdentity?(op: Op): string | number;
-  /** The operation and its answer, as evidence shows them: `write(3)`, `read() = 4`. */
+  /** Formats an operation and its response for a counterexample: `write(3)`, `read() = 4`. */
   describe(op: Op): string;
-  /** The state, as evidence shows it. */
+  /** Formats a state for a counterexample. */
   describeState(state: State): string;
 }
 
@@ -72,11 +88,11 @@ export type OperationEffect = "reads" | "overwrites" | "total" | "other";
 
 /** Limits of a search. If it reaches one, the verdict is `unknown`. */
 export interface SearchBounds {
-  /** Steps of the model, for all partitions together. */
+  /** The maximum number of model steps, summed over all partitions. */
   readonly stepsMax: number;
   /** Roughly how many bytes the search may use to remember what it has visited. */
   readonly memoryBytesMax: number;
-  /** Called now and then. If it returns true, the search ends. */
+  /** Polled periodically. If it returns true, the search stops. */
   readonly expired?: () => boolean;
 }
 
@@ -84,11 +100,11 @@ export interface SearchBounds {
 export interface LinearizabilityEvidence<Op> {
   /** The key of the partition, or null. */
   readonly partition: string | null;
-  /** The longest possible order of calls that was found, and the state after each call. */
+  /** The longest valid order of calls that the search found, with the state after each call. */
   readonly longest: readonly { readonly call: Call<Op>; readonly state: string }[];
   /**
-   * The calls of which one would have to come next, and why it cannot. If the search has found a call that fits into no
-   * order at all, that call comes first.
+   * The candidates for the next call after `longest`, each with the reason why it cannot come next. If the search found
+   * a call that fits into no order at all, that call is listed first.
    */
   readonly stuck: readonly { readonly call: Call<Op>; readonly reason: string }[];
 }

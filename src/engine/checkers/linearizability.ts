@@ -5,25 +5,29 @@ import { MemoryBudget } from "./linearizability/memory.ts";
 import { LinearizabilitySearch, SEARCH_OPTIONS } from "./linearizability/search.ts";
 import { type PartitionEvents, partitionEvents } from "./linearizability/timeline.ts";
 
-/** Suits a machine with 2 GiB. One partition then takes about half a minute at most. */
+/**
+ * The default limits of a search, chosen for a machine with 2 GiB of memory. With these, one partition takes about half
+ * a minute at most.
+ */
 export const DEFAULT_BOUNDS: SearchBounds = { stepsMax: 500_000_000, memoryBytesMax: 768 * 2 ** 20 };
 
 /** How many steps each partition gets in the first round. Each further round has twice as many. */
 const STEPS_FIRST = 1 << 12;
-/** Steps of an additional search for better evidence. */
+/** The step limit of the extra search that looks for a better counterexample. */
 const STEPS_EVIDENCE = 1 << 20;
 const MEMORY_EVIDENCE = 64 * 2 ** 20;
 /** Steps between two calls of `expired`. */
 const STEPS_PER_TIME_CHECK = 1 << 16;
 
 /**
- * Whether some order of the calls respects time and lets the model give every answer (Herlihy and Wing 1990).
+ * Checks whether some order of the calls respects their real-time order and lets the model give every recorded response
+ * (Herlihy and Wing 1990).
  *
- * Partitions are searched in rounds, small ones first, and each round lasts twice as long. So a hard partition does not
- * hide a violation in another. The verdict is `unknown` only if a limit was reached and no violation was found. The
- * evidence depends only on the history and the limits.
+ * Partitions are searched in rounds, smallest first, and each round is twice as long as the previous one. A hard
+ * partition therefore cannot hide a violation in another. The verdict is `unknown` only if a limit was reached and no
+ * violation was found. The counterexample depends only on the history and the limits.
  *
- * Throws an Error if this is no history: times are equal or out of order, or calls of a process overlap.
+ * Throws an Error if the history is malformed: times are equal or out of order, or calls of one process overlap.
  */
 export function checkLinearizability<State, Op>(
   model: SequentialModel<State, Op>,
@@ -71,7 +75,10 @@ export function checkLinearizability<State, Op>(
   return gaveUp === null ? { kind: "linearizable" } : { kind: "unknown", reason: gaveUp };
 }
 
-/** The choices that lead furthest. A search that looked ahead has skipped some, which may lead further. */
+/**
+ * Returns the choices that linearize the longest prefix of the history. A search that used lookahead may have pruned a
+ * longer prefix, so this then runs a bounded search without lookahead and takes the better result.
+ */
 function furthestOf<State, Op>(model: SequentialModel<State, Op>, search: LinearizabilitySearch): readonly number[] {
   const way = search.way();
   if (!search.lookedAhead) return way.choices;

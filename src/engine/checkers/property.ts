@@ -10,26 +10,27 @@ import type { Observer, ProcessView } from "../simulator/system.ts";
  *   monitor calls {@link MonitorContext.reach}.
  */
 export interface Property<T extends MachineTypes> {
-  /** Its path below `properties/`: `raft/election-safety`. */
+  /** The id of the property, which is its path below `properties/`, such as `raft/election-safety`. */
   readonly id: string;
   readonly kind: "always" | "eventually" | "sometimes";
   /** The property in one sentence. The tables of `properties/README.md` show it. */
   readonly summary?: string;
-  /** The section of a paper or document that demands it, with a quotation. */
+  /** The section of a paper or document that requires the property, with a quotation. */
   readonly source: string;
   /**
-   * Some run must call {@link MonitorContext.reach}, or a default-size campaign is undecided. Without it, reports only
-   * name a `sometimes` property that was missed. The other kinds call `reach` when they have had something to check.
+   * If true, a campaign of the default size is undecided unless some run calls {@link MonitorContext.reach}. Otherwise,
+   * reports merely list a `sometimes` property that no run reached. A required `always` or `eventually` property calls
+   * `reach` once it has had something to check.
    */
   readonly required?: boolean;
-  /** Makes a monitor for one run. Its cost per event must not grow with the length of the run. */
+  /** Creates a monitor for one run. The monitor's cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
 }
 
-/** A monitor's view of the run, and its ways to report. */
+/** A monitor's view of the run, and the methods through which it reports results. */
 export interface MonitorContext<T extends MachineTypes> {
   readonly processes: readonly ProcessView<T>[];
-  /** Virtual time. */
+  /** Returns the current virtual time. */
   readonly now: () => Micros;
   /** Reports a violation, explained in one sentence, and ends the run. Only the first call counts. */
   violate(explanation: string, evidence?: Evidence): void;
@@ -42,14 +43,17 @@ export interface MonitorContext<T extends MachineTypes> {
   undecided(reason: string): void;
 }
 
-/** Plain data that shows a violation, small enough to read. */
+/** Plain data that demonstrates a violation. Keep it small enough to read. */
 export type Evidence = Readonly<Record<string, unknown>>;
 
-/** An object of which a liveness property demands less, because something blocks it. */
+/** An object that is fully or partly exempt from a liveness property, because something blocks its progress. */
 export interface Exemption {
-  /** Its name, such as `Deployment default/web`. */
+  /** The name of the exempt object, such as `Deployment default/web`. */
   readonly object: string;
-  /** The cause, without names or numbers. Results count exempt objects by it. */
+  /**
+   * The cause of the exemption. It must not contain names or numbers, because results group and count exempt objects by
+   * this text.
+   */
   readonly reason: string;
   /** Whether the cause lies in the object itself, such as an image that does not exist, and not in the system. */
   readonly isInherent?: boolean;
@@ -57,19 +61,31 @@ export interface Exemption {
 
 /** Watches one run for one property. */
 export interface Monitor<T extends MachineTypes> extends Observer<T> {
-  /** For `eventually`: why the property does not hold yet, or null if it holds. Polled after the heal. */
+  /**
+   * For `eventually` properties: returns the reason why the property does not hold yet, or null if it holds. Polled
+   * after the faults are healed.
+   */
   pending?(): string | null;
-  /** For `eventually`: the objects that `pending` skips now, wholly or in part. Called once, after the last poll. */
+  /**
+   * For `eventually` properties: returns the objects that `pending` currently skips, fully or partly. Called once,
+   * after the last poll.
+   */
   exemptions?(): readonly Exemption[];
   /**
-   * For `eventually`, after a violation: the objects that a run with a fix must not make exempt, because that would
-   * hide what is pending. Left out: all objects.
+   * For `eventually` properties, called after a violation: returns the objects that must really recover when the run is
+   * repeated with a fix. If the fix only made them exempt, it would hide the violation. Defaults to all objects.
    */
   mustRecover?(): readonly string[];
-  /** Whether it is too early to end the run. Polled once the system has converged, for as long as it has to do so. */
+  /**
+   * Whether the monitor needs the run to continue. Polled after the system has converged, until the time limit for
+   * convergence is reached.
+   */
   isWaiting?(): boolean;
-  /** Sentences to be shown beside the verdict. Results count the runs of each. Called once, at the end of the run. */
+  /**
+   * Returns sentences to show beside the verdict. Results count the runs in which each sentence occurs. Called once, at
+   * the end of the run.
+   */
   remarks?(): readonly string[];
-  /** Called once, when the run has settled. */
+  /** Called once at the end of a run, after the system has converged. */
   atEnd?(): void;
 }

@@ -1,23 +1,23 @@
 interface Counts {
-  /** Additions that may have happened, or still may. */
+  /** The number of enqueues of the value that may have taken effect, or still may. */
   possible: number;
   acknowledged: number;
-  /** How often clients were told that it came out. */
+  /** The number of times that a client dequeued the value. */
   out: number;
-  /** How often it may have come out without an answer. */
+  /** The number of unanswered dequeues that may have removed the value. */
   maybeOut: number;
 }
 
 /**
- * Checks a queue by what its clients see, without regard to its order. A value comes out at most as often as it was put
- * in. Every acknowledged addition comes out, or is still in the queue at the end.
+ * Checks a queue from the observations of its clients, ignoring order. A value may be dequeued at most as often as it
+ * was enqueued. Every acknowledged enqueue must be dequeued, or still be in the queue at the end.
  */
 export class QueueChecker {
   readonly #values = new Map<string, Counts>();
-  /** How many unknown values may have come out. */
+  /** The number of unanswered dequeues that may have removed an unknown value. */
   #maybeOutAny = 0;
 
-  /** A client begins to put a value in. */
+  /** Records that a client has started to enqueue a value. */
   add(value: string): void {
     this.#of(value).possible++;
   }
@@ -26,12 +26,12 @@ export class QueueChecker {
     this.#of(value).acknowledged++;
   }
 
-  /** An addition has not happened, and will not. */
+  /** Records that an enqueue has definitely failed, and will never take effect. */
   refuse(value: string): void {
     this.#of(value).possible--;
   }
 
-  /** A value came out. Returns the violation, or null. */
+  /** Records that a value was dequeued. Returns a description of the violation, or null if there is none. */
   takeOut(value: string): string | null {
     const counts = this.#of(value);
     counts.out++;
@@ -41,13 +41,16 @@ export class QueueChecker {
       : null;
   }
 
-  /** A value may have come out; null: it is unknown which one. */
+  /** Records a dequeue with an unknown outcome. Pass null if the value that it may have removed is unknown too. */
   maybeTakeOut(value: string | null): void {
     if (value === null) this.#maybeOutAny++;
     else this.#of(value).maybeOut++;
   }
 
-  /** These are still in the queue at the end. Returns the violation, or null. */
+  /**
+   * Runs the final check, given the values that remain in the queue. Returns a description of the violation, or null if
+   * there is none.
+   */
   end(remaining: readonly string[]): string | null {
     const inside = new Map<string, number>();
     for (const value of remaining) inside.set(value, (inside.get(value) ?? 0) + 1);

@@ -1,10 +1,13 @@
-/** Checks a grow-only set: a read has every element acknowledged before it began, and none that nobody added. */
+/**
+ * Checks a grow-only set. A read must contain every element that was acknowledged before the read began, and no element
+ * that was never added.
+ */
 export class SetChecker {
   /** How many additions of an element may have happened, or still may. */
   readonly #possible = new Map<string, number>();
-  /** In the order of their acknowledgements. */
+  /** The acknowledged elements, in order of acknowledgement. */
   readonly #acknowledged: string[] = [];
-  /** By open read: how many additions were acknowledged when it began. */
+  /** For each read in progress, the number of additions that were acknowledged when it began. */
   readonly #reads = new Map<string, number>();
 
   /** A client begins to add an element. */
@@ -17,7 +20,7 @@ export class SetChecker {
     this.#acknowledged.push(element);
   }
 
-  /** An addition has not happened, and will not. */
+  /** Records that an addition has definitely failed, and will never take effect. */
   refuse(element: string): void {
     this.#possible.set(element, (this.#possible.get(element) ?? 0) - 1);
   }
@@ -34,7 +37,10 @@ export class SetChecker {
     return count === undefined ? null : this.#wrong(elements, count);
   }
 
-  /** These elements are in the set at the end. Returns the violation, or null. */
+  /**
+   * Runs the final check, given the elements in the set at the end. Returns a description of the violation, or null if
+   * there is none.
+   */
   end(elements: readonly string[]): string | null {
     return this.#wrong(elements, this.#acknowledged.length);
   }

@@ -2,11 +2,11 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Concerns } from "../simulator/system.ts";
 import type { Monitor, MonitorContext } from "./property.ts";
 
-/** Shares one value among the monitors of a run. It is made on first use, and again for each run. */
+/** Returns a getter for a value that all monitors of a run share. The value is created on first use in each run. */
 export function sharedByRun<T extends MachineTypes, S>(
   make: (context: MonitorContext<T>) => S,
 ): (context: MonitorContext<T>) => S {
-  // Every monitor of a run is given the same array of processes.
+  // The array of processes identifies the run, because all monitors of a run get the same array.
   const byRun = new WeakMap<object, S>();
   return (context) => {
     const known = byRun.get(context.processes);
@@ -18,8 +18,9 @@ export function sharedByRun<T extends MachineTypes, S>(
 }
 
 /**
- * A monitor that several properties of a run need, such as one that keeps a ledger. The first of them feeds it. The run
- * calls monitors in the order of their properties, so the others find the ledger up to date.
+ * Wraps a monitor that several properties of a run depend on, such as one that maintains a ledger. Only the first of
+ * these properties forwards events to it. The run calls monitors in the order of their properties, so the later ones
+ * see the ledger up to date.
  */
 export class SharedMonitor<T extends MachineTypes> {
   readonly #shared: Monitor<T>;
@@ -29,7 +30,9 @@ export class SharedMonitor<T extends MachineTypes> {
     this.#shared = shared;
   }
 
-  /** The monitor `own`, which also feeds the shared one if no other does yet. */
+  /**
+   * Returns the monitor `own`. On the first call, the returned monitor also forwards its events to the shared monitor.
+   */
   with(own: Monitor<T> = {}): Monitor<T> {
     if (this.#isFed) return own;
     this.#isFed = true;
@@ -39,7 +42,7 @@ export class SharedMonitor<T extends MachineTypes> {
 
 type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
 
-/** A record, so that the compiler refuses it when a hook is missing. */
+/** The names of all event hooks of a monitor. Declared as a record so that a missing hook is a compile error. */
 const HOOKS: Record<
   Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending" | "exemptions" | "mustRecover" | "isWaiting" | "remarks">,
   true
@@ -57,7 +60,7 @@ const HOOKS: Record<
 };
 const HOOK_NAMES = Object.keys(HOOKS) as (keyof typeof HOOKS)[];
 
-/** Two monitors as one. Each hears of whatever concerns either of them. */
+/** Combines two monitors into one. Both receive every event that either of them subscribes to. */
 export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, second: Monitor<T>): Monitor<T> {
   const joined: Monitor<T> = { concerns: joinedConcerns(first, second) };
   for (const name of HOOK_NAMES) {
@@ -67,7 +70,7 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
     );
     if (hook !== undefined) joined[name] = hook;
   }
-  // A run waits only for monitors that have this hook.
+  // Define `pending` only if one of the monitors has it, because a run waits for every monitor with this hook.
   if (first.pending !== undefined || second.pending !== undefined)
     joined.pending = () => first.pending?.() ?? second.pending?.() ?? null;
   if (first.exemptions !== undefined || second.exemptions !== undefined)
@@ -96,7 +99,8 @@ function joinedConcerns<T extends MachineTypes>(first: Monitor<T>, second: Monit
     ["messages", "onSend"],
     ["notes", "onNote"],
   ] as const) {
-    // Without the hook, nothing concerns a monitor. With the hook and without a list, everything does.
+    // A monitor without the hook subscribes to no events. A monitor with the hook but no `concerns` list subscribes to
+    // all of them.
     const lists = [first, second].map((monitor) => (monitor[hook] === undefined ? [] : monitor.concerns?.[what]));
     if (!lists.includes(undefined)) joined[what] = lists.flatMap((list) => list ?? []);
   }

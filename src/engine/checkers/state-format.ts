@@ -1,30 +1,36 @@
 /**
- * The state that a built-in property reads. On any other state, it would find none of its fields and always hold, so it
- * is refused there.
+ * Records which format of process state each built-in property reads. On any other format, the property would find none
+ * of its fields and pass vacuously, so using it there is an error.
  */
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "./property.ts";
 
-/** A process, as far as it shows what it runs. */
+/** The parts of a process that reveal which model it runs. */
 export interface ProcessSample {
   readonly config: unknown;
   /** Null before its first boot. */
   readonly state: unknown;
 }
 
-/** The state of one of the models. */
+/** Describes and recognizes the process state of one of the built-in models. */
 export interface StateFormat {
-  /** The processes that have it: `a member of the Raft model`. */
+  /** A phrase for error messages that names the processes with this state, such as `a member of the Raft model`. */
   readonly owner: string;
-  /** A sentence that says what to do instead. */
+  /** A sentence for error messages that tells the user what to do if no process has this state. */
   readonly advice: string;
   matches(process: ProcessSample): boolean;
 }
 
-/** By monitor: a copy of a property keeps its format, and one with a monitor of the user's own has none. */
+/**
+ * The state format of each built-in property, keyed by its `monitor` function. A copy of a property therefore keeps its
+ * format, unless the user replaces the monitor.
+ */
 const formats = new WeakMap<object, StateFormat>();
 
-/** Declares the state that these properties read, unless one has a format already. Returns the same list. */
+/**
+ * Registers `format` as the state format that these properties read, except for those that already have one. Returns
+ * the same list.
+ */
 export function reading<T extends MachineTypes>(
   format: StateFormat,
   properties: readonly Property<T>[],
@@ -33,13 +39,14 @@ export function reading<T extends MachineTypes>(
   return properties;
 }
 
-/** The state that a property reads; undefined if it is not built in. */
+/** Returns the state format that a property reads, or undefined if the property is not built in. */
 export function formatOf({ monitor }: { readonly monitor: object }): StateFormat | undefined {
   return formats.get(monitor);
 }
 
 /**
- * Why one of the properties cannot read any of the processes, with what to do; null if all can.
+ * Returns an error message with advice if some property needs a state format that none of the processes has. Otherwise
+ * returns null.
  *
  * @param processes called only if a property is built in
  */

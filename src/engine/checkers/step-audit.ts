@@ -13,14 +13,20 @@ export interface AuditedStep<T extends MachineTypes> {
   readonly input: Input<T>;
   readonly sent: { readonly to: ProcessId; readonly message: T["message"] }[];
   readonly replies: { readonly id: RequestId; readonly response: T["response"] }[];
-  /** No fault has changed the rate of a clock yet. After one, a timer may fire early or late by the local clock. */
+  /**
+   * Whether no fault has changed the rate of a clock so far. After such a fault, a timer may fire early or late by the
+   * local clock.
+   */
   readonly clocksAreSteady: boolean;
 }
 
-/** What is wrong with a step, as the rest of a sentence that begins with the process's id; or null. */
+/**
+ * Checks one step. Returns null if the step is correct. Otherwise describes the violation, as the rest of a sentence
+ * that begins with the process's id.
+ */
 export type StepCheck<T extends MachineTypes> = (step: AuditedStep<T>) => string | null;
 
-/** The kinds of message that a check looks at, and `timer` or `request` for the other inputs. */
+/** The inputs whose steps a check examines: kinds of messages, `timer` or `request`. */
 type Inputs = readonly string[] | "all";
 
 interface Auditor<T extends MachineTypes> {
@@ -29,12 +35,17 @@ interface Auditor<T extends MachineTypes> {
   readonly context: MonitorContext<T>;
 }
 
-/** Collects the effects of each step, and shows the step to the checks when the process takes its next one. */
+/**
+ * Collects the effects of each step, and passes the completed step to the checks when the process takes its next step.
+ */
 class StepAudit<T extends WithKinds> {
   readonly auditors: Auditor<T>[] = [];
   readonly feed: SharedMonitor<T>;
   readonly #byInput = new Map<string, readonly Auditor<T>[]>();
-  /** By process index: the step whose effects are being carried out, its checks, and its virtual time. */
+  /**
+   * Three arrays indexed by process: the step whose effects are being performed, the checks that are waiting for it,
+   * and its virtual time.
+   */
   readonly #steps: (AuditedStep<T> | null)[];
   readonly #waiting: (readonly Auditor<T>[])[];
   readonly #takenAt: Micros[];
@@ -90,11 +101,11 @@ class StepAudit<T extends WithKinds> {
 }
 
 /**
- * Makes monitors that judge whole steps, so that they also see what a process has failed to send. A step is judged when
- * its process takes the next one, because only then are all its effects carried out. A step that a crash or the end of
- * the run interrupts is not judged.
+ * Returns a factory of monitors that check whole steps, so that they can also detect a message that a process failed to
+ * send. A step is checked when its process takes the next one, because only then have all its effects been performed. A
+ * step that is interrupted by a crash or by the end of the run is not checked.
  *
- * @param messages the kinds of sent messages that checks need; left out: all
+ * @param messages the kinds of sent messages that the checks need; defaults to all kinds
  */
 export function stepAuditor<T extends WithKinds>(messages?: readonly string[]) {
   const auditOf = sharedByRun((context: MonitorContext<T>) => new StepAudit(context, messages));
@@ -105,7 +116,10 @@ export function stepAuditor<T extends WithKinds>(messages?: readonly string[]) {
   };
 }
 
-/** A check's memory of each process. It begins afresh whenever `epoch` changes, such as a term or the time of a boot. */
+/**
+ * Returns a getter for the state that a check keeps per process. A process's state is recreated whenever its `epoch`
+ * changes, which can be a Raft term or a boot time, for example.
+ */
 export function memoryByProcess<V>(make: () => V): (process: { readonly index: number }, epoch: number) => V {
   const epochs: number[] = [];
   const values: V[] = [];
@@ -118,10 +132,13 @@ export function memoryByProcess<V>(make: () => V): (process: { readonly index: n
   };
 }
 
-/** The error that converting between virtual time and a drifting clock may add up to. */
+/** The maximum accumulated rounding error from converting between virtual time and a drifting clock. */
 const ROUNDING_US: Micros = 10;
 
-/** Whether a timer that was set at the local time `since`, or later, fires before `durationUs` have passed. */
+/**
+ * Whether a timer that was set at or after the local time `since` fired before `durationUs` had passed. Always false
+ * once a fault has changed the rate of a clock.
+ */
 export function firesEarly(
   { input, clocksAreSteady }: { readonly input: { readonly now: Micros }; readonly clocksAreSteady: boolean },
   since: Micros,

@@ -43,10 +43,10 @@ export type ViolationCallback = (
 const NO_EVENTS: readonly StoreEvent[] = [];
 
 /**
- * Compares the responses that a watcher gets with what was committed. A watch may have several streams, each of which
- * goes on where the one before broke off.
+ * Checks the responses that a watcher receives against the committed events. A watch may span several streams, each of
+ * which resumes where the previous one was interrupted.
  *
- * Each revision is checked once, so the cost of a response does not grow with the run.
+ * Each revision is checked once, so the cost of a response does not grow with the length of the run.
  */
 export class WatchChecker {
   readonly create: WatchCreate;
@@ -54,22 +54,31 @@ export class WatchChecker {
   readonly #spansStreams: boolean;
   readonly #noPut: boolean;
   readonly #noDelete: boolean;
-  /** The revision from which the watch starts; 0: not known yet. */
+  /** The revision from which the watch starts, or 0 if it is not known yet. */
   #start: Revision;
-  /** No earlier event may come. A watch from the current revision may report that one after it was reopened. */
+  /**
+   * The lowest revision that an event may have. It can be one below the start, because a watch from the current
+   * revision may report that revision after it is reopened.
+   */
   #earliest: Revision;
-  /** All committed events up to here were reported, or need not be. */
+  /** The revision up to which all committed events were delivered to the watcher, or did not have to be. */
   #told: Revision;
   /** The revision of the last event, and the keys that were reported at it. */
   #seen: Revision = 0;
   #seenKeys: readonly Key[] = [];
-  /** The watch has promised that it has reported all events up to here. */
+  /**
+   * The highest revision up to which the server has promised, as in a progress notification, that all events were
+   * delivered.
+   */
   #promised: Revision = 0;
-  /** Where to look for the next event that must be reported. */
+  /** The revision at which to resume the search for the next event that must be delivered. */
   #lookFrom: Revision = 0;
   #partial: readonly StoreEvent[] = NO_EVENTS;
 
-  /** @param spansStreams whether responses are those that a client passes on from all streams of a watch */
+  /**
+   * @param spansStreams whether the responses come from a client that merges all streams of one watch, rather than from
+   *   a single stream
+   */
   constructor(create: WatchCreate, committed: CommittedEvents, spansStreams = false) {
     this.#spansStreams = spansStreams;
     this.create = create;
@@ -81,7 +90,10 @@ export class WatchChecker {
     this.#told = create.startRevision - 1;
   }
 
-  /** All events up to here were reported; -1: it is not known yet where the watch starts. */
+  /**
+   * The revision up to which all events were delivered to the watcher, or -1 if the start of the watch is not known
+   * yet.
+   */
   get told(): Revision {
     return this.#told;
   }
@@ -91,15 +103,18 @@ export class WatchChecker {
     return this.#seen;
   }
 
-  /** The stream broke off. A response that was not complete will come again. */
+  /**
+   * Records that the stream was interrupted. Discards the fragments of an incomplete response, which the server will
+   * send again.
+   */
   breakOff(): void {
     this.#partial = NO_EVENTS;
   }
 
   /**
-   * Takes the next response.
+   * Checks the next response of the watch.
    *
-   * @param compacted the member need not know previous values from below this revision
+   * @param compacted the member's compaction revision; previous values from before it may be missing
    */
   take(response: WatchResponse, compacted: Revision, report: ViolationCallback): void {
     if (response.created && !response.canceled && this.#start === 0) {
@@ -229,7 +244,10 @@ export class WatchChecker {
       });
   }
 
-  /** The events must include everything that was committed after the last reported revision, up to `last`. */
+  /**
+   * Checks that `events` includes every committed event that the watch selects, from after the last delivered revision
+   * up to `last`.
+   */
   #checkComplete(events: readonly StoreEvent[], last: Revision, compacted: Revision, report: ViolationCallback): void {
     let next = 0;
     for (let revision = this.#told + 1; revision <= last; revision++) {

@@ -1,38 +1,41 @@
 import type { SequentialModel } from "./history.ts";
 
-/** Whether the witness explains the answer to a call. */
+/** Whether the witness (the order in which the system applied operations) explains the response to a call. */
 export type WitnessVerdict = { readonly kind: "explained" } | { readonly kind: "unexplained"; readonly reason: string };
 
 /** A call without an answer. */
 interface OpenCall {
-  /** The call takes effect after this position, where all calls are that were answered before its invocation. */
+  /**
+   * The earliest position in the witness order at which the call can take effect: after all calls that were answered
+   * before its invocation.
+   */
   readonly floor: number;
 }
 
 const EXPLAINED: WitnessVerdict = { kind: "explained" };
 
 /**
- * Shows linearizability without a search. The witness is the order in which the system itself lets operations take
- * effect. If that order explains every answer, it proves that the history is linearizable.
+ * Proves linearizability without a search. The witness is the order in which the system itself applies operations. If
+ * that order explains every response, the history is linearizable.
  *
- * An operation in the order takes effect in its place. It must enter the order between its invocation and its answer,
- * so it comes after all calls that were answered before its invocation.
+ * An operation that is in the order takes effect at its position there. It must be appended between its invocation and
+ * its response, so it comes after all calls that were answered before its invocation.
  *
  * An operation that is not in the order, and changes nothing, takes effect at the first position where the model gives
- * its answer. That position must lie after all calls that were answered before its invocation, and within the order as
- * it was when the answer came. Choosing the first such position is never worse than another.
+ * its response. That position must come after all calls that were answered before its invocation, and must have existed
+ * when the response arrived. The first such position is always at least as good as a later one.
  *
- * Only the states since the oldest open call are remembered.
+ * Only the states since the oldest open call are kept.
  */
 export class Witness<State, Op> {
   readonly #model: SequentialModel<State, Op>;
   /** `#states[i]` is the state after the first `#base + i` operations of the order. */
   #states: State[];
   #base = 0;
-  /** By open call in the order: how many operations come before it. */
+  /** Maps the id of each open call that is already in the witness order to its position there. */
   readonly #places = new Map<string, number>();
   readonly #open = new Map<string, OpenCall>();
-  /** The furthest position that an answer has shown to a client. */
+  /** The highest position in the witness order that any response has revealed to a client. */
   #observed = 0;
 
   constructor(model: SequentialModel<State, Op>) {
@@ -53,24 +56,25 @@ export class Witness<State, Op> {
   /** Adds the operation of the call `id` to the order. Its answer is still unknown. */
   append(id: string, op: Op): void {
     if (this.#open.has(id) && !this.#places.has(id)) this.#places.set(id, this.length);
-    // If the model refuses an operation even with an unknown answer, no client can have learnt anything from it.
+    // If the model rejects an operation even with an unknown response, keep the state: no client can have observed an
+    // effect.
     this.#states.push(this.#model.step(this.latest, op) ?? this.latest);
     if (this.#open.size === 0) this.#forget();
   }
 
-  /** A call is invoked. */
+  /** Records the invocation of a call. */
   invoke(id: string): void {
     if (this.#open.size === 0) this.#forget();
     this.#open.set(id, { floor: this.#observed });
   }
 
-  /** The client has stopped waiting for the answer. */
+  /** Records that the client has stopped waiting for the response to a call. */
   abandon(id: string): void {
     this.#open.delete(id);
     this.#places.delete(id);
   }
 
-  /** A call was answered. `op` includes the answer. */
+  /** Records the response to a call, and checks whether the witness order explains it. `op` includes the response. */
   answer(id: string, op: Op): WitnessVerdict {
     const open = this.#open.get(id);
     const place = this.#places.get(id);
@@ -111,7 +115,7 @@ export class Witness<State, Op> {
     return `operation ${position} (${this.#model.describeState(this.#stateAt(position))})`;
   }
 
-  /** Forgets the states before the furthest one that a client knows of. */
+  /** Discards the states before the latest one that a client has observed. */
   #forget(): void {
     const count = Math.min(this.#observed - this.#base, this.#states.length - 1);
     if (count < 64) return;

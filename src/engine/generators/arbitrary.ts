@@ -2,12 +2,12 @@ import { type Arbitrary, fc } from "../harness/fast-check.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { Profile } from "../harness/suite.ts";
 
-/** One of several values, with probabilities in proportion to their weights. */
+/** Generates one of several values, with probabilities proportional to their weights. */
 export function weighted<T>(...choices: readonly (readonly [weight: number, value: T])[]): Arbitrary<T> {
   return fc.oneof(...choices.map(([weight, value]) => ({ weight, arbitrary: fc.constant(value) })));
 }
 
-/** `value` in three cases out of four. */
+/** Generates `value` in three cases out of four, and its negation otherwise. */
 export function mostly(value: boolean): Arbitrary<boolean> {
   return weighted([3, value], [1, !value]);
 }

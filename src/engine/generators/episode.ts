@@ -2,7 +2,9 @@ import { type Arbitrary, fc } from "../harness/fast-check.ts";
 import type { Operation } from "../harness/scenario.ts";
 import type { Fault, FaultPointSpec } from "../simulator/faults.ts";
 
-/** Faults and operations that belong together in time, for situations that random actions rarely create. */
+/**
+ * A timed combination of faults and operations that creates a situation which independent random actions rarely reach.
+ */
 export interface Episode<Op extends Operation> {
   readonly faults: readonly Fault[];
   readonly workload: readonly Op[];
@@ -11,7 +13,7 @@ export interface Episode<Op extends Operation> {
 /** The start of a fault: a time, and optionally an effect that it waits for after that time. */
 export type Trigger = Pick<Fault, "atMs" | "on">;
 
-/** The `nth` time that a process sends a message of this kind. */
+/** Returns the fault point at the `nth` time that a process sends a message of the kind `detail`. */
 export function onSend(
   process: string,
   detail: string,
@@ -34,7 +36,10 @@ export function outage(
   return { kind, ...trigger, side: [target], direction: "both", durationMs };
 }
 
-/** Makes the generator of a suite's episodes from a table of their kinds. It draws one of the given kinds. */
+/**
+ * Creates a suite's episode generator from a table of episode kinds. The generator draws an episode of one of the kinds
+ * that it is given.
+ */
 export function episodeGenerator<Kind extends string, Context, E>(
   table: Readonly<Record<Kind, (context: Context) => Arbitrary<E>>>,
 ) {

@@ -32,11 +32,11 @@ export interface FaultContext {
   readonly processes: readonly string[];
   /** The processes that `partial` faults separate into groups. Default: all. */
   readonly members?: readonly string[];
-  /** Processes with connections that `refuse` faults can refuse. Default: any two. */
+  /** Generates the pair of processes whose connection a `refuse` fault affects. Defaults to any two processes. */
   readonly connecting?: Arbitrary<{ readonly from: string; readonly to: string }>;
   /** The target of a fault that is injected at a time, and not at an effect of some process. */
   readonly target: Arbitrary<string>;
-  /** The same for faults of disks. */
+  /** The target of a disk fault that is injected at a time, and not at an effect of some process. */
   readonly diskTarget: Arbitrary<string>;
   readonly points: readonly EffectPoint[];
   /** Possible rates of a clock; 1 is normal speed. */
@@ -45,7 +45,7 @@ export interface FaultContext {
   readonly graceMs?: number;
 }
 
-/** That of `docker stop`. */
+/** The default time from SIGTERM to SIGKILL, which is the same as that of `docker stop`. */
 const DEFAULT_GRACE_MS = 10_000;
 
 /** Up to `maxLength` faults of these kinds. */
@@ -154,7 +154,10 @@ function partlyConnected(members: readonly string[]): Arbitrary<string[][]> {
   });
 }
 
-/** A time and a target, or an effect of a process, which is then the target. */
+/**
+ * Generates when and where a fault is injected: either at a time with a given target, or at an effect of a process,
+ * which is then the target.
+ */
 function triggerAndTarget(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly EffectPoint[]) {
   const edge = fc.constantFrom("before", "after");
   const on = merged(fc.constantFrom(...points), fc.record({ nth: fc.integer({ min: 1, max: 5 }), edge }));

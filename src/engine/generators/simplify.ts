@@ -57,7 +57,10 @@ function renameIn(value: unknown, rename: Rename, isName = false): unknown {
   return copy;
 }
 
-/** Simpler configurations: all fields at their defaults, then one at a time, except those that match `coupled`. */
+/**
+ * Yields simpler configurations for shrinking: first with all fields at their defaults, then with one field at a time
+ * reset, except for the fields that match `coupled`.
+ */
 export function* simplerConfigs<C extends Readonly<Record<string, unknown>>>(
   config: C,
   defaults: C,
@@ -68,10 +71,10 @@ export function* simplerConfigs<C extends Readonly<Record<string, unknown>>>(
     if (config[key] !== defaults[key] && !coupled.test(key)) yield { ...config, [key]: defaults[key] };
 }
 
-/** The durations of elections and heartbeats, which only make sense together. */
+/** Matches the election and heartbeat durations, which shrinking must change together. */
 export const ELECTION_TIMINGS = /^election|^heartbeat/;
 
-/** Smaller numbers of members, beginning with the smallest. */
+/** Returns the smaller numbers of voters to try when shrinking, smallest first. */
 export function fewerVoters(voters: number): readonly number[] {
   return [1, 2, 3, 5].filter((fewer) => fewer < voters);
 }
@@ -79,7 +82,7 @@ export function fewerVoters(voters: number): readonly number[] {
 /** Fields that shrinking changes in other ways, or not at all. */
 const FIXED_FIELDS = ["kind", "atMs", "objects", "manifests"];
 
-/** Simpler operations: each has one field at its default, or lacks it if it is optional. */
+/** Yields simpler operations for shrinking: each has one field reset to its default, or removed if it is optional. */
 export function* withOneDefault<T extends object>(schema: Schema.ConstraintDecoder<T>, value: T): Iterable<T> {
   for (const key of Object.keys(value) as (keyof T & string)[]) {
     if (FIXED_FIELDS.includes(key)) continue;

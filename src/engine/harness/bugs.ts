@@ -37,7 +37,7 @@ export type Edit = typeof EditSchema.Type;
 
 /** The edits of a seeded bug, or those that fix a known finding. */
 export interface Patch {
-  /** For messages: `bug B01`. */
+  /** The name of the patch in messages, such as `bug B01`. */
   readonly name: string;
   readonly edits: readonly Edit[];
 }
@@ -48,10 +48,10 @@ export class EditError extends Error {
 }
 
 /**
- * A file's source with the edits of a patch, one after the other.
+ * Applies the edits of a patch to a file's source, one after the other, and returns the result.
  *
  * @param file the file's path as the edits name it
- * @throws EditError when a text does not occur exactly once
+ * @throws EditError when the text of an edit does not occur exactly once
  */
 export function applyEdits({ name, edits }: Patch, file: string, source: string): string {
   return edits
@@ -72,7 +72,7 @@ export function applyEdits({ name, edits }: Patch, file: string, source: string)
 interface Occurrence {
   readonly start: number;
   readonly end: number;
-  /** The indentation to put before each line; null if the text is a part of a line. */
+  /** The indentation to put before each line of the replacement. Null if the match is only part of a line. */
   readonly indentation: string | null;
 }
 
@@ -81,7 +81,10 @@ function occurrencesOf(source: string, find: string): readonly Occurrence[] {
   return whole.length > 0 ? whole : partsOfLines(source, find.replace(/\n$/, ""));
 }
 
-/** Where the lines occur in sequence, all with the same additional indentation. */
+/**
+ * Finds each place where the lines of `find` occur as consecutive whole lines of the source, all with the same extra
+ * indentation.
+ */
 function wholeLines(source: string, find: string): readonly Occurrence[] {
   const wanted = find.replace(/\n$/, "").split("\n");
   const lines = source.split("\n");
@@ -116,7 +119,10 @@ function indent(text: string, indentation: string | null): string {
   return text === "" ? "" : `${lines.map((line) => (line.trim() === "" ? "" : indentation + line)).join("\n")}\n`;
 }
 
-/** Merges a part into a copy of a value: objects field by field, unless their `kind` differs; all else is replaced. */
+/**
+ * Deep-merges `part` into a copy of `value`. Objects are merged field by field, unless their `kind` differs. Any other
+ * value is replaced.
+ */
 export function mergeScenarioPart(value: unknown, part: unknown): unknown {
   if (!isObject(value) || !isObject(part)) return part;
   if (part.kind !== undefined && part.kind !== value.kind) return part;

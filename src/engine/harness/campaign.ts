@@ -12,7 +12,10 @@ import type { Scenario } from "./scenario.ts";
 import { decode } from "./schema.ts";
 import type { AnySuite, Profile } from "./suite.ts";
 
-/** Decides the runs of a campaign and their results, whatever the workers, the batches and their order. */
+/**
+ * The inputs that fully determine the runs of a campaign and their results, regardless of the workers, the batches and
+ * their order.
+ */
 export interface CampaignPlan {
   readonly suite: string;
   readonly profile: Profile;
@@ -22,13 +25,16 @@ export interface CampaignPlan {
   readonly shard: { readonly index: number; readonly of: number };
   /** A part of a scenario that is merged into each generated one; see {@link mergeScenarioPart}. */
   readonly focus?: Readonly<Record<string, unknown>>;
-  /** The user's own objects that each generated run begins with. */
+  /** The user's own objects, such as Kubernetes manifests, that each generated run starts with. */
   readonly given?: readonly unknown[];
-  /** Only in guided search: the runs that start from an earlier scenario, and are not generated. */
+  /**
+   * For guided search only: maps a run number to the earlier scenario that this run mutates, instead of generating a
+   * new one.
+   */
   readonly parents?: ReadonlyMap<number, Parent>;
 }
 
-/** A run of guided search, with its feedback. */
+/** A run of guided search, with the behaviours that it showed. */
 export interface ObservedRun {
   readonly run: number;
   readonly scenario: Scenario;
@@ -42,17 +48,20 @@ export interface FoundViolation {
   readonly violation: Violation;
   readonly hash: string;
   readonly events: number;
-  /** Whether guided search made the scenario, so that the seed and the run's number do not give it. */
+  /**
+   * Whether guided search derived the scenario from an earlier one. If so, it cannot be regenerated from the seed and
+   * the run number.
+   */
   readonly hasParent?: boolean;
 }
 
 /** A run whose violation is explained by known findings. */
 export interface KnownRun extends FoundViolation {
-  /** Their ids. */
+  /** The ids of the known findings that explain the violation. */
   readonly findings: readonly string[];
 }
 
-/** Sums over some runs. Several of them can be added up in any order. */
+/** Totals over a set of runs. Several such totals can be merged in any order. */
 export interface RunTotals {
   runs: number;
   events: number;
@@ -61,25 +70,36 @@ export interface RunTotals {
   reached: Record<string, number>;
   /** How many faults were injected, by kind. */
   struck: Record<string, number>;
-  /** How often each rule was taken during each kind of fault; see RuleCoverage. */
+  /**
+   * The number of times that each rule of the models was taken, with one count per kind of active fault. See
+   * RuleCoverage.
+   */
   coverage: Record<string, number[]>;
-  /** The lowest generated run that reached each `sometimes` property. */
+  /** For each `sometimes` property, the number of the first generated run that reached it. */
   firstReached: Record<string, number>;
-  /** The lowest generated run that counted in each cell of `coverage`; -1 for none. */
+  /** For each cell of `coverage`, the number of the first generated run that hit it, or -1 if none did. */
   firstRuns: Record<string, number[]>;
   /** How many runs had a liveness exemption: their faults explain why the system did not converge. */
   excused: number;
-  /** The same runs by the reason for the exemption, without its names and numbers. */
+  /**
+   * The number of runs with a liveness exemption, grouped by reason. Names and numbers are stripped from the reasons.
+   */
   excuses: Record<string, number>;
-  /** How many single objects were exempt in the other runs, by reason. */
+  /**
+   * The number of individual objects that were exempt from liveness properties, grouped by reason. Counts only runs
+   * that were not exempt as a whole.
+   */
   exemptObjects: Record<string, number>;
-  /** What the clients of a program were told. */
+  /** Counts of the responses that the clients of a program received. */
   clients?: ClientTally | undefined;
-  /** How many runs made each remark. */
+  /** For each remark (a sentence shown beside the verdict), the number of runs that produced it. */
   remarks?: Record<string, number> | undefined;
   /** How many runs tried each fault point, in the order of the plan. */
   faultPoints?: Record<string, number> | undefined;
-  /** How many runs were made once each workload had begun. */
+  /**
+   * For each workload of an operator, the number of runs whose fault plan included that workload. 0 means that the
+   * campaign did not get to it.
+   */
   workloads?: Record<string, number> | undefined;
 }
 
@@ -93,11 +113,14 @@ export interface BatchResult {
   readonly unknown: readonly { readonly run: number; readonly reason: string }[];
   /** Runs that ended with an error of a model, a property or the harness. They appear nowhere else. */
   readonly faults: readonly { readonly run: number; readonly message: string }[];
-  /** Only in guided search. */
+  /** The scenario and behaviours of each run. Present only in guided search. */
   readonly observed?: readonly ObservedRun[];
 }
 
-/** The number of runs of this shard: `index`, `index + of` and so on, below `runs`. */
+/**
+ * Returns the number of runs that this shard executes. Its runs are numbered `index`, `index + of` and so on, below
+ * `runs`.
+ */
 export function runCount({ runs, shard }: CampaignPlan): number {
   return Math.max(0, Math.ceil((runs - shard.index) / shard.of));
 }
@@ -125,13 +148,13 @@ export function scenarioOf(
     seed: runSeedOf(plan.seed, run) >>> 0,
   };
   if (plan.focus === undefined) return scenario;
-  // Fields that the focus leaves out get their defaults, as in a file.
+  // Decode again, so that fields that the focus omits get their defaults, as they do in a scenario file.
   const what = "a scenario does not fit the suite's schema after merging the focus";
   return decode(suite.schema, mergeScenarioPart(scenario, plan.focus), what) as Scenario;
 }
 
 export interface RunBatchOptions {
-  /** Called before each run, so that the run is known if the worker dies. */
+  /** Called before each run, so that the caller knows which run was executing if the worker dies. */
   readonly onRun?: (run: number) => void;
   /** Whether to stop after a run that violates a property. */
   readonly stopAtViolation?: boolean;
@@ -197,7 +220,7 @@ export function joinBatches(batches: readonly BatchResult[]): BatchResult {
 /** How many lines of a stack an error shows. */
 const STACK_LINES = 8;
 
-/** An error as text: message and place in the first line, then the calls that led there. */
+/** Formats an error: the message and source location on the first line, followed by the rest of the stack trace. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call!);
@@ -217,18 +240,18 @@ export interface KnownRuns {
 /** Collects the results of batches, which may come in any order. */
 export class BatchCollector {
   readonly sums: RunTotals = emptyTotals();
-  /** The first run of each cause, for up to {@link CAUSES_MAX} causes of a property, in the order of the runs. */
+  /** The first violating run for each cause, in run order. Keeps up to {@link CAUSES_MAX} causes per property. */
   readonly #firsts: FoundViolation[] = [];
-  /** In the order of the runs. */
+  /** The violations found so far, in run order. */
   readonly violations: FoundViolation[];
   /** How many runs violated a property. */
   violationCount = 0;
-  /** By the id of the finding. */
+  /** The runs that show each known finding, keyed by the id of the finding. */
   readonly known = new Map<string, KnownRuns>();
   readonly unknown: { readonly run: number; readonly reason: string }[] = [];
   readonly faults: { readonly run: number; readonly message: string }[] = [];
   readonly #hashes = new RunHashes();
-  /** How many runs there are of each cause, by property. */
+  /** The number of violating runs, by property and then by cause. */
   readonly #occurrences = new Map<string, Map<string, number>>();
 
   /** @param options.causesOnly keep only the violations that reports show, so that memory stays bounded */
@@ -284,8 +307,8 @@ export class BatchCollector {
   }
 
   /**
-   * Groups the violations by cause, as far as causes can be told apart, in the order of their first runs. Beyond
-   * {@link CAUSES_MAX} causes of one property, violations count towards its first.
+   * Groups the violations by their probable cause, in the order of their first runs. If a property has more than
+   * {@link CAUSES_MAX} causes, the violations of the extra causes are counted under its first cause.
    */
   causes(): readonly ViolationGroup[] {
     return this.#firsts.map((first) => {
@@ -299,7 +322,7 @@ export class BatchCollector {
   }
 }
 
-/** How many causes are told apart for the violations of one property. */
+/** The maximum number of distinct causes that are reported for the violations of one property. */
 export const CAUSES_MAX = 5;
 
 /** Violations that seem to have the same cause. */
@@ -313,7 +336,11 @@ export function emptyTotals(): RunTotals {
   return { runs: 0, events: 0, virtualUs: 0, excused: 0, exemptObjects: {}, ...tables };
 }
 
-/** @param run its number, if it is a generated run */
+/**
+ * Adds the result of one run to the totals.
+ *
+ * @param run the number of the run, if it is a generated run
+ */
 export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   sums.runs++;
   sums.events += result.events;
@@ -351,7 +378,10 @@ export function addTotals(
   for (const [row, runs] of Object.entries(from.firstRuns)) keepFirstRuns(to.firstRuns, row, runs);
 }
 
-/** Most suites have none of these, and their totals then lack the fields. */
+/**
+ * Adds the optional tables of `from` to `to`: client responses, remarks, fault points and workloads. Most suites have
+ * none of them, and their totals then omit the fields.
+ */
 function addNotes(to: RunTotals, from: Pick<RunTotals, "clients" | "remarks" | "faultPoints" | "workloads">): void {
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
   for (const table of ["remarks", "faultPoints", "workloads"] as const) {

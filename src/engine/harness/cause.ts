@@ -1,4 +1,7 @@
-/** A sentence without its names and numbers: `m2 was removed` and `m3 was removed` both give `… was removed`. */
+/**
+ * Replaces the names and numbers in a message by `…`, so that `m2 was removed` and `m3 was removed` both give `… was
+ * removed`.
+ */
 export function normalizeMessage(text: string): string {
   return text
     .replace(/"[^"]*"|\{.*\}|\[.*\]/g, "…")

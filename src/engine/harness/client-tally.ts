@@ -1,4 +1,4 @@
-/** Counts of what the clients of a program were told, in one run or in many. */
+/** Counts the responses that the clients of a program received, in one run or in many. */
 
 import * as Schema from "effect/Schema";
 import { formatCount } from "../narration/numbers.ts";
@@ -37,7 +37,9 @@ const TABLES = ["answers", "probes", "clients"] as const;
 
 const ROUTES_MAX = 200;
 const ROUTES_NAMED = 3;
-/** With fewer responses, a route may just have been unlucky. */
+/**
+ * The minimum number of responses before a route is reported as always failing. With fewer, the failures may be chance.
+ */
 const RESPONSES_MIN = 3;
 
 type CountsOf = typeof Counts.Type;
@@ -48,13 +50,20 @@ function addCounts(one: CountsOf = {}, other: CountsOf = {}): CountsOf {
   return sortedByKey(sum);
 }
 
-/** Generated paths may all differ. Keeping the first names gives exact counts for those, in any order of the sums. */
+/**
+ * Adds up two tables of response counts by route, and keeps only the alphabetically first `ROUTES_MAX` routes, because
+ * generated paths may all differ. Choosing by name keeps the counts of those routes exact, in whatever order tallies
+ * are added.
+ */
 function addRoutes(one: ClientTally["routes"] = {}, other: ClientTally["routes"] = {}): Record<string, CountsOf> {
   const names = Object.keys({ ...one, ...other }).sort(compareText);
   return Object.fromEntries(names.slice(0, ROUTES_MAX).map((name) => [name, addCounts(one[name], other[name])]));
 }
 
-/** The sum of two tallies, the same in any order. It keeps the sample with most detail, then fewest faults. */
+/**
+ * Adds two tallies. The result does not depend on their order. Of their two samples, keeps the one with more detail or,
+ * in a tie, with fewer faults.
+ */
 export function addTallies(one: ClientTally | undefined, other: ClientTally | undefined): ClientTally | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const sums = [...TABLES, "beforeFaults" as const]
@@ -71,7 +80,9 @@ export function addTallies(one: ClientTally | undefined, other: ClientTally | un
   };
 }
 
-/** Whether some requests, probes or clients were counted, and none of that kind has succeeded. */
+/**
+ * Whether there is a category (requests, probes or client functions) that has some results but not a single success.
+ */
 export function lacksSuccess(tally: ClientTally): boolean {
   return TABLES.some((table) => hasOnlyFailures(tally[table]));
 }
@@ -81,7 +92,10 @@ export function hasOnlyFailures(counts: Readonly<Record<string, number>> = {}): 
   return labels.length > 0 && !labels.some(isSuccess);
 }
 
-/** A campaign's tally, whose sample matters only if no run has had a success. */
+/**
+ * Removes the sample of failures from a campaign's tally, unless requests, probes or clients never succeeded. The
+ * sample only serves to explain that case.
+ */
 export function withoutIdleSample({ sample, ...counts }: ClientTally): ClientTally {
   return sample !== undefined && lacksSuccess(counts) ? { ...counts, sample } : counts;
 }
@@ -92,7 +106,10 @@ export function describeCounts(counts: Readonly<Record<string, number>>): string
   return sorted.map(([label, count]) => `${label} × ${formatCount(count)}`).join(", ") || "none";
 }
 
-/** Names the routes that have only failed: the code behind them may never have run. */
+/**
+ * Returns a warning that names the routes whose requests all failed, because the code behind them may never have run.
+ * Returns null if there are none.
+ */
 export function failedRoutesCaveat({ routes = {} }: ClientTally): string | null {
   const totalOf = (counts: CountsOf) => Object.values(counts).reduce((sum, count) => sum + count, 0);
   const failed = Object.entries(routes)
@@ -104,7 +121,10 @@ export function failedRoutesCaveat({ routes = {} }: ClientTally): string | null 
   return `${named.join(", ")}${more} never succeeded`;
 }
 
-/** Says so if most responses are server errors that no fault explains: such runs reach little of the program. */
+/**
+ * Returns a warning if most responses are server errors that no fault explains, because such runs exercise little of
+ * the program. Otherwise returns null.
+ */
 export function serverErrorCaveat({ answers = {}, beforeFaults }: ClientTally): string | null {
   const counts = beforeFaults ?? answers;
   const countFrom = (least: number) =>
@@ -114,7 +134,10 @@ export function serverErrorCaveat({ answers = {}, beforeFaults }: ClientTally): 
   return `most responses had a status of 500 or above${when} (${describeCounts(counts)})`;
 }
 
-/** Why runs with this tally have tested nothing. */
+/**
+ * Returns the reasons why the runs with this tally have tested nothing, such as that no request succeeded. Empty if
+ * there are none.
+ */
 export function untestedReasons({ answers, probes, clients }: ClientTally): readonly string[] {
   const reasons: string[] = [];
   const isSilent = (counts: object) =>
@@ -123,7 +146,7 @@ export function untestedReasons({ answers, probes, clients }: ClientTally): read
     const what = isSilent(answers) ? "the program never listened on a port" : "no request succeeded";
     reasons.push(Object.keys(answers).length === 0 ? "no request was made" : `${what} (${describeCounts(answers)})`);
   } else if (hasOnlyFailures(clients)) reasons.push(`no client ran to its end (${describeCounts(clients!)})`);
-  // A probe for something that no run has written may well get 404.
+  // Count any status below 500 as a success, because a probe for data that no run has written may legitimately get 404.
   if (probes !== undefined && !Object.keys(probes).some((label) => Number(label) < 500))
     reasons.push(`no probe succeeded (${describeCounts(probes)})`);
   return reasons;

@@ -42,7 +42,10 @@ export function mergeCodeCoverage(parts: readonly (readonly FileCoverage[])[]): 
   return byFile.map(([, counts]) => counts.reduce(mergeFile));
 }
 
-/** Two counts of a file cannot be added, because they are of different sources. */
+/**
+ * Thrown when two coverage results for a file cannot be merged, because they were measured on different versions of its
+ * source.
+ */
 export class SourceMismatchError extends Error {
   override readonly name = "SourceMismatchError";
 }
@@ -60,7 +63,10 @@ function mergeFile(a: FileCoverage, b: FileCoverage): FileCoverage {
   };
 }
 
-/** The field `go` of a file, if it has one, with other numbers of hits. */
+/**
+ * Returns the `go` field of a file's coverage, with the hit count of each block replaced by `hitsOf`. Returns an empty
+ * object if the file has no such field.
+ */
 export function withBlockHits(
   { go }: FileCoverage,
   hitsOf: (hits: number, i: number) => number,

@@ -1,4 +1,7 @@
-/** Finds the variants of a suite that would change a run, at a fraction of the cost of a run with each. */
+/**
+ * Finds the variants of a suite, such as mutants, that would change a run. This costs a fraction of running the
+ * scenario with each variant.
+ */
 
 import { deepEqual } from "../../../models/kernel/equality.ts";
 import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
@@ -7,7 +10,10 @@ import { runInSlices } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { AnySuite } from "./suite.ts";
 
-/** The calls of so many events are compared together, which keeps the code of one variant in the CPU's caches. */
+/**
+ * The number of events whose machine calls are compared in one batch. Batching keeps the code of one variant in the
+ * CPU's caches.
+ */
 const SLICE_EVENTS = 2_000;
 
 type AnyMachine = Machine<MachineTypes>;
@@ -19,9 +25,10 @@ interface Call {
 }
 
 /**
- * Runs a scenario once, and repeats each call of a machine with the variants that have another machine in its place.
- * Yields the key of a variant soon after its first different result. Machines are pure, so they would have run just the
- * same in all other variants. Properties are not compared. The run goes on only while the caller asks for more.
+ * Yields the key of each variant of the suite that would change the run of a scenario, soon after its first differing
+ * result. Runs the scenario once, and repeats each call of a machine on every variant that replaces that machine.
+ * Machines are pure, so the variants that are not yielded would have produced the same run. Properties are not
+ * compared. The run advances only while the caller keeps iterating.
  */
 export function* differingVariants<Key>(
   suite: AnySuite,
@@ -33,7 +40,8 @@ export function* differingVariants<Key>(
   const left = new Map<Key, readonly ProcessSpec<MachineTypes>[]>();
   for (const [key, variant] of variants) {
     const others = variant.system(scenario).processes;
-    // Unchanged programs are not pure, so their steps cannot be repeated.
+    // Treat the variant as differing if the system runs real programs. Unlike machines, they are not pure, so their
+    // steps cannot be repeated.
     if (system.supervision === undefined && startAlike(processes, others)) left.set(key, others);
     else yield key;
   }
@@ -59,7 +67,7 @@ function startAlike(one: readonly ProcessSpec<MachineTypes>[], other: readonly P
   return deepEqual(one.map(startOf), other.map(startOf));
 }
 
-/** The same machine, which adds each of its calls to a list. */
+/** Wraps a machine so that each of its calls is appended to `calls`, with its result. */
 function recording(machine: AnyMachine, calls: Call[]): AnyMachine {
   const call = <Result>(make: (machine: AnyMachine) => Result): Result => {
     const result = make(machine);
@@ -82,7 +90,7 @@ function agrees(machine: AnyMachine, calls: readonly Call[]): boolean {
   try {
     return calls.every(({ make, result }) => deepEqual(make(machine), result));
   } catch {
-    // A run of the variant reports the error.
+    // Treat an exception as a difference. The full run of the variant will report the error.
     return false;
   }
 }

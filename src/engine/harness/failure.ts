@@ -56,7 +56,7 @@ export interface Failure extends Omit<typeof FailureSchema.Type, "scenario" | "o
     | null;
 }
 
-/** How many events have their hash in a failure file. */
+/** The maximum number of events whose hashes are stored in a failure file. */
 export const EVENT_HASHES_MAX = 5000;
 
 /** The rolling hash after each event of a run, for {@link Failure.eventHashes}. */

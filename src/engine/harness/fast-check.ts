@@ -4,13 +4,18 @@ import fc from "fast-check";
 export type { Arbitrary } from "fast-check";
 export { fc };
 
-/** The value of an arbitrary for a seed and an index. It is the same on every machine, for one fast-check version. */
+/**
+ * Generates one value from an arbitrary, determined by a seed and an index. The value is the same on every machine, for
+ * a given version of fast-check.
+ */
 export function sampleArbitrary<T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number): T {
   const [value] = fc.sample(arbitrary, { seed: runSeedOf(seed, index), numRuns: 1 });
   return value!;
 }
 
-/** The seed of a run. No two runs of a campaign share one, up to 2^32 runs. */
+/**
+ * Derives the seed of a run from the campaign's seed and the run's index. The seeds are distinct for up to 2^32 runs.
+ */
 export function runSeedOf(seed: number, index: number): number {
   return mix(mix(seed ^ 0x5bd1e995) + index) | 0;
 }

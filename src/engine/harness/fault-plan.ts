@@ -10,9 +10,10 @@ type Counts = Readonly<Record<string, number>>;
 const UNTRIED_SHOWN = 3;
 
 /**
- * What one run adds to the totals. A point is tried if its faults were injected, and all properties applied.
+ * Returns the fault points, workloads and remarks that one run adds to the campaign's totals. A fault point counts as
+ * tried if its faults were injected, the run was decided, and no liveness exemption got in the way.
  *
- * @param run null if guided search has made its scenario
+ * @param run the number of the run, or null if guided search created its scenario
  */
 export function notesOfPlan(plan: FaultPlan, run: number | null, result: RunResult) {
   const own = run === null ? null : plan.runAt(run);
@@ -26,7 +27,7 @@ export function notesOfPlan(plan: FaultPlan, run: number | null, result: RunResu
   };
 }
 
-/** `7 of 9 tried (crashAfterWrite 4 of 4, conflict 3 of 5)` */
+/** Summarizes how many fault points were tried, by kind: `7 of 9 tried (crashAfterWrite 4 of 4, conflict 3 of 5)`. */
 export function describeTried(points: Counts): string {
   const share = (names: readonly string[]) =>
     `${formatCount(names.filter((name) => points[name]! > 0).length)} of ${formatCount(names.length)}`;
@@ -35,7 +36,10 @@ export function describeTried(points: Counts): string {
   return `${share(names)} tried (${kinds.join(", ")})`;
 }
 
-/** Names the first workloads that the campaign has not come to; null if there are none. */
+/**
+ * Returns a sentence that names the first few workloads that the campaign had too few runs to reach, or null if it
+ * reached all.
+ */
 export function describeUnreached(workloads: Counts): string | null {
   const names = Object.keys(workloads);
   const left = names.filter((name) => workloads[name] === 0).map((name) => `"${name}"`);
@@ -43,7 +47,7 @@ export function describeUnreached(workloads: Counts): string | null {
   return `only more runs reach ${left.length} of ${pluralize(names.length, "workload")}, with further fault points: ${joinNames(left, UNTRIED_SHOWN)}`;
 }
 
-/** Names the first points that no run has tried; null if there are none. */
+/** Returns a sentence that names the first few fault points that no run tried, or null if all were tried. */
 export function describeUntried(points: Counts): string | null {
   const untried = Object.keys(points).filter((name) => points[name] === 0);
   if (untried.length === 0) return null;

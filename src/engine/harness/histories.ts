@@ -3,7 +3,7 @@ import { described } from "./schema.ts";
 
 const Count = Schema.Int;
 
-/** A call of a history, as evidence shows it. */
+/** The schema fields for one call in the counterexample of a history. */
 const CallRow = {
   process: Schema.String,
   operation: described(Schema.String, "The operation and its answer, such as `read() = 4`."),
@@ -11,7 +11,7 @@ const CallRow = {
   answeredLine: described(Schema.NullOr(Count), "The line of its answer; null if its outcome is unknown."),
 };
 
-/** Shows that a history is not linearizable. */
+/** The schema of a counterexample, which shows that a history is not linearizable. */
 const EvidenceSchema = Schema.Struct({
   partition: described(Schema.NullOr(Schema.String), "The key that is not linearizable; null for models without keys."),
   calls: described(Count, "How many calls that key has, or the history if there are no keys."),

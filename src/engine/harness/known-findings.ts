@@ -8,15 +8,19 @@ export const FindingEvidence = optional(
   "`reproduced`: the real software was run, and has the bug. `source`: the bug was only read in its source.",
 );
 
-/** The versions that have the bug, and how that is known. */
+/**
+ * Describes which upstream versions have a known finding's bug, and whether it was reproduced or only read in the
+ * source.
+ */
 export function describeAffected({ affects, evidence }: Pick<Finding, "affects" | "evidence">): string {
   if (evidence === undefined) return affects;
   return `${affects}; ${evidence === "reproduced" ? "reproduced on the real software" : "only read in its source"}`;
 }
 
 /**
- * A known finding: a bug of the real software that the models reproduce. Its edits are the fix. A run that violates one
- * of the properties, and holds with the fix, shows this finding and nothing new.
+ * A known finding: a bug in the real software that the models reproduce. Its edits are the fix. If a run violates one
+ * of the listed properties, and passes with the fix applied, it is attributed to this finding instead of being reported
+ * as new.
  */
 export const FindingSchema = Schema.Struct({
   id: Schema.String.check(Schema.isPattern(/^[A-Za-z0-9_-]+$/)),
@@ -37,25 +41,26 @@ export type Finding = typeof FindingSchema.Type;
 
 export type CandidateFinding = Pick<Finding, "id" | "properties">;
 
-/** A violation, as far as it matters for its cause. */
+/** The parts of a violation that are needed to attribute it to a known finding. */
 type Violated = Pick<Violation, "property"> & Partial<Pick<Violation, "evidence">>;
 
 /** Runs the scenario again with the fixes of some findings. Null if these fixes cannot be combined. */
 export type RunWithFixes = (ids: readonly string[]) => Promise<RunResult | null>;
 
-/** The findings that may violate a property. */
+/** Returns the known findings that can cause a violation of the given property. */
 export function candidateFindings<S extends CandidateFinding>(findings: readonly S[], property: string): readonly S[] {
   return findings.filter(({ properties }) => properties.includes(property));
 }
 
 /**
- * The known findings that explain a violation; null if the violation is new.
+ * Returns the ids of the known findings that explain a violation, or null if the violation is new.
  *
- * Each candidate is tried alone. If none is enough, they are tried together, along with the candidates for whatever
- * still fails, because a run can show two findings. The whole run must hold with the fixes, so that no finding hides
- * another violation.
+ * Reruns the scenario with the fix of each candidate alone. If no single fix is enough, applies them together, along
+ * with the candidates for any property that still fails, because one run can show two findings. The whole run must pass
+ * with the fixes, so that a finding cannot hide another violation.
  *
- * @param isLiveness whether the violation came after the heal; a run with a liveness exemption then proves nothing
+ * @param isLiveness whether the violation came after the faults were healed; a rerun with a liveness exemption then
+ *   proves nothing
  */
 export async function attributeToFindings(
   violation: Violated,
@@ -84,16 +89,17 @@ export async function attributeToFindings(
   }
   for (const id of together) {
     const fewer = together.filter((other) => other !== id);
-    // One candidate stays: the fix of a later violation may avoid the first one only by changing the timing.
+    // Keep at least one candidate for the original violation. The fix for a later violation may avoid the first one
+    // merely by changing the timing.
     if (fewer.some((other) => candidates.includes(other)) && holds(await runFixed(fewer))) together = fewer;
   }
   return together;
 }
 
 /**
- * Whether the run with a fix proves that the fix works. After a violation of liveness, it does not if it has an
- * exemption that the failed run did not have: of the whole run, or of an object from the violated property. If
- * that property has named the objects that must recover, only these count.
+ * Whether a rerun with a fix proves that the fix works. The rerun must pass. After a liveness violation, it must also
+ * have no exemption that the failed run lacked, either for the whole run or for an object under the violated property.
+ * If that property listed the objects that must recover, only their exemptions count.
  */
 export function isFixed(result: RunResult, isLiveness: boolean, violation?: Violated): boolean {
   if (result.verdict.kind !== "holds") return false;

@@ -1,4 +1,4 @@
-/** The facts of mutation testing, and the verdict that follows from them. */
+/** The result types of mutation testing, and the verdict that is computed from them. */
 import type { FileCoverage } from "./code-coverage.ts";
 
 /** A file that has mutants. */
@@ -12,9 +12,9 @@ interface Position {
   readonly column: number;
 }
 
-/** One small change to a source: `replacement` in the place of the text from the offset `start` up to `end`. */
+/** A small change to a source file: the text from offset `start` up to `end` is replaced by `replacement`. */
 export interface Mutant {
-  /** Stays the same while other parts of the file change. */
+  /** The id of the mutant. It stays the same when other parts of the file change. */
   readonly id: string;
   readonly file: MutatedFile;
   readonly mutator: string;
@@ -25,19 +25,22 @@ export interface Mutant {
   readonly replacement: string;
 }
 
-/** A generated run of the campaign. */
+/** Identifies a generated run of a campaign by its suite and number. */
 export interface RunOfSuite {
   readonly suite: string;
   readonly run: number;
 }
 
-/** What processes do, from the most visible to the least. */
+/** The kinds of output of a process, from the most externally visible to the least. */
 export const OUTPUTS = ["replies", "messages", "disk writes"] as const;
 
 /** The first output of a kind that differs between a run with a mutant and the same run without it. */
 export interface OutputDifference {
   readonly output: (typeof OUTPUTS)[number];
-  /** The two outputs around the place where they differ; null if that run has no further output. */
+  /**
+   * Excerpts of the two outputs around their first difference. An excerpt is null if its run produced no further
+   * output.
+   */
   readonly original: string | null;
   readonly mutated: string | null;
 }
@@ -48,11 +51,14 @@ interface Comparison {
 }
 
 export type MutantOutcome =
-  /** A run violates a property with the mutant, and holds without it. */
+  /** Killed: a run violates a property with the mutant, and passes without it. */
   | (RunOfSuite & { readonly kind: "killed"; readonly property: string; readonly replay: string | null })
-  /** Runs differ, and all hold. Without `difference`, only their trace hashes were seen to differ. */
+  /**
+   * Survived, although the mutant changed a run: no property was violated. If `difference` is null, only the trace
+   * hashes were seen to differ.
+   */
   | (RunOfSuite & Comparison & { readonly kind: "changed"; readonly difference: OutputDifference | null })
-  /** Runs reach the code, and none was seen to differ. */
+  /** Survived: runs execute the mutated code, but no run was seen to change. */
   | (Comparison & { readonly kind: "unchanged" })
   | { readonly kind: "unreached" }
   /** `timedOut` includes runs that a property could not decide. `run` is null if the mutant could not be loaded. */
@@ -65,10 +71,15 @@ export type MutantOutcome =
 
 export interface TestedMutant extends Mutant {
   readonly outcome: MutantOutcome;
-  /** How many runs of the campaign reach its code, and how many of them were repeated with it. */
+  /**
+   * The number of the campaign's runs that execute the mutated code, and how many of them were rerun with the mutant.
+   */
   readonly runsReaching: number;
   readonly runsTried: number;
-  /** For a survivor: the required `sometimes` properties that the campaign reaches only without it. */
+  /**
+   * For a surviving mutant, the required `sometimes` properties that the campaign reaches without the mutant but not
+   * with it.
+   */
   readonly lostSituations: readonly string[];
   readonly seconds: number;
 }
@@ -77,9 +88,9 @@ export interface MutationResult {
   readonly mutants: readonly TestedMutant[];
   /** How many mutants were to be tested. After an interrupt, `mutants` has fewer. */
   readonly planned: number;
-  /** How many mutants a sample was drawn from; null if there is no sample. */
+  /** The total number of mutants from which the tested ones were sampled, or null if no sampling was used. */
   readonly population: number | null;
-  /** The command that repeats the campaign. `--mutant ID` follows it. */
+  /** The command that repeats this mutation campaign. Append `--mutant ID` to test a single mutant. */
   readonly command: string;
   /** The lowest score that passes, in percent. */
   readonly scoreMin: number | null;
@@ -93,7 +104,10 @@ export function withOutcome(mutants: readonly TestedMutant[], ...kinds: readonly
   return mutants.filter(({ outcome }) => kinds.includes(outcome.kind));
 }
 
-/** The killed mutants among all. Those that crash or time out say nothing about properties, and do not count. */
+/**
+ * Returns the mutation score: the number of killed mutants, and the total. Mutants that crash or time out say nothing
+ * about the properties, and are excluded from the total.
+ */
 export function scoreOf(mutants: readonly TestedMutant[]): { readonly covered: number; readonly total: number } {
   const total = mutants.length - withOutcome(mutants, "crashed", "timedOut").length;
   return { covered: withOutcome(mutants, "killed").length, total };

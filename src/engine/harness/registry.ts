@@ -1,6 +1,6 @@
 import type { AnySuite } from "./suite.ts";
 
-/** Shared by all copies of this module that a process may have loaded. */
+/** The global key of the registered simulations, shared by all copies of this module that a process may have loaded. */
 const KEY = Symbol.for("seatrial.simulations");
 
 const shared = globalThis as { [KEY]?: AnySuite[] };
@@ -11,7 +11,7 @@ export function registerSimulation(suite: AnySuite): void {
   shared[KEY].push(suite);
 }
 
-/** The simulations that were defined since the last call, in their order. */
+/** Returns and clears the simulations that were defined since the last call, in the order of their definition. */
 export function takeSimulations(): readonly AnySuite[] {
   const suites = shared[KEY] ?? [];
   shared[KEY] = [];

@@ -48,7 +48,7 @@ export const KnownFindingSchema = Schema.Struct({
   replay: described(TextOrNull, "The command that replays the scenario, or else the example."),
 });
 
-/** One suite of a campaign. */
+/** The schema of one suite's results within a campaign. */
 export const SuiteResultSchema = Schema.Struct({
   suite: Schema.String,
   properties: described(

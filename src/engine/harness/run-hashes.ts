@@ -1,8 +1,9 @@
 import { hashTexts } from "../simulator/hash.ts";
 
 /**
- * The trace hashes of the runs of a campaign, which may come in any order. Each takes 12 bytes outside the heap. A Map
- * holds only 2^24 entries: many machines make more runs than that in an hour.
+ * Stores the trace hashes of a campaign's runs, which may be added in any order. Uses typed arrays, at 12 bytes per run
+ * outside the heap. A Map would not do: it holds only 2^24 entries, and many machines together exceed that number of
+ * runs in an hour.
  */
 export class RunHashes {
   #count = 0;
@@ -19,18 +20,19 @@ export class RunHashes {
     this.#hashes[this.#count++] = BigInt(`0x${hash}`);
   }
 
-  /** A hash of all of them, in the order of the runs. */
+  /** Returns a hash of all trace hashes, in run order. */
   digest(): string {
     return hashTexts(this.#inOrder());
   }
 
-  /** Each as `run:hash`, with spaces between. */
+  /** Returns all trace hashes as `run:hash` pairs, separated by spaces. */
   text(): string {
     return Array.from({ length: this.#count }, (_, at) => `${this.#runs[at]}:${this.#hashAt(at)}`).join(" ");
   }
 
   *#inOrder(): Iterable<string> {
-    // Run and position as one number, so that the sort needs neither a callback nor the heap.
+    // Pack the run number and the array index into one integer, so that sorting needs neither a comparator nor heap
+    // allocations.
     const keys = new BigUint64Array(this.#count);
     for (let at = 0; at < keys.length; at++) keys[at] = (BigInt(this.#runs[at]!) << 32n) | BigInt(at);
     for (const key of keys.sort()) yield this.#hashAt(Number(BigInt.asUintN(32, key)));

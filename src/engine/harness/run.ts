@@ -18,12 +18,12 @@ export interface Violation {
   readonly property: string;
   readonly explanation: string;
   readonly evidence: Evidence;
-  /** The number of the event at which it showed, and its virtual time. */
+  /** The number of the event at which the violation was detected, and the virtual time of that event. */
   readonly event: number;
   readonly atUs: Micros;
 }
 
-/** An object of which one property demanded less. */
+/** An object that was fully or partly exempt from one liveness property, with the id of that property. */
 export interface ExemptObject extends Exemption {
   readonly property: string;
 }
@@ -44,22 +44,28 @@ export interface RunResult {
   readonly reached: readonly string[];
   /** How many faults of each kind were injected. */
   readonly struck: Readonly<Record<string, number>>;
-  /** Counts of each rule, by fault; see RuleCoverage. */
+  /**
+   * The number of times that each rule of the models was taken, with one count per kind of active fault. See
+   * RuleCoverage.
+   */
   readonly coverage: Readonly<Record<string, readonly number[]>>;
-  /** The liveness exemption: why the system did not have to converge, or null. */
+  /** The liveness exemption: the reason why the system did not have to converge in this run. Null if it had to. */
   readonly excuse: string | null;
-  /** The objects that were exempt from a liveness property at the last poll. Left out: there were none. */
+  /** The objects that were exempt from a liveness property at the last poll. Absent if there were none. */
   readonly exemptObjects?: readonly ExemptObject[];
-  /** What the clients of a program were told. */
+  /** Counts of the responses that the clients of a program received. */
   readonly clients?: ClientTally;
-  /** Sentences to be shown beside the verdict, each once. Left out: there are none. */
+  /** Sentences to show beside the verdict, without duplicates. Absent if there are none. */
   readonly remarks?: readonly string[];
-  /** The lanes chosen, unless events happened in the order of time. */
+  /**
+   * The scheduler's choices: the lane (queue of events) that it picked at each decision. Empty if events simply ran in
+   * time order.
+   */
   readonly choices: readonly number[];
 }
 
 export interface RunOptions {
-  /** A run that reaches this number of events is `unknown`. */
+  /** The event limit. A run that reaches it stops with the verdict `unknown`. */
   readonly eventsMax?: number;
   readonly trace?: TraceSink;
   /** Check these properties only. */
@@ -67,7 +73,10 @@ export interface RunOptions {
   readonly variation?: Variation;
 }
 
-/** A run that follows its scenario up to an event, and then uses another seed and the order of time. */
+/**
+ * A fork of a run: it follows the scenario up to the event `afterEvent`, then switches to another seed and runs events
+ * in time order.
+ */
 export interface Variation {
   readonly afterEvent: number;
   readonly seed: number;
@@ -75,10 +84,13 @@ export interface Variation {
 
 const EVENTS_MAX = 2_000_000;
 
-/** From this poll on, a run of a program that has not converged skips most polls. */
+/**
+ * Sparse polling for programs that are slow to converge. From poll number `from` on, the run skips up to `skipped`
+ * polls after every `every` polls.
+ */
 const SPARSE = { from: 300, every: 10, skipped: 50 };
 const WAIT_POLL_US = 20_000;
-/** How long a setup waits for services. One that listens on no port is never ready. */
+/** The maximum time that the setup waits for services to become ready. A service that listens on no port never does. */
 const SERVICES_START_US = 5_000_000;
 
 /** An `eventually` property that does not hold yet, and why. */
@@ -87,7 +99,10 @@ interface Pending {
   readonly reason: string;
 }
 
-/** Runs a scenario: chaos, heal, settle, final checks. */
+/**
+ * Runs a scenario through its phases: inject faults and run the workload, heal the faults, wait for convergence, and
+ * run the final checks.
+ */
 export function runScenario(suite: AnySuite, scenario: Scenario, options: RunOptions = {}): RunResult {
   const run = runInSlices(suite, scenario, options, Number.POSITIVE_INFINITY);
   let slice = run.next();
@@ -95,7 +110,10 @@ export function runScenario(suite: AnySuite, scenario: Scenario, options: RunOpt
   return slice.value;
 }
 
-/** The same in slices of some events, so that the caller can do other things between them. Yields the virtual time. */
+/**
+ * Runs a scenario in slices of `sliceEvents` events, so that the caller can do other work between slices. Yields the
+ * virtual time after each slice, and returns the result of the run.
+ */
 export function runInSlices(
   suite: AnySuite,
   scenario: Scenario,
@@ -118,19 +136,19 @@ class Run<T extends MachineTypes> {
   readonly #faults: FaultInjector<T>;
   readonly #clients: RunClients<T> | undefined;
   readonly #monitors: readonly Watched<T>[];
-  /** The monitors that may have something pending. */
+  /** The monitors of liveness properties, which the run polls through their `pending` hook. */
   readonly #awaited: readonly Watched<T>[];
   readonly #reached = new Set<string>();
   readonly #eventsMax: number;
   readonly #sliceEvents: number;
   readonly #agenda: Agenda<WorldEvent<T>>;
-  /** The variation that is to come. */
+  /** The variation (a switch to another seed) that has yet to be applied, or null. */
   #variation: Variation | null;
   #violation: Violation | null = null;
   #exemptObjects: readonly ExemptObject[] = [];
   #polls = 0;
   #unknown: string | null = null;
-  /** The reason of the first undecided property. */
+  /** The reason given by the first property that reported itself undecided, or null. */
   #undecided: string | null = null;
 
   constructor(suite: AnySuite, scenario: Scenario, options: RunOptions, sliceEvents: number) {
@@ -192,7 +210,11 @@ class Run<T extends MachineTypes> {
     world.originUs = world.now;
   }
 
-  /** @param started processes of the setup that stay. To clients and properties, they start now */
+  /**
+   * Attaches the clients and the monitors to the world as observers.
+   *
+   * @param started processes that the setup started and that keep running. Clients and properties see them boot now
+   */
   #observe(started: readonly ProcessId[]): void {
     const world = this.#world;
     const observers = [...(this.#clients ? [this.#clients] : []), ...this.#monitors.map(({ monitor }) => monitor)];
@@ -210,7 +232,7 @@ class Run<T extends MachineTypes> {
     try {
       this.#world.start();
     } catch (error) {
-      // A property may fail on the first state that it sees.
+      // The error may come from a property that cannot read this kind of state. If so, report that instead.
       if (this.#world.processes.some(({ state }) => state !== null)) refuseUnreadable();
       throw error;
     }
@@ -225,7 +247,7 @@ class Run<T extends MachineTypes> {
         if (operation.on === undefined) this.#suite.perform(world, operation, index, null);
         else
           armFaultPoint(world, operation.on, (self) => {
-            // The process is in the middle of a step, so the request comes right after that.
+            // The process is in the middle of a step, so schedule the operation for right after that step.
             world.schedule(world.now, () => this.#suite.perform(world, operation, index, self));
           });
       });
@@ -247,17 +269,26 @@ class Run<T extends MachineTypes> {
     for (let isFirst = true; ; isFirst = false) {
       const exemption = yield* this.#converge(isFirst ? 0 : Math.round((world.now - healedUs) / 1000));
       if (exemption !== null || !this.#isRunning() || world.now >= latestUs || !isEarly()) return exemption;
-      // Probes would be most of the cost of this time. After it, the system has to converge once more.
+      // Wait without probing, because probes would be most of the cost of this period. Afterwards, the system must
+      // converge again.
       yield* this.#runWhile(isEarly, latestUs);
     }
   }
 
-  /** @param sinceHealMs the time that has passed since the heal */
+  /**
+   * Polls the `eventually` properties until they all hold for enough consecutive polls, or time runs out. Returns the
+   * liveness exemption if there is one that explains why the system did not converge.
+   *
+   * @param sinceHealMs the time that has passed since the faults were healed
+   */
   *#converge(sinceHealMs: number): Generator<Micros, string | null> {
     const world = this.#world;
     const { pollMs, stayPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
     const polls = Math.max(stayPolls, Math.ceil(this.#scenario.phases.settleMs / pollMs));
-    /** The polls in a row in which nothing was pending, and those of them in which no client was busy either. */
+    /**
+     * `held` counts the consecutive polls in which no property was pending. `quiet` counts those in which no client was
+     * busy either.
+     */
     let [held, quiet] = [0, 0];
     let last: Pending | null = null;
     for (let poll = 0; poll < polls && quiet < stayPolls; poll++) {
@@ -268,7 +299,8 @@ class Run<T extends MachineTypes> {
       held = pending === null ? held + 1 : 0;
       quiet = pending === null && this.#clients?.isBusy() !== true ? quiet + 1 : 0;
       last = pending ?? last;
-      // A long limit is there for a long timer. Probes all the way would make each violation slow.
+      // Poll sparsely late in a long wait. A long time limit exists to cover a long timer, and probing throughout would
+      // make every violating run slow.
       if (pending === null || this.#scenario.phases.observeMs === undefined || poll < SPARSE.from) continue;
       const skipped = poll % SPARSE.every === 0 ? Math.min(SPARSE.skipped, polls - poll - 3 * stayPolls) : 0;
       if (skipped <= 0) continue;
@@ -288,7 +320,10 @@ class Run<T extends MachineTypes> {
     return null;
   }
 
-  /** Names the objects that were exempt from the violated property, so that a fix can be told from a new exemption. */
+  /**
+   * Builds the evidence for a liveness violation. It lists the objects that were already exempt from the property, so
+   * that a rerun with a fix can distinguish a real fix from a new exemption.
+   */
   #evidenceOf({ property }: Pending): Evidence {
     const exempt = this.#exemptObjects.filter((one) => one.property === property).map(({ object }) => object);
     const mustRecover = this.#monitors.find((one) => one.property.id === property)?.monitor.mustRecover?.();
@@ -391,7 +426,10 @@ export function distinctExemptions({ exemptObjects = [] }: Pick<RunResult, "exem
   return exemptObjects.filter(({ object }, i) => exemptObjects.findIndex((one) => one.object === object) === i);
 }
 
-/** What kept a run from converging: its own exemption, or that of an object which the system blocks; or null. */
+/**
+ * Returns the reason why a run could not converge: the exemption of the whole run, or else that of an object that the
+ * system (not the object itself) blocks. Returns null if there is neither.
+ */
 export function obstacleOf({ excuse, exemptObjects }: Pick<RunResult, "excuse" | "exemptObjects">): string | null {
   const blocked = exemptObjects?.find(({ isInherent }) => isInherent !== true);
   return excuse ?? (blocked === undefined ? null : `${blocked.reason}: ${blocked.object}`);
@@ -412,10 +450,10 @@ function agendaOf<T extends MachineTypes>(scenario: Scenario): Agenda<WorldEvent
 }
 
 /**
- * The id of a request of the workload.
+ * Returns the id of a request of the workload.
  *
- * @param index the place of the operation
- * @param number which of the operation's requests it is, from 0
+ * @param index the index of the operation in the workload
+ * @param number the index of the request among that operation's requests, from 0
  */
 export function requestId(index: number, number: number): RequestId {
   return number === 0 ? `op${index}` : `op${index}.${number}`;

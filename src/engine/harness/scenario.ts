@@ -56,7 +56,11 @@ export const ExpectationSchema = described(
 
 const PHASES = "How long the phases of the run last, and which processes do not come back.";
 
-/** @param settleMs how long a suite's system has by default to converge */
+/**
+ * Returns the schema of a scenario's `phases`.
+ *
+ * @param settleMs the suite's default time limit for convergence after the faults are healed
+ */
 export function phasesSchema(settleMs: number) {
   return described(
     Schema.Struct({
@@ -76,7 +80,7 @@ export function phasesSchema(settleMs: number) {
   );
 }
 
-/** A field for {@link phasesWithPartition}. */
+/** The `stayApart` field of {@link phasesWithPartition}: a network partition that is not healed. */
 export const LastingPartition = Schema.Struct({
   stayApart: withDefault(
     Schema.Array(Schema.String),
@@ -85,12 +89,15 @@ export const LastingPartition = Schema.Struct({
   ),
 });
 
-/** A field of the phases of suites whose timers may act long after the heal. */
+/** The `observeMs` field of `phases`, for suites whose timers may fire long after the faults are healed. */
 export const Observation = Schema.Struct({
   observeMs: optional(Milliseconds, "How long the run lasts at least after the heal, in milliseconds."),
 });
 
-/** {@link phasesSchema} for suites whose liveness properties ask nothing of processes that nobody can reach. */
+/**
+ * Like {@link phasesSchema}, but also allows a partition that is never healed. For suites whose liveness properties
+ * require nothing of unreachable processes.
+ */
 export function phasesWithPartition(settleMs: number) {
   return described(Schema.Struct({ ...phasesSchema(settleMs).fields, ...LastingPartition.fields }), PHASES);
 }
@@ -119,18 +126,24 @@ export const scenarioFields = {
 
 type Fields = Schema.Struct.Type<typeof scenarioFields>;
 
-/** One operation of the workload; each suite has its own kinds. */
+/** An operation in the workload of a scenario. Each suite defines its own kinds. */
 export interface Operation {
   readonly kind: string;
-  /** When it comes, in milliseconds from the start of the run. With `on`: from when it waits for its point. */
+  /**
+   * The time of the operation, in milliseconds from the start of the run. If `on` is set, the time at which the
+   * operation starts waiting for that point.
+   */
   readonly atMs: number;
-  /** The operation comes when a process reaches this point. It may name that process as `self`. */
+  /**
+   * A trigger that delays the operation until a process reaches this point. The operation may refer to that process as
+   * `self`.
+   */
   readonly on?: FaultPointSpec;
 }
 
 /** Everything that decides a run, as plain data. The same scenario gives the same trace hash on every machine. */
 export interface Scenario<Spec = unknown, Op extends Operation = Operation> extends Fields {
-  /** `stayApart` and `observeMs` are there only if the suite's schema has them. */
+  /** The timing of the run's phases. `stayApart` and `observeMs` are present only if the suite's schema has them. */
   readonly phases: Fields["phases"] & Partial<typeof LastingPartition.Type> & typeof Observation.Type;
   readonly system: Spec;
   readonly workload: readonly Op[];

@@ -8,7 +8,7 @@ export { described, integer, Milliseconds, numberIn, Probability, withDefault } 
 
 type Path = readonly (string | number)[];
 
-/** A mistake in a value, and its place. */
+/** A validation error in a value, with the path at which it occurs. */
 export interface ValidationError {
   readonly path: Path;
   /** Says what was expected. */
@@ -20,7 +20,10 @@ export type Validated<T> =
   | { readonly kind: "fits"; readonly value: T }
   | { readonly kind: "flawed"; readonly flaws: readonly ValidationError[] };
 
-/** Checks a value against a schema and fills in defaults. Finds all errors; an unknown field is one, too. */
+/**
+ * Validates a value against a schema and fills in defaults. Reports all errors, and treats an unknown field as an
+ * error.
+ */
 export function validate<S extends Schema.ConstraintDecoder<unknown>>(schema: S, value: unknown): Validated<S["Type"]> {
   const result = Schema.decodeUnknownResult(schema, { errors: "all", onExcessProperty: "error" })(value);
   if (result._tag === "Success") return { kind: "fits", value: result.success };
@@ -43,7 +46,10 @@ export function renderPath(path: Path): string {
   return path.map((key, i) => (typeof key === "number" ? `[${key}]` : i === 0 ? key : `.${key}`)).join("");
 }
 
-/** The end of a message: `not 3`, or `not "crsh" (did you mean crash?)` if one of the choices is similar. */
+/**
+ * Returns the end of an `expected ...` message, which names the actual value: `not 3`, or `not "crsh" (did you mean
+ * crash?)` if one of the choices is similar.
+ */
 export function describeMismatch(value: unknown, choices: readonly string[] = []): string {
   if (typeof value === "string") return `not ${quoteValue(value)}${didYouMean(value, choices)}`;
   if (typeof value === "function") return "not a function";
@@ -53,7 +59,10 @@ export function describeMismatch(value: unknown, choices: readonly string[] = []
   return value === undefined ? "not nothing" : `not ${String(value)}`;
 }
 
-/** Words the leaves of Effect's tree of issues. `value` is the part of the input at `path`. */
+/**
+ * Converts the leaves of Effect's tree of schema issues into readable validation errors. `value` is the part of the
+ * input at `path`.
+ */
 function errorsOf(issue: SchemaIssue.Issue, path: Path, value: unknown): readonly ValidationError[] {
   switch (issue._tag) {
     case "Pointer": {
@@ -64,7 +73,7 @@ function errorsOf(issue: SchemaIssue.Issue, path: Path, value: unknown): readonl
       return errorsOf(issue.issue, path, value);
     case "Composite":
     case "AnyOf":
-      // A union without issues has no member that could have been meant.
+      // A union issue without nested issues means that no member came close to matching, so report a plain type error.
       if (issue.issues.length === 0) return [typeError(issue.ast, path, value)];
       return issue.issues.flatMap((inner) => errorsOf(inner, path, value));
     case "InvalidType":

@@ -7,7 +7,10 @@ import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from 
 import { eventsPerSecond, notesOf } from "./suite-result.ts";
 import { decideVerdict, verdictOf } from "./verdict.ts";
 
-/** The fields of a result that follow from its suites. */
+/**
+ * Computes the fields of a campaign result that are aggregated from its suites, such as the verdict and the number of
+ * runs.
+ */
 export function totalsOf(suites: readonly SuiteResult[]) {
   const sum = (field: "runs" | "events" | "virtualSeconds" | "wallSeconds") => sumBy(suites, (suite) => suite[field]);
   const has = (verdict: SuiteResult["verdict"]) => suites.some((suite) => suite.verdict === verdict);
@@ -26,9 +29,10 @@ export function totalsOf(suites: readonly SuiteResult[]) {
 }
 
 /**
- * The result of a whole campaign from its shards. It equals that of one machine, hash included.
+ * Merges the results of a campaign's shards. The merged result, including its hash, equals that of running the whole
+ * campaign on one machine.
  *
- * @param parts in any order, each with `runHashes`. A part that ended early may lack suites
+ * @param parts the results of the shards in any order, each with `runHashes`. A shard that ended early may lack suites
  * @throws SourceMismatchError if their coverage was measured on different sources
  */
 export function mergeShards(parts: readonly CampaignResult[]): CampaignResult {
@@ -59,7 +63,11 @@ export function mergeShards(parts: readonly CampaignResult[]): CampaignResult {
   });
 }
 
-/** @param isLacking whether a part ended before this suite */
+/**
+ * Merges the results of one suite from several shards.
+ *
+ * @param isLacking whether some shard ended before it got to this suite
+ */
 function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteResult {
   const { runHashes: _, clients: _clients, ...first } = parts[0]!;
   const totals = emptyTotals();
@@ -68,7 +76,7 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
     addTotals(totals, { ...part, virtualUs: 0, struck: faults, coverage: rows, firstReached, firstRuns });
   }
   const { runs, events, reached, excused, excuses, struck, coverage, firstReached, firstRuns } = totals;
-  // The parts ran at the same time.
+  // Take the maximum, not the sum, because the shards ran in parallel.
   const wallSeconds = Math.max(...parts.map((suite) => suite.wallSeconds));
   const isIncomplete = isLacking || parts.some(({ interrupted }) => interrupted === true);
   const code = mergeCode(parts.map((suite) => suite.code));
@@ -114,7 +122,7 @@ function hashOfRuns(parts: readonly SuiteResult[]): string {
   return hashTexts(runs.sort(byRun).map(({ hash }) => hash));
 }
 
-/** One row for each cause: that of the lowest run. */
+/** Merges violations into one row per cause. Keeps the row with the lowest run number, and adds up the occurrences. */
 function mergeViolations(rows: readonly ViolationRow[]): readonly ViolationRow[] {
   const causes = [...groupBy(rows.toSorted(byRun), causeKeyOf).values()];
   return causes.map((same) => ({ ...same[0]!, occurrences: sumBy(same, ({ occurrences }) => occurrences) }));

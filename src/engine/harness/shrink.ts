@@ -29,11 +29,17 @@ export interface ShrinkBudget {
  */
 export type IsSameCause = (scenario: Scenario, run: (suite: AnySuite, scenario: Scenario) => RunResult) => boolean;
 
-/** A candidate has to fail within EVENTS_FACTOR times the events of the best scenario plus EVENTS_MIN. */
+/**
+ * The event limit of a candidate: it must fail within EVENTS_FACTOR times the events of the best scenario, plus
+ * EVENTS_MIN.
+ */
 const EVENTS_FACTOR = 1.5;
 const EVENTS_MIN = 500;
 
-/** A candidate for a violation of liveness first gets only this share of the time to settle. */
+/**
+ * When shrinking a liveness violation, the fraction of the convergence time limit (`settleMs`) with which a candidate
+ * is tried first.
+ */
 const SETTLE_SHARE = 0.1;
 
 export const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 600, eventsMax: 30_000_000 };
@@ -41,13 +47,13 @@ export const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 600, eventsMax: 30_0
 /**
  * Shrinks a counterexample: looks for a simpler scenario that violates the same property for the same cause.
  *
- * It removes everything after the violation, then operations and faults, in chunks and one by one, then hosts and
- * unusual settings, and then simplifies times and values. It repeats this while the scenario gets smaller.
+ * It removes everything after the violation, then operations and faults (in chunks, then one by one), then hosts and
+ * unusual settings, and then simplifies times and values. It repeats this as long as the scenario gets smaller.
  *
- * A liveness violation shows only after the whole time to settle, which is most of its run. So candidates get a tenth
- * of that time, and a full run confirms the best one after each stage.
+ * A liveness violation is detected only at the time limit for convergence, and waiting for that is most of the run. So
+ * candidates get a tenth of that time, and a full run confirms the best one after each stage.
  *
- * @throws Error if the scenario violates nothing
+ * @throws Error if the scenario violates no property
  */
 export function shrink(
   suite: AnySuite,
@@ -64,7 +70,7 @@ export function shrink(
     return result;
   };
   if (isSameCause === undefined || isSameCause(shrunk.scenario, run)) return { ...shrunk, ...cost };
-  // The cause changed on the way. Check the cause at each step this time, which takes longer.
+  // Shrinking changed the cause of the violation. Shrink again and check the cause at each step, which takes longer.
   const again = new Shrinker(suite, scenario, budget, isSameCause).run();
   return { ...again, executions: again.executions + cost.executions, events: again.events + cost.events };
 }
@@ -76,16 +82,19 @@ class Shrinker {
   readonly #tried = new Set<string>();
   readonly #property: string;
   #best: Scenario;
-  /** The last scenario that failed in a full run. Result and violation are of that run. */
+  /** The latest scenario that failed in a full-length run. `#result` and `#violation` come from that run. */
   #proven: Scenario;
   #result: RunResult;
   #violation: Violation;
   #executions = 0;
   #events = 0;
   #exhausted = false;
-  /** The time to settle that candidates get first; null: they get all of it. */
+  /** The shortened convergence time limit with which candidates are tried first. Null if they get the full limit. */
   #shortSettleMs: number | null = null;
-  /** The candidates that have only failed with that short time. The last one is the best scenario. */
+  /**
+   * The candidates that have failed only with the shortened convergence time limit, and still need a full run. The last
+   * one is the best scenario.
+   */
   #unconfirmed: Scenario[] = [];
 
   constructor(suite: AnySuite, scenario: Scenario, budget: ShrinkBudget, isSameCause: IsSameCause) {
@@ -123,7 +132,10 @@ class Shrinker {
     };
   }
 
-  /** Runs a stage with a short time to settle, until a full run confirms its result. */
+  /**
+   * Runs a shrinking stage with a shortened convergence time limit, and repeats it until a full-length run confirms its
+   * result.
+   */
   #runConfirmed(stage: () => void): void {
     do {
       this.#shortSettleMs = shortSettleMs(this.#suite, this.#best, this.#property);
@@ -131,7 +143,10 @@ class Shrinker {
     } while (!this.#confirm());
   }
 
-  /** Whether the best scenario fails in a full run. If not, bisects back to the last one that does. */
+  /**
+   * Whether the best scenario still fails in a full-length run. If not, bisects the unconfirmed candidates to fall back
+   * to the last one that does.
+   */
   #confirm(): boolean {
     const chain = this.#unconfirmed;
     this.#shortSettleMs = null;
@@ -149,7 +164,8 @@ class Shrinker {
   }
 
   #hasBudget(): boolean {
-    // A candidate may take a short and a full run, and one more may be needed to confirm the best scenario.
+    // Reserve two executions: a candidate may need a short and a full run, and one more run may be needed to confirm
+    // the best scenario.
     const reserved = this.#shortSettleMs === null ? 0 : 2;
     if (this.#executions + reserved >= this.#budget.executionsMax || this.#events >= this.#budget.eventsMax)
       this.#exhausted = true;
@@ -163,7 +179,9 @@ class Shrinker {
     return result;
   }
 
-  /** Another round is worth it as long as this changes. */
+  /**
+   * Returns the size of the best scenario, as the length of its JSON. Shrinking continues for as long as this changes.
+   */
   #size(): number {
     return JSON.stringify(this.#best).length;
   }
@@ -178,7 +196,7 @@ class Shrinker {
     const phases = { ...candidate.phases, settleMs: this.#shortSettleMs };
     const { verdict } = this.#run(this.#suite, { ...candidate, phases }, this.#eventsMax());
     if (verdict.kind !== "violated" || !isLiveness(this.#suite, verdict.violation.property)) return false;
-    // Something else is pending, which more time may end.
+    // The short run failed for a different reason, which more time might resolve, so try a full run.
     if (!isAlike(verdict.violation, this.#violation)) return this.#accept(candidate);
     if (!this.#isSameCause(candidate, (suite, scenario) => this.#run(suite, scenario))) return false;
     this.#best = candidate;
@@ -186,7 +204,10 @@ class Shrinker {
     return true;
   }
 
-  /** A candidate that runs much longer than the best one hardly ever fails. Without a limit it would run to the end. */
+  /**
+   * Returns the event limit for a candidate. A candidate that runs much longer than the best scenario hardly ever
+   * fails, and without a limit it would run to the end.
+   */
   #eventsMax(): number {
     return EVENTS_FACTOR * this.#result.events + EVENTS_MIN;
   }
@@ -204,7 +225,7 @@ class Shrinker {
     return true;
   }
 
-  /** Removes what would happen after the violation, and ends the chaos soon after it. */
+  /** Removes the faults and operations that come after the violation, and ends the fault phase soon after it. */
   #cut(): void {
     const atMs = Math.ceil(this.#violation.atUs / 1000);
     const { phases, faults, workload } = this.#best;
@@ -264,7 +285,7 @@ class Shrinker {
     for (const lost of ["stayApart", "stayDown"] as const) if (phases[lost]?.length) tryWith("phases", { [lost]: [] });
   }
 
-  /** Makes times and durations round and counts small. */
+  /** Simplifies each fault and operation by rounding its times and durations, and reducing its counts. */
   #simplifyActions(): void {
     for (const list of ["faults", "workload"] as const)
       for (let i = 0; i < this.#best[list].length; i++) while (this.#tryEach(this.#withSimplerAction(list, i)));
@@ -287,7 +308,10 @@ function isAlike(one: Violation, other: Violation): boolean {
   return one.property === other.property && normalizeMessage(one.explanation) === normalizeMessage(other.explanation);
 }
 
-/** A time in which a correct system usually converges. Null if it saves little, or for a safety property. */
+/**
+ * Returns a shortened convergence time limit, within which a correct system usually converges. Returns null for a
+ * safety property, or if shortening would save little time.
+ */
 function shortSettleMs(suite: AnySuite, { phases }: Scenario, property: string): number | null {
   const { pollMs, stayPolls } = suite.settle ?? DEFAULT_SETTLE;
   const ms = Math.ceil(Math.max(phases.settleMs * SETTLE_SHARE, 2 * pollMs * stayPolls));
@@ -295,8 +319,9 @@ function shortSettleMs(suite: AnySuite, { phases }: Scenario, property: string):
 }
 
 /**
- * Removes the elements that a list does not need to stay interesting: first in chunks, from the end, each time half as
- * large, then one by one. If 10 elements of 200 matter, it asks about 100 times.
+ * Minimizes a list by removing every element that it does not need to stay interesting. Removes chunks, starting from
+ * the end, and halves the chunk size down to single elements. If 10 of 200 elements matter, it calls `interesting`
+ * about 100 times.
  *
  * @param interesting whether a list with only these elements is still interesting
  * @returns the remaining elements

@@ -41,7 +41,7 @@ function childOf(
   for (const pair of node.items) {
     if (!isPair(pair) || !isScalar(pair.key) || String(pair.key.value) !== String(key)) continue;
     const value = pair.value as Node | null;
-    // The position of a scalar is its own, that of anything larger is its key's.
+    // Point at the value if it is a scalar, and otherwise at its key.
     const offset = isScalar(value) && value.range && value.value !== null ? value.range[0] : pair.key.range![0];
     return { node: value, offset };
   }

@@ -5,13 +5,13 @@ import { withoutIdleSample } from "./client-tally.ts";
 import type { SuiteResult } from "./result.ts";
 import type { AnySuite } from "./suite.ts";
 
-/** Everything that the runs of one suite gave. */
+/** The raw results of one suite's runs, from which its `SuiteResult` is built. */
 export interface SuiteFacts
   extends Pick<SuiteResult, "violations" | "wallSeconds" | "plannedRuns">,
     Partial<Pick<SuiteResult, "knownFindings" | "mended" | "unknown" | "interrupted" | "code">> {
-  /** The generated runs. */
+  /** The collected results of the generated runs. */
   readonly tally: BatchCollector;
-  /** The runs of the corpus. `unknown` has those that are undecided. */
+  /** The totals of the runs of corpus files. Those that are undecided are listed in `unknown`. */
   readonly corpus: RunTotals;
 }
 
@@ -25,7 +25,7 @@ export function suiteResultOf(
   addTotals(sums, corpus);
   addTotals(sums, tally.sums);
   const { events, virtualUs, reached, struck, coverage, excused, excuses, firstReached, firstRuns } = sums;
-  // A suite may have kinds of fault beside those of the simulator.
+  // A suite may inject its own kinds of fault, in addition to those of the simulator.
   const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(struck).toSorted()])];
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
@@ -64,7 +64,7 @@ export function suiteResultOf(
       firstRuns: sortedByKey(firstRuns),
     },
     hash: tally.hash(),
-    // `report` needs them for the hash of the whole campaign.
+    // A shard includes the hash of each run, because `report` needs them to compute the hash of the whole campaign.
     ...(plan.shard.of > 1 && { runHashes: tally.runHashes() }),
   };
 }

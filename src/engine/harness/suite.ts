@@ -15,33 +15,39 @@ export interface Profile {
   readonly name: string;
   /** How many runs a campaign has by default. */
   readonly runs: number;
-  /** The most that a scenario may have of each. */
+  /** Upper limits for a generated scenario: the length of its fault phase, and its numbers of operations and faults. */
   readonly chaosMsMax: number;
   readonly operationsMax: number;
   readonly faultsMax: number;
-  /** Episodes are faults and operations that belong together. */
+  /**
+   * The maximum number of episodes in a generated scenario. An episode is a group of faults and operations that belong
+   * together.
+   */
   readonly episodesMax: number;
-  /** Of the named scenarios, a campaign tries only those whose files begin with `regression-`. */
+  /** If true, a campaign runs only those saved scenarios whose file names begin with `regression-`. */
   readonly regressionsOnly?: boolean;
 }
 
-/** After the heal, the harness polls the `eventually` properties until nothing is pending. */
+/**
+ * Settings for the convergence check. After the faults are healed, the harness polls the `eventually` properties until
+ * none is pending.
+ */
 export interface Settle {
   readonly pollMs: number;
-  /** In how many polls in a row they must all hold. */
+  /** The number of consecutive polls in which all `eventually` properties must hold. */
   readonly stayPolls: number;
 }
 
 export const DEFAULT_SETTLE: Settle = { pollMs: 100, stayPolls: 15 };
 
-/** A file of the user's own, as it was read. */
+/** The path and content of a file that the user supplied. */
 export interface InputFile {
-  /** As the user names it. */
+  /** The path, exactly as the user gave it. */
   readonly path: string;
   readonly text: string;
 }
 
-/** The content of the user's own files. Warnings and errors begin with their place: `file:line:column: …`. */
+/** The result of parsing the user's files. Warnings and errors begin with their location: `file:line:column: …`. */
 export interface ParsedInput {
   /** Plain data that only the suite understands. */
   readonly objects: readonly unknown[];
@@ -60,9 +66,9 @@ export interface ManifestReader {
   load?(path: string): readonly InputFile[];
   read(files: readonly InputFile[]): ParsedInput;
   /**
-   * Replaces the names of files in an unchecked scenario by their objects.
+   * Replaces the manifest file names in a scenario that is not validated yet by the objects in those files.
    *
-   * @param read returns the objects of the files that are named at a path of the scenario
+   * @param read returns the objects in the files that are named at a path of the scenario
    */
   inline(
     scenario: unknown,
@@ -80,31 +86,43 @@ export interface Secrets {
   collector?(found: (bytes: string) => void): TraceSink;
 }
 
-/** The clients of one run, if they are not processes of the system. They observe each event before the properties. */
+/**
+ * The clients of one run, for suites whose clients are not processes of the system. The clients observe each event
+ * before the properties do.
+ */
 export interface RunClients<T extends MachineTypes> extends Observer<T> {
-  /** Whether a client has more to do. Until none has, the system does not count as converged. */
+  /** Whether any client still has work to do. The system does not count as converged while this is true. */
   isBusy(): boolean;
-  /** Called once, at the end of the run. Undefined: there is nothing to count. */
+  /**
+   * Returns the counts of the responses that the clients received, or undefined if there is nothing to count. Called
+   * once, at the end of the run.
+   */
   tally(): ClientTally | undefined;
 }
 
-/** One fault at one place, and the scenario that tries it. */
+/** A fault point: a specific fault at a specific point in an execution, with the scenario that injects it. */
 export interface FaultPoint<S = Scenario> {
-  /** Unique in its plan. It begins with the kind of fault and a space. */
+  /** The name of the fault point, unique within its plan. It begins with the kind of fault and a space. */
   readonly name: string;
   /** The point counts as tried only if a fault of each of these kinds is injected. */
   readonly kinds: readonly string[];
   readonly scenario: S;
 }
 
-/** The runs of a campaign that tries fault points one by one. It is the same on every worker. */
+/** The plan of a campaign that tries fault points one by one. Every worker computes the same plan. */
 export interface FaultPlan<S = Scenario> {
   readonly points: readonly FaultPoint<S>[];
-  /** Sentences to be shown beside the verdict, about what has no points. */
+  /** Sentences to show beside the verdict, about behaviour that the plan has no fault points for. */
   readonly remarks: readonly string[];
-  /** By name: 1 for a workload whose points are in the plan, 0 for one that only later runs have. */
+  /**
+   * Maps the name of each workload to 1 if its fault points are in this plan, or to 0 if only the plans for later runs
+   * include them.
+   */
   readonly workloads?: Readonly<Record<string, number>>;
-  /** The scenario of a run, with its seed. Null: the run is drawn from `random`. */
+  /**
+   * Returns the scenario for a run number, including its seed. Returns null if the run's scenario should be drawn from
+   * `random`.
+   */
   runAt(run: number): FaultPoint<S> | { readonly scenario: S } | null;
   readonly random: Arbitrary<S>;
 }
@@ -117,7 +135,10 @@ export interface Suite<
   S extends Scenario<Spec, Op> = Scenario<Spec, Op>,
 > {
   readonly name: string;
-  /** The suite whose known findings apply to this one, too. A built-in suite names itself, so a renamed copy keeps them. */
+  /**
+   * The name of the suite whose known findings also apply to this one. A built-in suite names itself, so that a renamed
+   * copy keeps the findings.
+   */
   readonly basedOn?: string;
   /** A description in one sentence. */
   readonly summary: string;
@@ -125,11 +146,14 @@ export interface Suite<
   readonly schema: Schema.ConstraintDecoder<unknown> & { readonly Type: S };
   readonly profiles: Readonly<Record<string, Profile>>;
   readonly properties: readonly Property<T>[];
-  /** The implementation of each service that has several, by host. Results record it. */
+  /** For each service that has several implementations, the one in use, keyed by host. Recorded in results. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** The SHA-256 of each Go program's module, by its main package. Results and failure files record it. */
   readonly binaries?: Readonly<Record<string, string>>;
-  /** The rules that the machines note. A report names those that were never taken. */
+  /**
+   * The names of all rules (branches of the models) that the machines emit notes for. Reports list the rules that no
+   * run took.
+   */
   readonly rules: readonly string[];
   /**
    * Generates scenarios.
@@ -138,45 +162,59 @@ export interface Suite<
    */
   arbitrary(profile: Profile, given?: readonly unknown[]): Arbitrary<S>;
   /**
-   * For a suite that enumerates faults: decides the runs of a campaign, in place of `arbitrary`. Called for each run.
+   * For a suite that enumerates faults: returns the plan that determines the runs of a campaign, instead of
+   * `arbitrary`. Called for each run.
    *
-   * @param run the plan may leave out what only later runs need. Left out: the profile's number of runs
+   * @param run the number of the current run; the plan may omit what only later runs need. Defaults to the profile's
+   *   number of runs
    */
   planFaults?(seed: number, profile: Profile, given?: readonly unknown[], run?: number): FaultPlan<S>;
-  /** Left out: the suite takes no manifests. */
+  /** The reader for the user's manifests. Omit it if the suite takes no manifests. */
   readonly manifests?: ManifestReader;
-  /** A contradiction in a scenario that fits the schema, such as an unknown process: its path and what was expected. */
+  /**
+   * Checks a scenario that passed schema validation for contradictions, such as a reference to an unknown process.
+   * Returns the path and a message that says what was expected, or null.
+   */
   contradiction(scenario: S): { readonly path: readonly (string | number)[]; readonly message: string } | null;
   /** The processes of a scenario. */
   system(scenario: S): System<T>;
   /**
    * Performs an operation of the workload.
    *
-   * @param index its place in the workload
-   * @param self the process that reached the point in `on`, or null
+   * @param index the index of the operation in the workload
+   * @param self the process that reached the operation's `on` trigger, or null
    */
   perform(world: World<T>, operation: Op, index: number, self: ProcessId | null): void;
-  /** Called at the start of each run, before the monitors of the properties are made. */
+  /**
+   * Creates the clients of a run. Called at the start of each run, before the monitors of the properties are created.
+   */
   clients?(world: World<T>, scenario: S): RunClients<T>;
   /**
-   * Whether its clients are async functions. Then `arbitrary` and each run must be called outside a promise job, such as
-   * in a callback of `setImmediate`: only there can a synchronous run settle promises.
+   * Whether the suite's clients are async functions. If so, `arbitrary` and each run must be called outside a promise
+   * job (microtask), for example in a `setImmediate` callback. Only there can a synchronous run settle promises.
    */
   readonly hasAsyncClients?: boolean;
-  /** Sentences to be shown beside the verdict, about what a run, or all generated runs, cannot cover. */
+  /** Returns sentences to show beside the verdict, about what this run, or every generated run, cannot cover. */
   remarks?(scenario: S): readonly string[];
-  /** Left out: {@link DEFAULT_SETTLE}. */
+  /** The polling settings for the convergence check. Defaults to {@link DEFAULT_SETTLE}. */
   readonly settle?: Settle;
   /** Called at each poll after the heal. A suite can make requests here, to see whether the system answers. */
   probe(world: World<T>, poll: number): void;
-  /** The liveness exemption: why the system need not converge after the heal, such as a lost quorum; or null. */
+  /**
+   * Returns the liveness exemption: the reason why the system need not converge after the faults are healed, such as a
+   * lost quorum. Returns null if it must converge.
+   */
   excuse(world: World<T>): string | null;
   /**
-   * For guided search: the state of all processes without what grows or differs by chance, such as the roles and the
-   * order of the terms. A run that reaches a new one is worth mutating. Called often, so it must be quick.
+   * For guided search: returns an abstraction of the state of all processes, such as their roles and the relative order
+   * of their terms. It must omit values that keep growing or differ by chance. A run that reaches a new abstract state
+   * is worth mutating. Called often, so it must be fast.
    */
   abstractState?(processes: readonly ProcessView<T>[]): string;
-  /** Describes a run in the terms of its field, for `replay`. Left out: messages and requests are shown as data. */
+  /**
+   * Creates the narrator that describes a run in domain terms for `replay`. By default, messages and requests are shown
+   * as raw data.
+   */
   narrator?(): Narrator<T>;
   /** Finds and hides the secret values of scenarios. Without it, the system's `concealed` is applied to them. */
   readonly secrets?: Secrets;

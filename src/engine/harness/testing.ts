@@ -17,7 +17,10 @@ const OperationSchema = Schema.Struct({
   count: withDefault(integer(1, 100), 1),
 });
 
-/** Members t1, t2, … send each other beats in a ring, and write the values that clients put. */
+/**
+ * The scenario schema of the toy suite. Members t1, t2, … send heartbeats to each other in a ring, and write the values
+ * that clients put.
+ */
 export const ToyScenarioSchema = Schema.Struct({
   ...scenarioFields,
   suite: Schema.Literal("toy"),
@@ -38,7 +41,7 @@ export const TOY_PROFILE: Profile = {
   episodesMax: 0,
 };
 
-/** A suite with these properties. `parts` replace its own. */
+/** Creates a toy suite with these properties. `parts` overrides fields of the suite. */
 export function toySuite(properties: readonly Property<ToyTypes>[], parts: Partial<ToySuite> = {}): ToySuite {
   return {
     name: "toy",
@@ -84,7 +87,10 @@ function memberIds(members: number): string[] {
   return Array.from({ length: members }, (_, i) => `t${i + 1}`);
 }
 
-/** A scenario with an even network, instant fsyncs and a second of chaos, unless `parts` say otherwise. */
+/**
+ * Creates a toy scenario with a uniform network, instant fsyncs and a fault phase of one second. `parts` overrides
+ * these fields.
+ */
 export function toyScenario(parts: Readonly<Record<string, unknown>> = {}): ToyScenario {
   const checked = validate(ToyScenarioSchema, {
     suite: "toy",
@@ -98,7 +104,7 @@ export function toyScenario(parts: Readonly<Record<string, unknown>> = {}): ToyS
   return checked.value;
 }
 
-/** One put every ten milliseconds, with these values. */
+/** Returns a workload with one put for each of the values, ten milliseconds apart. */
 export function toyPuts(...values: readonly number[]): ToyOperation[] {
   return values.map((value, i) => ({ kind: "put", atMs: i * 10, to: "t1", value, count: 1 }));
 }
@@ -141,7 +147,7 @@ export function toyProperty(
   return { id, kind, source: "a test", monitor };
 }
 
-/** Violated as soon as clients have put all of these values, in any order. */
+/** Returns a safety property that is violated as soon as clients have put all of these values, in any order. */
 export function neverAllOf(id: string, values: readonly number[]): Property<ToyTypes> {
   return toyProperty(id, "always", ({ violate }) => {
     const missing = new Set(values);

@@ -25,17 +25,17 @@ export interface Problem {
     | "untested"
     | "coverage"
     | "recorded";
-  /** The suite that it concerns; null for the whole campaign. */
+  /** The suite that has the problem, or null if the problem concerns the whole campaign. */
   readonly suite: string | null;
   readonly message: string;
 }
 
-/** The most frequent remarks of a suite that reports show. The result file has all. */
+/** The maximum number of remarks that reports show per suite, most frequent first. The result file has all of them. */
 const REMARKS_MAX = 5;
 
 const RECORDED = "the result was recorded as undecided";
 
-/** A result with the verdicts that follow from its facts, and the reasons for them. */
+/** Returns the result with its verdicts (overall and per suite) and their reasons recomputed from the recorded data. */
 export function decideVerdict(result: CampaignResult): CampaignResult {
   const problems = problemsOf(result);
   const suites = result.suites.map((suite) => ({ ...suite, verdict: suiteVerdictOf(suite, result) }));
@@ -58,7 +58,7 @@ export function verdictOf(isViolated: boolean, isUndecided: boolean): CampaignRe
   return isUndecided ? "unknown" : "holds";
 }
 
-/** Everything beside violations that keeps a campaign from passing. */
+/** Returns all problems other than violations that keep a campaign from passing. */
 export function problemsOf(result: CampaignResult): readonly Problem[] {
   const { suites, plannedSuites = [], missingParts = [], coverageFailures = [] } = result;
   const problems: Problem[] = [];
@@ -70,7 +70,8 @@ export function problemsOf(result: CampaignResult): readonly Problem[] {
   if (suites.length + plannedSuites.length === 0) add("no-runs", null, "no suite ran");
   for (const suite of suites) problems.push(...suiteProblems(suite, result));
   for (const message of coverageFailures) add("coverage", null, message);
-  // Older versions stored the verdict without all the facts behind it.
+  // Older versions stored the verdict without all the data behind it. Keep such an `unknown` verdict even if no problem
+  // explains it.
   const isRecorded = result.reasons?.includes(RECORDED) ?? (result.verdict === "unknown" && problems.length === 0);
   if (isRecorded) add("recorded", null, RECORDED);
   return problems;
@@ -83,12 +84,13 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
   if (suite.interrupted === true) add("interrupted", "the suite did not finish");
   if (errors > 0) add("errors", `${pluralize(errors, "run")} ended with an error`);
   if (suite.unknown.length > 0) add("undecided-runs", pluralize(suite.unknown.length, "undecided run"));
-  // Violations and errors end runs early, which explains what is missing.
+  // Skip the remaining checks. Violations and errors end runs early, which already explains any missing runs or
+  // coverage.
   if (suite.violations.length > 0 || errors > 0) return problems;
   if (suite.runs + suite.corpus === 0) add("no-runs", "no run was made");
   else if (suite.runs === 0 && suite.plannedRuns !== undefined && suite.plannedRuns !== 0)
     add("no-runs", "none of the generated runs was made");
-  // Another part may reach what this one does not.
+  // Check reachability only for a whole campaign, because another shard may reach a property that this one does not.
   if (shard.of === 1 && suite.runs >= (suite.runsToReach ?? Number.POSITIVE_INFINITY)) {
     const runs = pluralize(suite.runs, "run");
     for (const id of unreachedOf(suite, true)) add("unreached", `none of ${runs} reached ${id}`);
@@ -97,13 +99,13 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
   const tries = Object.values(suite.faultPoints ?? {});
   if (shard.of === 1 && tries.length > 0 && tries.every((count) => count === 0))
     add("no-runs", `none of ${pluralize(tries.length, "fault point")} was tried`);
-  // A corpus file may well be about requests that fail.
+  // Check this only if there were generated runs, because a corpus file may deliberately contain only failing requests.
   if (shard.of === 1 && suite.runs > 0)
     for (const reason of untestedReasons(suite.clients ?? {})) add("untested", reason);
   return problems;
 }
 
-/** Limits of a verdict that do not change it. Reports print them beside it. */
+/** Returns the caveats of a verdict: limitations that do not change it, but that reports print beside it. */
 export function caveatsOf(result: CampaignResult): readonly string[] {
   const { shard, stoppedBy, suites } = result;
   const failing = problemsOf(result).filter(({ kind }) => kind === "unreached");
@@ -120,7 +122,7 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
     const { probes = {} } = suite.clients ?? {};
     if (hasOnlyFailures(probes) && untestedReasons({ probes }).length === 0)
       caveats.push(`${suite.suite}: no probe got a status below 400 (${describeCounts(probes)}).`);
-    // If no request has succeeded, the verdict itself says so.
+    // Skip these caveats if no request succeeded, because the verdict already reports that.
     if (suite.clients !== undefined && !hasOnlyFailures(suite.clients.answers))
       for (const caveat of [serverErrorCaveat(suite.clients), failedRoutesCaveat(suite.clients)])
         if (caveat !== null) caveats.push(`${suite.suite}: ${caveat}.`);
@@ -152,7 +154,10 @@ export function isLivenessUnchecked({ excused, runs, corpus }: SuiteResult): boo
   return excused > 0 && excused >= runs + corpus;
 }
 
-/** The required properties that no run reached: those of the kind `sometimes`, or the others. */
+/**
+ * Returns the ids of the required properties that no run reached: those of kind `sometimes` if `isSometimes` is true,
+ * and those of the other kinds otherwise.
+ */
 function unreachedOf({ properties, reached }: SuiteResult, isSometimes: boolean): readonly string[] {
   const required = properties.filter(
     ({ kind, required }) => required === true && (kind === "sometimes") === isSometimes,

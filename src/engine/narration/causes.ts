@@ -1,9 +1,9 @@
 import type { TraceEntry } from "../simulator/trace.ts";
 
-/** The number of events whose cause is kept. */
+/** The maximum number of events whose cause is remembered. */
 const EVENTS_MAX = 500_000;
 
-/** The length of a chain of causes. */
+/** The maximum length of a chain of causes. */
 const DEPTH_MAX = 8;
 
 /**

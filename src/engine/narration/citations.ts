@@ -3,22 +3,32 @@ import { WEIGHT } from "./narrator.ts";
 import { mentionsName } from "./relevance.ts";
 import type { StoryLine, StorySubject } from "./story.ts";
 
-/** The number of requests, and of facts, whose lines are kept. */
+/** The maximum number of requests, and of facts, for which narrated lines are remembered. */
 const KEYS_MAX = 100_000;
 
-/** The number of lines that are kept for one fact or request. */
+/** The maximum number of narrated lines that are remembered for one fact or request. */
 const LINES_MAX = 16;
 
-/** A value is a whole word in a line, even as a part of a path. */
+/**
+ * The characters that make up a word when a line is searched for a value. Slashes do not count, so a segment of a path
+ * matches as a whole word.
+ */
 const WORD = /[\p{L}\p{N}_]/u;
 
-/** Finds the events that an explanation cites: requests and answers, facts such as `index 5`, names and values. */
+/**
+ * Finds the narrated lines that a violation's explanation refers to: requests and their responses, facts such as `index
+ * 5`, names and values.
+ */
 export class CitationFinder {
   readonly #ofRequest = new Map<string, StoryLine[]>();
   readonly #ofFact = new Map<string, StoryLine[]>();
   readonly #processes = new Set<string>();
 
-  /** @param lines those about this entry */
+  /**
+   * Indexes the narrated lines of a trace entry by request and by fact.
+   *
+   * @param lines the lines that describe this entry
+   */
   take({ what, process }: TraceEntry, lines: readonly StoryLine[]): void {
     if (process !== null) this.#processes.add(process.id);
     const id = requestOf(what);
@@ -31,9 +41,10 @@ export class CitationFinder {
   }
 
   /**
-   * The lines that a story must have.
+   * Returns the lines that the story of a violation must include, because its explanation cites their request, fact or
+   * value.
    *
-   * @param lines all that are known, in the order of the run
+   * @param lines all known lines, in run order
    */
   of(incident: StorySubject, lines: readonly StoryLine[]): readonly StoryLine[] {
     const text = expandRanges(incident.explanation);
@@ -50,7 +61,10 @@ export class CitationFinder {
     return [...requests, ...facts, ...this.#withAnswers(origins)].filter(({ event }) => event <= incident.event);
   }
 
-  /** For each name or number of the explanation that no chosen line has, the last line that has it. */
+  /**
+   * Returns extra lines for a story, so that it mentions every name and number in the explanation. For each one that no
+   * chosen line mentions, adds the last line that does.
+   */
   missingFrom(
     chosen: readonly StoryLine[],
     { explanation }: StorySubject,
@@ -71,7 +85,7 @@ export class CitationFinder {
     const known = new Set(lines);
     const ofClients = [...this.#ofRequest.values()].flat().filter((line) => known.has(line));
     for (const [, word, number] of rest.matchAll(/(\p{L}+) (\d+)(?![\w./-]\w| m?s\b)/gu)) {
-      // `term 3` is `term=3` or `"term":3` in a message of the user's own.
+      // In a user's own messages, the explanation's `term 3` may appear as `term=3` or `"term":3`.
       const field = new RegExp(`\\b${word}"?[ =:]"?${number}\\b`, "i");
       if (lines.some(({ what }) => field.test(what))) ensure(({ what }) => field.test(what));
       else ensure((line) => ofClients.includes(line) && mentionsName(number!, line.what, WORD), ofClients);
@@ -79,7 +93,7 @@ export class CitationFinder {
     return this.#withAnswers(added).filter((line) => known.has(line));
   }
 
-  /** These lines, and the other half of each request or answer among them. */
+  /** Returns the lines, with each request accompanied by its response, and each response by its request. */
   #withAnswers(lines: readonly StoryLine[]): readonly StoryLine[] {
     return lines.flatMap(
       (line) => line.about.map((id) => this.#ofRequest.get(id)).find((own) => own?.includes(line)) ?? [line],
@@ -104,7 +118,10 @@ function kindOf({ what }: StoryLine): string {
   return what.split(" ", 1)[0]!;
 }
 
-/** Of each kind of line about a fact, those of the processes that the explanation names, or else the first. */
+/**
+ * Selects which lines about a fact to cite. For each verb, takes the lines of the processes that the explanation names,
+ * or else the first line. For a numbered fact such as `index 5`, always includes the first line.
+ */
 function firstOfEach(fact: string, lines: readonly StoryLine[], text: string): readonly StoryLine[] {
   const number = /\d+$/.exec(fact)?.[0] ?? "";
   return [...new Set(lines.map(kindOf))]
@@ -116,13 +133,16 @@ function firstOfEach(fact: string, lines: readonly StoryLine[], text: string): r
     .map((line) => (number === "" || mentionsName(number, line.what) ? line : { ...line, note: fact }));
 }
 
-/** Adds `version 40` to `from version 57 to 40`. */
+/**
+ * Expands the ranges in a text so that their ends can be matched as facts: appends `version 40` to a text with `from
+ * version 57 to 40`.
+ */
 function expandRanges(text: string): string {
   const second = [...text.matchAll(/(\p{L}+) \d+ (?:to|and) (\d+)/gu)].map(([, word, number]) => `${word} ${number}`);
   return [text, ...second].join("; ");
 }
 
-/** Quoted texts, and words with letters and digits such as `v12`. */
+/** Extracts the values from a text: quoted strings, and words that mix letters and digits, such as `v12`. */
 function valuesIn(text: string): readonly string[] {
   const quoted = [...text.matchAll(/"([^"]{2,})"/g)].map(([, value]) => value!);
   const words = text.match(/[\p{L}\p{N}_](?:[\p{L}\p{N}_./@-]*[\p{L}\p{N}_])?/gu) ?? [];

@@ -6,10 +6,16 @@ import { isNetworkFault } from "./relevance.ts";
 import type { StoryLine, StorySubject } from "./story.ts";
 import { formatMicros, joinNames } from "./text.ts";
 
-/** A run with more faults than this has not been shrunk far. Its story has only those that seem to matter. */
+/**
+ * The maximum number of faults for which a story lists every one. A run with more has not been shrunk much, and its
+ * story shows only the faults that seem relevant.
+ */
 const FAULTS_MAX = 50;
 
-/** In a run that is not shrunk, more lines about faults that did not happen would hide what did. */
+/**
+ * The maximum number of separate lines for faults that were not injected. In a run that is not shrunk, more such lines
+ * would bury what did happen.
+ */
 const MISSED_LINES_MAX = 5;
 
 /** Keeps a line for each fault of a run, whether it is injected or not. */
@@ -23,7 +29,11 @@ export class FaultLines {
     this.#planned = planned;
   }
 
-  /** @param lines those about this entry */
+  /**
+   * Records the line of a trace entry if the entry is about a fault.
+   *
+   * @param lines the lines that describe this entry
+   */
   take({ what, atUs }: TraceEntry, [line]: readonly StoryLine[]): void {
     if (line === undefined || this.#seen.size > FAULTS_MAX) return;
     if (what.kind === "fault") this.#seen.add(what.fault);
@@ -31,7 +41,7 @@ export class FaultLines {
     else if (!/^stays (down|cut off) permanently$/.test(line.what) && !isFaultOfSuite(line)) {
       const kind = /^FAULT (\w+) finds no target$/.exec(line.what)?.[1];
       if (kind === undefined) return;
-      // A fault whose target is down has had a line in the same event.
+      // If the fault's target is down, this event has already produced a line for the fault.
       const hasLine = this.#lines.at(-1)?.event === line.event && [...this.#seen].at(-1)?.kind === kind;
       const due = this.#planned.filter((one) => one.kind === kind && !this.#seen.has(one) && startOf(one) <= atUs);
       const fault = due.find(({ on }) => on === undefined) ?? due[0];
@@ -44,7 +54,10 @@ export class FaultLines {
     this.#lines.push(line);
   }
 
-  /** A line for each fault, or one for all that are not injected if these are many; none if there are too many. */
+  /**
+   * Returns a story line for each fault of the run. If many faults were not injected, they share one summary line.
+   * Returns no lines if the run has too many faults.
+   */
   of(incident: StorySubject): readonly StoryLine[] {
     if (Math.max(this.#seen.size, this.#planned.length) > FAULTS_MAX) return [];
     const missed = this.#planned.filter((fault) => !this.#seen.has(fault));

@@ -21,7 +21,7 @@ export function narrateWorldEvent({ what, process, text, atUs }: TraceEntry): Na
     case "fault": {
       const line = faultLine(what, `${FAULT_LABEL} ${describeFault(what)[0]}`, WEIGHT.turn);
       const { kind } = what.fault;
-      // A network fault is often many at once, one for each link.
+      // Mark simultaneous faults on links as alike, because one network fault often consists of one fault per link.
       const isOfLink = kind === "link" || kind === "clog" || kind === "refuse";
       return isOfLink ? { ...line, alike: `${FAULT_LABEL} ${kind} ${atUs}` } : line;
     }
@@ -50,7 +50,7 @@ export function narrateWorldEvent({ what, process, text, atUs }: TraceEntry): Na
   }
 }
 
-/** Whether a process ends here, and loses its memory. */
+/** Whether a trace entry records that a process exited or crashed, and so lost its memory. */
 export function isProcessExit({ what, process, text }: TraceEntry): boolean {
   return (
     what.kind === "words" &&
@@ -59,13 +59,13 @@ export function isProcessExit({ what, process, text }: TraceEntry): boolean {
   );
 }
 
-/** Whether a process starts here. */
+/** Whether a trace entry records the start of a process. */
 export function isProcessStart({ what, text }: TraceEntry): boolean {
   return what.kind === "words" && text().trim() === "boot";
 }
 
 function weightOf(words: string): Weight {
-  // Every message to a process that is down gives such a line.
+  // Give these lines the lowest weight, because every message to a process that is down produces one.
   if (/ finds it (down|dead)$/.test(words)) return WEIGHT.plumbing;
   if (words === "heal") return WEIGHT.change;
   // The line of the fault already says this.
@@ -77,7 +77,10 @@ function faultLine({ targets, others }: FaultEvent, what: string, weight: Weight
   return { who: SCENARIO_ACTOR, what, weight, about: others.length > 3 ? targets : [...targets, ...others] };
 }
 
-/** The texts for the start and the end of a fault. No end: the processes have their own line, such as `starts`. */
+/**
+ * Returns the texts for the start and the end of a fault. There is no end text if the affected processes get their own
+ * line, such as `starts`.
+ */
 function describeFault({ fault, targets, others }: FaultEvent): readonly [start: string, end?: string] {
   const [target, other] = [joinNames(targets, 4), joinNames(others, 4)];
   const ms = durationMsOf(fault) ?? 0;

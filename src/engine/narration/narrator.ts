@@ -2,39 +2,55 @@ import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 
 /**
- * The importance of a line. `plumbing`: heartbeats, acknowledgements and renewals that change nothing, shown only with
- * `--all`. `turn`: events on which all later ones depend, such as a new leader.
+ * The importance of a narrated line, from lowest to highest. `plumbing` is for heartbeats, acknowledgements and
+ * renewals that change nothing, and is shown only with `--all`. `turn` is for turning points that all later events
+ * depend on, such as a new leader.
  */
 export const WEIGHT = { plumbing: 0, detail: 1, change: 2, turn: 3 } as const;
 
 export type Weight = (typeof WEIGHT)[keyof typeof WEIGHT];
 
-/** One line of a trace, in the words of the field: `who → whom  what`. */
+/** A line of a trace, described in domain terms. It is printed as `who → whom  what`. */
 export interface NarratedLine {
   readonly who: ProcessId;
-  /** The other process, if it is about a message. */
+  /** The other process, if the line is about a message. */
   readonly whom?: ProcessId;
   readonly what: string;
   readonly weight: Weight;
-  /** Names that the explanation of a violation may use for what the line is about: `default/web-1`, `op6`, `term 4`. */
+  /**
+   * The names of the things that the line is about, as the explanation of a violation may mention them:
+   * `default/web-1`, `op6`, `term 4`.
+   */
   readonly about: readonly string[];
-  /** Of lines that are alike, a long story only has the last one. Left out: no other is like it. */
+  /**
+   * A key for grouping similar lines. A story that would be too long keeps only the last line of each group. By
+   * default, the line is in no group.
+   */
   readonly alike?: string;
-  /** Lines with the same value repeat each other, and a story folds them into one. Left out: only equal lines do. */
+  /**
+   * A key for detecting repeats. A story folds lines with the same key into one. By default, only lines with identical
+   * text are folded.
+   */
   readonly same?: string;
-  /** The facts that become true here: `index 5`. An explanation with these words cites the first such line. */
+  /**
+   * The facts that become true at this line, such as `index 5`. If an explanation mentions a fact, its story includes
+   * the first line with that fact.
+   */
   readonly facts?: readonly string[];
-  /** The line that a program has printed, if it is about one. No trace cuts it. */
+  /** The text that a program printed, if this line reports program output. Traces never truncate such a line. */
   readonly output?: string;
 }
 
-/** Describes the entries of one run in words. It gets them in order, and may remember earlier ones. */
+/**
+ * Describes the trace entries of one run in words. A narrator receives the entries in order, and may remember earlier
+ * ones.
+ */
 export interface Narrator<T extends MachineTypes> {
   /**
-   * The lines about an entry, if it needs any. An entry of the kind `words` is the exit of the process: its state is
-   * the last one, and `durable` is what is left on its disk.
+   * Returns the lines that describe a trace entry, which may be none. An entry of the kind `words` means that the
+   * process has exited: its state is the last one, and `durable` is what is left on its disk.
    */
   tell(entry: TraceEntry<T>): readonly NarratedLine[];
-  /** The lines about what a process has done as it started. The entry has its first state. */
+  /** Returns the lines that describe what a process did at startup. The entry has the initial state of the process. */
   tellStart?(entry: TraceEntry<T>): readonly NarratedLine[];
 }

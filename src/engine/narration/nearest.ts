@@ -13,7 +13,7 @@ export function nearestName(given: string, known: readonly string[]): string | n
   return longer.length === 1 ? longer[0]! : null;
 }
 
-/** ` (did you mean X?)`, or nothing if no known name is similar. */
+/** Returns the hint ` (did you mean X?)` for an error message, or an empty string if no known name is similar. */
 export function didYouMean(given: string, known: readonly string[]): string {
   const name = nearestName(given, known);
   return name === null ? "" : ` (did you mean ${name}?)`;

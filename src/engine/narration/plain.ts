@@ -3,7 +3,10 @@ import type { TraceEntry } from "../simulator/trace.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
 import { quoteValue } from "./text.ts";
 
-/** A text may be an error message, whose cause comes last. */
+/**
+ * The maximum length of a string in a narrated line. It is generous, because the string may be an error message whose
+ * cause comes last.
+ */
 const TEXT_MAX = 400;
 const VALUE_MAX = 120;
 
@@ -43,7 +46,7 @@ export class PlainNarrator implements Narrator<MachineTypes> {
   }
 }
 
-/** `append term=3 entries=[…]`: the kind of a value, and its fields. */
+/** Formats a message or request as its kind followed by its fields: `append term=3 entries=[…]`. */
 function valueText(value: unknown): string {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return quoteValue(value, TEXT_MAX);
   const { kind, ...fields } = value as Readonly<Record<string, unknown>>;

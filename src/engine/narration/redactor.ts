@@ -3,12 +3,15 @@ import type { NarratedLine } from "./narrator.ts";
 /** The placeholder for a secret value. */
 export const HIDDEN = "***";
 
-/** A shorter value may as well be an ordinary word or number. It is only hidden between quotation marks. */
+/**
+ * The minimum length for a secret to be redacted wherever it occurs. A shorter one could be an ordinary word or number,
+ * so it is redacted only between quotation marks.
+ */
 const LENGTH_MIN = 6;
 
 /** Hides known secrets in any text: verbatim, escaped for JSON or a URL, in base64, in hex, and line by line. */
 export class Redactor {
-  /** The spellings of the values, by their first characters. */
+  /** All encoded forms of the secrets, indexed by their first `LENGTH_MIN` characters. */
   readonly #spellings = new Map<string, Set<string>>();
   readonly #short = new Set<string>();
   readonly #known = new Set<string>();
@@ -17,7 +20,11 @@ export class Redactor {
     return this.#known.size === 0;
   }
 
-  /** @param bytes a value; each character stands for one byte */
+  /**
+   * Registers a secret value to redact.
+   *
+   * @param bytes the secret, with one character per byte
+   */
   add(bytes: string): void {
     if (bytes === "" || this.#known.has(bytes)) return;
     this.#known.add(bytes);
@@ -35,7 +42,10 @@ export class Redactor {
       if (spelling.length >= LENGTH_MIN) this.#addSpelling(spelling);
   }
 
-  /** The text without the values. What is left of a value before or after `…` is hidden, too. */
+  /**
+   * Returns the text with all secrets redacted. Also redacts the rest of a secret that was truncated, before or after a
+   * `…`.
+   */
   text(whole: string): string {
     if (this.isEmpty) return whole;
     let result = "";
@@ -46,7 +56,7 @@ export class Redactor {
     for (let at = 0; at + LENGTH_MIN <= text.length; at++) {
       const end = at + this.#lengthAt(text, at);
       if (end === at || end <= copied) continue;
-      // Values may overlap.
+      // Secrets may overlap, and overlapping ones share one placeholder.
       if (at >= copied) result += text.slice(copied, at) + HIDDEN;
       copied = end;
     }
@@ -55,14 +65,14 @@ export class Redactor {
     return result.replace(/(?<=["'])[^"']{1,5}?(?=\\*["'])/g, (quoted) => (this.#short.has(quoted) ? HIDDEN : quoted));
   }
 
-  /** A line of a trace without the values. */
+  /** Returns a narrated line with all secrets redacted. */
   line<T extends NarratedLine>(line: T): T {
     if (this.isEmpty) return line;
     const { who, whom, ...words } = line;
     return { ...line, ...this.data(words) };
   }
 
-  /** A replacer for JSON.stringify that hides the values in texts and keys, after another replacer. */
+  /** Returns a replacer for JSON.stringify that applies `first`, and then redacts the secrets in strings and keys. */
   after(first: Replacer = (_, value) => value): Replacer {
     if (this.isEmpty) return first;
     return (key, raw) => {
@@ -74,7 +84,7 @@ export class Redactor {
     };
   }
 
-  /** Plain data without the values. */
+  /** Returns plain data with all secrets redacted. */
   data<T>(data: T): T {
     return this.isEmpty ? data : (JSON.parse(JSON.stringify(data, this.after())) as T);
   }
@@ -84,7 +94,7 @@ export class Redactor {
     this.#spellings.set(start, (this.#spellings.get(start) ?? new Set<string>()).add(spelling));
   }
 
-  /** Hides the end of a value with which a text begins. */
+  /** Redacts the tail of a secret at the start of a text, where truncation has cut off the secret's beginning. */
   #withoutEnd(text: string): string {
     const start = text.slice(0, LENGTH_MIN);
     let longest = 0;
@@ -97,7 +107,7 @@ export class Redactor {
     return longest === 0 ? text : HIDDEN + text.slice(longest);
   }
 
-  /** The length of the longest value that begins here; 0 if none does. */
+  /** Returns the length of the longest secret that starts at index `at`, or 0 if none does. */
   #lengthAt(text: string, at: number): number {
     let longest = 0;
     for (const spelling of this.#spellings.get(text.slice(at, at + LENGTH_MIN)) ?? []) {
@@ -111,7 +121,7 @@ export class Redactor {
 
 export type Replacer = (key: string, value: unknown) => unknown;
 
-/** A text in UTF-8, with one character for each byte. */
+/** Encodes a text as UTF-8, and returns a string with one character per byte. */
 export function bytesOf(text: string): string {
   return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
 }
@@ -125,7 +135,10 @@ function escaped(text: string): string {
   return JSON.stringify(text).slice(1, -1);
 }
 
-/** For each of the three offsets in a longer base64 text, the digits that depend only on these bytes. */
+/**
+ * Returns the base64 substrings that these bytes produce inside a longer base64 text: one for each of the three
+ * possible alignments. Omits the digits that also depend on neighbouring bytes.
+ */
 function withinBase64(bytes: string): string[] {
   return [0, 1, 2].map((offset) =>
     btoa("\0".repeat(offset) + bytes).slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),

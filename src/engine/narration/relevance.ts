@@ -8,11 +8,11 @@ import type { StoryLine, StorySubject } from "./story.ts";
  */
 export class RelevanceScorer {
   readonly #incident: StorySubject;
-  /** The distance of each event in the chain of causes. */
+  /** For each event in the chain of causes that led to the incident, its distance from the incident. */
   readonly #chain: ReadonlyMap<number, number>;
-  /** The score of each name. */
+  /** The relevance score that a line gets for mentioning each name. */
   readonly #names = new Map<string, number>();
-  /** Other names of the same things. */
+  /** Maps each alias of an object to the name that the explanation uses for it. */
   readonly #aliases: ReadonlyMap<string, string>;
   /** The processes that a fault has targeted. */
   readonly #faultTargets = new Set<string>();
@@ -37,7 +37,7 @@ export class RelevanceScorer {
     const named = new Set(this.#names.keys());
     const begun = new Set<string>();
     const inOrder = [...lines].sort((a, b) => a.number - b.number);
-    // A story has the last one of equal lines.
+    // Of identical lines, consider only the last, because that is the one that a story keeps.
     const lastOf = new Map(inOrder.map((line) => [`${line.who} ${line.what}`, line]));
     for (const line of inOrder) {
       if (line.weight < WEIGHT.change || isFault(line) || lastOf.get(`${line.who} ${line.what}`) !== line) continue;
@@ -45,7 +45,7 @@ export class RelevanceScorer {
       for (const name of first) begun.add(name);
       if (first.length > 0) this.#origins.add(line);
     }
-    // Names that changed together with these belong to the story, too.
+    // Names that changed together with one from the explanation are relevant too, at half the score.
     for (const { weight, about } of lines) {
       if (weight < WEIGHT.change || about[0] === undefined || !named.has(about[0])) continue;
       for (const name of about) if (!this.#names.has(name)) this.#names.set(name, worth(name) / 2);
@@ -64,13 +64,16 @@ export class RelevanceScorer {
     // Old lines matter a little less.
     const age = (this.#incident.atUs - line.atUs) / 1e6;
     const recent = 0.8 + 0.2 / (1 + age / 10);
-    // Plumbing only matters in the incident's own event, where it may be the other half of the bug.
+    // Routine lines such as heartbeats matter only in the incident's own event, where they may be part of the bug.
     const isOwn = distance === 0 && line.about.length > 0 && line.atUs === this.#incident.atUs;
     const weight = line.weight === WEIGHT.plumbing ? (isOwn ? 2 : -2) : line.weight;
     return (weight + Math.min(named, 8) + caused) * recent + this.#extra(line, named);
   }
 
-  /** Faults start a story, and the processes that they target are its subject. */
+  /**
+   * Returns the score adjustment of a line. Favours faults, important changes in the processes that faults targeted,
+   * and the first line about each name in the explanation.
+   */
   #extra(line: StoryLine, named: number): number {
     if (isFault(line)) return line.about.some((name) => this.#names.has(name)) ? 3 : 1;
     // The end of a fault explains little.
@@ -82,7 +85,10 @@ export class RelevanceScorer {
   }
 }
 
-/** A fault with more targets than this says nothing about any one of them. */
+/**
+ * The maximum number of targets of a fault for them to count as relevant. A fault with more targets does not single out
+ * any of them.
+ */
 const TARGETS_MAX = 3;
 
 function isFault({ who, what }: StoryLine): boolean {
@@ -101,7 +107,10 @@ function namesOf({ who, whom, about }: StoryLine): Set<string> {
 /** Two names are aliases if they come together in at least this many lines. */
 const LINES_MIN = 3;
 
-/** The other names of what is named: an explanation may have the UID of an object, and a command its name. */
+/**
+ * Finds aliases of the names in an explanation: names that appear in every line that has the original name. For
+ * example, an explanation may use the UID of an object, while a command uses its name.
+ */
 function aliasesOf(named: ReadonlySet<string>, lines: readonly StoryLine[]): ReadonlyMap<string, string> {
   const together = new Map<string, { lines: number; others: readonly string[] }>();
   for (const { about } of lines)
@@ -113,7 +122,8 @@ function aliasesOf(named: ReadonlySet<string>, lines: readonly StoryLine[]): Rea
         : known.others.filter((other) => about.includes(other));
       together.set(name, { lines: known.lines + 1, others });
     }
-  // A pod never appears without its owner, but the owner is more than this pod.
+  // Sort so that a shared alias goes to the name with the most lines. A pod never appears without its owner, but the
+  // owner is not merely an alias of that pod.
   const aliases = [...together].sort(([, a], [, b]) => a.lines - b.lines);
   return new Map(
     aliases.flatMap(([name, { lines: count, others }]) =>

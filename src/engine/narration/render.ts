@@ -2,7 +2,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { NarratedLine } from "./narrator.ts";
 import { printable, truncate } from "./text.ts";
 
-/** `m1`, or `m1 → m2` for a message. */
+/** Formats the actors of a line: `m1`, or `m1 → m2` for a message. */
 export function actorsOf({ who, whom }: NarratedLine): string {
   return whom === undefined ? who : `${who} → ${whom}`;
 }
@@ -36,7 +36,7 @@ export class ColumnFormatter {
   /** @param mayWrap whether a long text continues on further lines, or is cut */
   line(time: string, line: NarratedLine, times = 1, mayWrap = false): string {
     const actors = printable(actorsOf(line));
-    // As wide as the longest actors so far, except for very long ones.
+    // Widen the column to fit the longest actor text so far, up to 30 characters.
     this.#actors = Math.max(this.#actors, Math.min(actors.length, 30));
     const again = times === 1 ? "" : `  (${times} times)`;
     const start = `${time}  ${actors.padEnd(this.#actors)}  `;

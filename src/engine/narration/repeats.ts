@@ -3,7 +3,7 @@ import { WEIGHT } from "./narrator.ts";
 import type { StoryLine } from "./story.ts";
 import { formatMicros } from "./text.ts";
 
-/** The same text for all repeats of a line. */
+/** Returns a key that is equal for all repeats of a line. */
 export function repeatKeyOf({ who, whom = "", what, same }: StoryLine): string {
   return `${who} ${whom} ${same ?? what}`;
 }
@@ -19,7 +19,10 @@ export class RepeatCounter {
     this.#byKey = groupBy(lines, repeatKeyOf);
   }
 
-  /** The first line in which the same request had another outcome than in this repeated one; null if there is none. */
+  /**
+   * For a line about a request that was repeated with the same outcome, returns the first line in which that request
+   * had a different outcome. Returns null if there is none.
+   */
   firstDifferent(line: StoryLine): StoryLine | null {
     const end = line.what.indexOf(": ");
     if (end < 0 || line.same === undefined || this.#repeatsOf(line).length < 2) return null;
@@ -32,12 +35,14 @@ export class RepeatCounter {
     return this.#lines.find(isOther) ?? null;
   }
 
-  /** The lines of a story, each with the number of the repeats that it stands for. */
+  /**
+   * Returns the lines of a story, adding a note such as `3 times in 2 s` to each line that stands for several repeats.
+   */
   counted(story: readonly StoryLine[]): readonly StoryLine[] {
     const shown = new Set(story.map(({ number }) => number));
     const last = new Map(story.map((line) => [repeatKeyOf(line), line]));
     return story.map((line) => {
-      // A line with a note stands for one event.
+      // Do not fold repeats into a line that already has a note, because it refers to one specific event.
       if (line.note !== undefined || last.get(repeatKeyOf(line)) !== line) return line;
       const isFolded = ({ number, weight }: StoryLine) => weight === line.weight && !shown.has(number);
       const all = this.#repeatsOf(line).filter((one) => one.number === line.number || isFolded(one));

@@ -13,7 +13,7 @@ import { RepeatCounter, repeatKeyOf } from "./repeats.ts";
 export interface StoryLine extends NarratedLine {
   readonly event: number;
   readonly atUs: Micros;
-  /** The number of lines before it. */
+  /** The index of the line among all narrated lines of the run. */
   readonly number: number;
   /** A remark in the story: how often the line is repeated, or why it is cited. */
   readonly note?: string;
@@ -28,13 +28,16 @@ export interface StorySubject {
   readonly atUs: Micros;
 }
 
-/** Bounds the memory of a long run: it keeps this many lines that change something, and as many others. */
+/**
+ * The number of recent lines that a story keeps in each of two groups: lines that change something, and all others.
+ * This bounds the memory of a long run.
+ */
 const KEPT_LINES_MAX = 20_000;
 
-/** The length of a story, unless its faults and the events that the explanation cites need more room. */
+/** The maximum number of lines in a story, unless its faults and the events that the explanation cites need more. */
 const LINES_MAX = 14;
 
-/** The room that is left for other lines in any case. */
+/** The number of lines that a story always has room for besides its faults and cited events. */
 const OTHERS_MIN = 9;
 
 /** The maximum number of network faults in the story of a run that has too many faults to show all. */
@@ -44,8 +47,9 @@ const NETWORK_FAULTS_MAX = 2;
 const SCORE_MIN = 2.6;
 
 /**
- * Remembers the lines of a run, and picks those that led to an incident: every fault, every event that its explanation
- * cites, the messages and timers that caused its event, and changes of the objects that it names.
+ * Builds the story of an incident, such as a violation: a short selection of the run's narrated lines that led to it.
+ * Selects every fault, every event that the explanation cites, the messages and timers that caused the incident's
+ * event, and changes to the objects that the explanation names.
  */
 export class Story {
   readonly #causes = new CausalityTracker();
@@ -57,7 +61,7 @@ export class Story {
   #changes: StoryLine[] = [];
   #others: StoryLine[] = [];
 
-  /** @param faults those of the scenario, so that the story can name the ones that are not injected */
+  /** @param faults the faults of the scenario, so that the story can also mention those that were not injected */
   constructor(faults: readonly Fault[] = []) {
     this.#faults = new FaultLines(faults);
   }
@@ -68,7 +72,7 @@ export class Story {
     if (entry.process !== null) this.#last = entry.atUs;
     const lines: StoryLine[] = [];
     for (const one of narrated) {
-      // The line about the violation does not explain it.
+      // Skip the line that announces the violation, because it does not explain it.
       if (one.who === SCENARIO_ACTOR && one.what.startsWith(VIOLATED_LABEL)) continue;
       const line = { ...one, event: entry.event, atUs: entry.atUs, number: this.#lineCount++ };
       lines.push(line);
@@ -103,10 +107,11 @@ export class Story {
     const relevance = new RelevanceScorer(lines, incident, this.#causesOf(incident));
     const scored = lines.map((line) => ({ line, score: relevance.of(line) }));
     const completed = new Set(scored.flatMap(({ line }) => openingsOf(line)));
-    // If a line has a request with its answer, the line with the request alone is not needed.
+    // Drop the line of a request if another line shows the same request together with its response.
     const whole = scored.filter(({ line }) => !completed.has(textOf(line).replace(" asks to ", " ")));
     const needed = whole.filter(({ score }) => score >= SCORE_MIN);
-    // Without names in the explanation or faults in the run, every line that changed something counts.
+    // If no line scores high enough, as when the explanation has no names and the run no faults, use every line that
+    // changed something.
     const narrated = needed.length > 0 ? needed : whole.filter(({ line }) => line.weight >= WEIGHT.change);
     const best = lastOfEach(narrated, repeatKeyOf);
     const few = best.length > LINES_MAX ? lastOfEach(best, (line) => line.alike ?? repeatKeyOf(line)) : best;
@@ -117,7 +122,10 @@ export class Story {
       .map(({ line }) => line);
   }
 
-  /** An incident between two events, such as a property that is still pending at a time limit, has no cause. */
+  /**
+   * Returns the chain of events that caused an incident, with the distance of each. The chain is empty for an incident
+   * between two events, such as a property that is still pending at a time limit.
+   */
   #causesOf({ event, atUs }: StorySubject): ReadonlyMap<number, number> {
     return this.#last === atUs ? this.#causes.of(event) : new Map();
   }
@@ -132,7 +140,7 @@ function byPosition(a: StoryLine, b: StoryLine): number {
   return a.atUs - b.atUs || a.number - b.number;
 }
 
-/** Each line once, in its first version. */
+/** Removes duplicate lines, by line number, and keeps the first occurrence of each. */
 function distinct(lines: readonly StoryLine[]): StoryLine[] {
   const seen = new Set<number>();
   return lines.filter(({ number }) => !seen.has(number) && seen.add(number));
@@ -143,7 +151,7 @@ interface Scored {
   readonly score: number;
 }
 
-/** If a line is repeated, the last one counts. */
+/** Keeps one line for each key that `textOf` gives: the one with the highest score, or the last one in a tie. */
 function lastOfEach(lines: readonly Scored[], textOf: (line: StoryLine) => string): Scored[] {
   const last = new Map<string, Scored>();
   for (const one of lines) {
@@ -158,13 +166,13 @@ function textOf({ who, whom = "", what }: StoryLine): string {
   return `${who} ${whom} ${what}`;
 }
 
-/** The part of a line before each of its colons. */
+/** Returns each prefix of a line's text that ends just before a colon. */
 function openingsOf(line: StoryLine): string[] {
   const text = textOf(line);
   return [...text.matchAll(/: /g)].map(({ index }) => text.slice(0, index));
 }
 
-/** Drops old lines, except turns such as faults and new leaders. */
+/** Drops the oldest lines to bound memory, except for turning points such as faults and new leaders. */
 function dropOldLines(lines: readonly StoryLine[]): StoryLine[] {
   const from = lines.length - KEPT_LINES_MAX;
   const old = lines.slice(0, from).filter(({ weight }) => weight === WEIGHT.turn);

@@ -1,8 +1,11 @@
-/** Characters that a terminal would obey: control characters, changes of direction, and zero-width spaces. */
+/**
+ * Matches the characters that a terminal would interpret or hide: control characters, text direction marks, and
+ * zero-width spaces.
+ */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it looks for
 const UNPRINTABLE = /[\u0000-\u001f\u007f-\u009f\u200b\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
-/** Replaces characters that a terminal would obey by their escape sequences. */
+/** Replaces control characters, and others that a terminal would interpret, by their escape sequences. */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => {
     if (character === "\n") return "\\n";
@@ -11,7 +14,10 @@ export function printable(text: string): string {
   });
 }
 
-/** The same for a text whose line breaks are meant, such as a stack or indented JSON. */
+/**
+ * Escapes control characters like {@link printable}, but keeps line breaks. For multi-line text such as a stack trace
+ * or indented JSON.
+ */
 export function printableLines(text: string): string {
   return text.split("\n").map(printable).join("\n");
 }
@@ -30,7 +36,9 @@ export function truncate(text: string, length = 60): string {
   return `${text.slice(0, end)}…`;
 }
 
-/** Cuts the middle out of a long text. The cause in a message is at its beginning or at its end. */
+/**
+ * Shortens a long text by removing its middle, because the cause in an error message is at its beginning or its end.
+ */
 export function truncateMiddle(text: string, length: number): string {
   if (text.length <= length) return text;
   const end = text.slice(-Math.floor(length / 2)).replace(/^[\udc00-\udfff]/, "");
@@ -42,7 +50,7 @@ export function quoteValue(value: unknown, length = 40): string {
   return truncate(JSON.stringify(value) ?? "nothing", length);
 }
 
-/** `a, b and c`, or `a, b and 5 more` if there are too many names. */
+/** Joins names into a list: `a, b and c`, or `a, b and 5 more` if there are more than `most`. */
 export function joinNames(names: readonly string[], most = 6): string {
   if (names.length > most) return `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
   return names.length < 2 ? (names[0] ?? "nobody") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;

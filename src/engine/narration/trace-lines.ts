@@ -9,18 +9,19 @@ import { actorsOf, ColumnFormatter, timeText } from "./render.ts";
 import { formatMicros, printable } from "./text.ts";
 
 export interface LineFormat {
-  /** One whole event per line, as JSON. The other fields then have no effect. */
+  /** Whether to write each event in full, as one line of JSON. The other format options then have no effect. */
   readonly json: boolean;
-  /** Include heartbeats and the like. */
+  /** Whether to include routine lines such as heartbeats. */
   readonly all: boolean;
   /** The maximum length of a line; 0 for no limit. */
   readonly width: number;
 }
 
 /**
- * Describes the entries of a run: those of the simulator in its own words, those of processes in the narrator's.
+ * Returns a function that describes each trace entry of a run. It describes the simulator's own entries itself, and
+ * passes those of processes to the narrator.
  *
- * @param redactor the secret values that no line may have
+ * @param redactor removes secret values from every line
  */
 export function narrationOf(
   narrator: Narrator<MachineTypes> = new PlainNarrator(),
@@ -39,7 +40,7 @@ export function narrationOf(
     if (what.kind === "effect" && what.effect.kind === "send") sentAt.set(what.effect.message as object, atUs);
     const lines = narrator.tell(entry);
     if (what.kind !== "step" || what.input.kind !== "receive" || lines[0]?.who !== what.input.from) return lines;
-    // A late message is often what went wrong.
+    // Point out a message that arrived late, because the delay is often the cause of the failure.
     const took = atUs - (sentAt.get(what.input.message as object) ?? atUs);
     return took < LATE_US
       ? lines
@@ -47,16 +48,16 @@ export function narrationOf(
   };
 }
 
-/** A message that takes longer than this is late. */
+/** The delivery time above which a trace marks a message as late. */
 const LATE_US = 200_000;
 
 export interface LineWriter {
   /** The number of lines so far. */
   readonly count: number;
-  /** The number of lines that were not written because they are plumbing. */
+  /** The number of routine lines, such as heartbeats, that were omitted. */
   readonly leftOut: number;
   take(entry: TraceEntry, lines: readonly NarratedLine[]): void;
-  /** Writes the last line. */
+  /** Flushes the last line, which may still be buffered. */
   end(): void;
 }
 
@@ -94,14 +95,14 @@ class JsonLines implements LineWriter {
     this.count++;
     const printed = lines.flatMap(({ output }) => output ?? []);
     const line = JSON.stringify({ ...place, ...fields, ...(printed.length === 0 ? {} : { printed }) }, this.#concealed);
-    // JSON.stringify leaves some of the characters that a terminal obeys.
+    // Escape again, because JSON.stringify leaves some characters that a terminal would interpret.
     this.#write(printable(line));
   }
 
   end(): void {}
 }
 
-/** Joins equal lines in a row into one, with their number. */
+/** Writes a trace as text. Folds consecutive identical lines into one, with a repeat count. */
 class TextLines implements LineWriter {
   count = 0;
   leftOut = 0;

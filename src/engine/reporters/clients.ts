@@ -1,9 +1,14 @@
-/** The fault points and services of a suite, and what its clients were told, for all report formats. */
+/**
+ * Describes a suite's fault points, its services, and the responses that its clients received, for all report formats.
+ */
 import { describeCounts } from "../harness/client-tally.ts";
 import { describeTried } from "../harness/fault-plan.ts";
 import type { SuiteResult } from "../harness/result.ts";
 
-/** Sentences such as `Answers: 200 × 31, 503 × 2.`; none for a suite without a program. */
+/**
+ * Returns sentences about a suite's services, fault points and client responses, such as `Answers: 200 × 31, 503 × 2.`
+ * Returns none for a suite without a program.
+ */
 export function describeClients({
   clients: tally = {},
   engines = {},
@@ -18,7 +23,10 @@ export function describeClients({
   ];
 }
 
-/** A heading, and the answers and the program's output that show why nothing succeeded; null if something did. */
+/**
+ * Returns a heading and a sample of responses and program output that show why no request succeeded. Returns null if
+ * the result has no such sample.
+ */
 export function sampleOf({
   clients,
 }: SuiteResult): { readonly heading: string; readonly lines: readonly string[] } | null {

@@ -11,7 +11,10 @@ import { formatTable, wrapText } from "./format.ts";
 const WIDTH = 100;
 const NAME_WIDTH_MAX = 56;
 
-/** A campaign's full coverage as text: each situation, each rule by kind of fault, and each file with a gap. */
+/**
+ * Renders a campaign's full coverage as text: each situation (`sometimes` property), each rule by kind of fault, and
+ * each file with uncovered code.
+ */
 export function renderCoverage(result: CampaignResult): string {
   const blocks = result.suites.flatMap((suite) => [...situationBlocks(suite), ...ruleBlocks(suite)]);
   return `${[...blocks, ...codeBlocks(allFiles(result))].join("\n\n")}\n`;
@@ -42,7 +45,7 @@ function ruleBlocks(suite: SuiteResult): readonly string[] {
   return [head.join("\n"), ...groups.map(([component, group]) => componentBlock(component, group, columns, letters))];
 }
 
-/** The rules of a component. Those that were never taken come first. */
+/** Renders the rule coverage of one component. Rules that were never taken come first. */
 function componentBlock(
   component: string,
   rows: readonly RuleRow[],
@@ -79,7 +82,10 @@ function codeBlocks(files: readonly FileCoverage[]): readonly string[] {
   return [formatTable([["files with gaps", "lines", "branches", "lines that never ran"], ...rows])];
 }
 
-/** The lines that never ran, such as `12-15`. Only a line that ran ends a range. */
+/**
+ * Returns the ranges of lines that never ran, such as `12-15`. A range continues across lines that are not executable,
+ * and ends only at a line that ran.
+ */
 function missedRanges({ lines }: FileCoverage): readonly string[] {
   const ranges: [first: number, last: number][] = [];
   for (const [i, [line, hits]] of lines.entries()) {

@@ -4,14 +4,19 @@ import { printable, truncateMiddle } from "../narration/text.ts";
 import { formatTable } from "./format.ts";
 import { type Colors, NO_COLORS } from "./text.ts";
 
-/** How many of the ordered calls are shown: the last ones. */
+/** The number of calls to show from the end of the longest valid order. */
 const LAST_SHOWN = 6;
 const STUCK_SHOWN = 12;
-/** Long texts lose their middle, because an append changes their end. */
+/**
+ * The maximum widths of an operation and a state. Longer texts are truncated in the middle, because an append changes
+ * their end.
+ */
 const OPERATION_WIDTH = 60;
 const STATE_WIDTH = 70;
 
-/** A result in which no text has control characters. Names, keys and values come from the user's file. */
+/**
+ * Escapes the control characters in all strings of a result, because names, keys and values come from the user's file.
+ */
 export function printableResult(result: HistoryResult): HistoryResult {
   return JSON.parse(JSON.stringify(result), (_, value: unknown) =>
     typeof value === "string" ? printable(value) : value,
@@ -67,7 +72,10 @@ function renderRows<R extends Row>(list: readonly R[], after: (row: R) => string
   return formatTable(cells).replace(/^/gm, "      ");
 }
 
-/** The lines of a call. In some files, a call has only one. */
+/**
+ * Describes the line numbers of a call in the history file, such as `lines 3 to 7`. In some formats, a call takes only
+ * one line.
+ */
 function linesOf({ line, answeredLine }: Row): string {
   if (answeredLine === null) return `line ${line}, no answer`;
   return line === answeredLine ? `line ${line}` : `lines ${line} to ${answeredLine}`;

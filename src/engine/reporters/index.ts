@@ -4,7 +4,10 @@ import { renderMarkdown } from "./markdown.ts";
 
 /** A format in which the result of a campaign can be written to a file. */
 interface Reporter {
-  /** Names the option of `run` that takes the file, and the value for `report --format`. */
+  /**
+   * The name of the format. It is both the option of `run` that takes the output file, and the value for `report
+   * --format`.
+   */
   readonly name: string;
   /** The description of the option in `run --help`. */
   readonly description: string;
@@ -28,7 +31,7 @@ export const REPORTERS = [
 
 export type FileFormat = (typeof REPORTERS)[number]["name"];
 
-/** The whole result. `seatrial schema result` documents its fields. */
+/** Renders the whole result as JSON. `seatrial schema result` documents its fields. */
 export function renderJson(result: CampaignResult): string {
   return `${JSON.stringify(result, null, 2)}\n`;
 }

@@ -2,7 +2,7 @@ import type { CampaignResult } from "../harness/result.ts";
 import { isLivenessUnchecked, verdictOf } from "../harness/verdict.ts";
 import { sumBy } from "../simulator/collections.ts";
 
-/** The guarantees that everybody in the field knows by name, and the properties that check them. */
+/** Maps the common name of each well-known guarantee to the ids of the properties that check it. */
 const INVARIANTS: Readonly<Record<string, readonly string[]>> = {
   "One leader per term": ["raft/election-safety", "store/election-safety"],
   "No committed write is lost": [
@@ -23,14 +23,14 @@ const INVARIANTS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** A campaign's verdict on one of these guarantees. */
+/** A campaign's verdict on one well-known guarantee, such as "One leader per term". */
 export interface InvariantRow {
   readonly name: string;
   readonly properties: readonly string[];
   readonly verdict: CampaignResult["verdict"];
-  /** The runs that checked it to their end. */
+  /** The number of runs that checked the guarantee all the way to the end of the run. */
   readonly runs: number;
-  /** How many known bugs of the real software broke it. */
+  /** The number of known findings (bugs in the real software) that violated the guarantee. */
   readonly knownFindings: number;
 }
 
@@ -44,7 +44,7 @@ export function invariantsOf({ suites }: CampaignResult): readonly InvariantRow[
       suite.properties.some(({ id, kind }) => isOwn(id) && kind !== "always"),
     );
     const isViolated = checking.some(({ violations }) => violations.some(({ property }) => isOwn(property)));
-    // A run ends at its first violation, so a suite that does not hold has not checked the others to the end.
+    // A run ends at its first violation, so a suite that does not pass has not fully checked its other properties.
     const isDecided = checking.every(
       (suite) => suite.verdict === "holds" && !(isLiveness && isLivenessUnchecked(suite)),
     );

@@ -31,7 +31,9 @@ export function renderJunit(result: CampaignResult): string {
   ].join("\n");
 }
 
-/** One bug can end every run with an error. */
+/**
+ * The maximum number of errors per suite that become JUnit test cases, because one bug can end every run with an error.
+ */
 const ERROR_CASES_MAX = 100;
 
 interface Case {
@@ -48,7 +50,7 @@ function suiteElement(suite: SuiteResult, result: CampaignResult, problems: read
     ...suite.properties.map((property) => propertyCase(suite, property)),
     ...suite.violations.filter(({ property }) => !known.has(property)).map((violation) => violationCase([violation])),
     ...undecidedCases(suite),
-    // Undecided runs and errors have cases of their own, with more details.
+    // Skip undecided runs and errors here, because they get their own, more detailed test cases.
     ...problems
       .filter(({ kind }) => kind !== "undecided-runs" && kind !== "errors")
       .map((problem) => problemCase(problem, problem.kind === "untested" ? sampleOf(suite)?.lines : undefined)),
@@ -114,7 +116,7 @@ function knownCase(name: string, findings: SuiteResult["knownFindings"]): Case {
   return { name, outcome: "skipped", element: `      <skipped type="known finding" message="${escapeXml(message)}"/>` };
 }
 
-/** All violations of one property; each has a different cause. */
+/** Builds one JUnit test case from all violations of a property. Each violation has a different cause. */
 function violationCase(violations: SuiteResult["violations"]): Case {
   const [first] = violations;
   const details = violations.map(({ explanation, run, occurrences, replay, scenarioFile, story = [] }) =>

@@ -13,7 +13,7 @@ export function describeOccurrences({ runs, files }: Pick<KnownFindingRow, "runs
   return parts.join(" and ");
 }
 
-/** `etcd#12345, 3 runs: A member votes twice (etcd 3.5 to 3.6.9)`. */
+/** Describes a known finding on one line: `etcd#12345, 3 runs: A member votes twice (etcd 3.5 to 3.6.9)`. */
 export function describeFinding(finding: KnownFindingRow): string {
   return `${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${describeAffected(finding)})`;
 }

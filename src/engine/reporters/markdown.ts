@@ -10,15 +10,18 @@ import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
 
-/** GitHub refuses a comment above 65,536 characters, and drops a job summary above 1 MiB. */
+/**
+ * The maximum size of the Markdown summary. GitHub rejects a comment above 65,536 characters, and drops a job summary
+ * above 1 MiB.
+ */
 const BYTES_MAX = 60_000;
 const TEXT_LENGTH_MAX = 1000;
 const STORY_LINES_MAX = 60;
-/** Undecided runs of a suite, and errors of a campaign, that are shown one by one. */
+/** The maximum number of a suite's undecided runs, and of a campaign's errors, that are listed individually. */
 const EXAMPLES_MAX = 3;
 
 export interface MarkdownOptions {
-  /** A section about coverage, to stand below the failures. */
+  /** A rendered section about coverage, to insert below the failures. */
   readonly coverage?: string | undefined;
 }
 

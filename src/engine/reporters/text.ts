@@ -24,9 +24,9 @@ export const NO_COLORS: Colors = { good: same, bad: same, doubtful: same, faint:
 export interface TextOptions {
   /** Show every suite in detail, with all its known findings and gaps. */
   readonly verbose?: boolean | undefined;
-  /** The columns of the terminal. */
+  /** The width of the terminal, in columns. */
   readonly width?: number | undefined;
-  /** A section about coverage, to stand above the verdict. */
+  /** A rendered section about coverage, to insert above the verdict. */
   readonly coverage?: string | undefined;
   /** The path of the campaign page, if it was written. */
   readonly page?: string | undefined;
@@ -34,9 +34,11 @@ export interface TextOptions {
 
 const WIDTH_MAX = 100;
 const EXPLANATION_LENGTH_MAX = 2000;
-/** Undecided runs and errors that are shown one by one. */
+/** The maximum number of undecided runs, and of errors, that are listed individually. */
 const EXAMPLES_MAX = 5;
-/** More known findings than this are only counted, unless the text is verbose. */
+/**
+ * The maximum number of known findings to list. If there are more, a report that is not verbose shows only their count.
+ */
 const FINDINGS_MAX = 2;
 
 interface Layout {
@@ -152,7 +154,8 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
   lines.push(...clientLines(suite, layout, ""), paragraph(describeChecks(suite)));
   if (suite.excused > 0) lines.push(paragraph(describeExemptions(suite)));
   const missed = situationsOf(suite).flatMap(([id, runs]) => (runs === 0 ? id : []));
-  // Each corpus file is about one situation, and need not reach the others.
+  // Report missed situations only if there were generated runs. A corpus file targets one situation, and need not reach
+  // the others.
   if (missed.length > 0 && suite.runs > 0)
     lines.push(
       paint.doubtful(paragraph(`Situations that no run reached: ${joinNames(missed, verbose ? missed.length : 6)}.`)),
@@ -177,7 +180,10 @@ function sampleLines(suite: SuiteResult, { paint, paragraph }: Layout, prefix: s
   ];
 }
 
-/** The runs that reached each `sometimes` property. `reached` also has required properties of other kinds. */
+/**
+ * Returns each `sometimes` property with the number of runs that reached it. Filters out the required properties of
+ * other kinds, which `reached` also counts.
+ */
 function situationsOf({ properties, reached }: SuiteResult): readonly (readonly [id: string, runs: number])[] {
   const others = new Set(properties.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id));
   return Object.entries(reached).filter(([id]) => !others.has(id));
@@ -225,7 +231,7 @@ function describeChecks(suite: SuiteResult): string {
 }
 
 function describeExemptions({ excused, excuses }: SuiteResult): string {
-  // A reason ends with the names that differ from run to run, and "…" stands for them here.
+  // Strip the last part of each reason. It held names that differ from run to run, which have been replaced by "…".
   const reasons = byCount(excuses).map(
     ([text, runs]) => `${text.replace(/: [^:]*…[^:]*$/, "")} (${pluralize(runs, "run")})`,
   );
@@ -268,7 +274,7 @@ function violationPart(violation: SuiteResult["violations"][number], suite: Suit
     lines.push(paragraph(`Shrunk from ${actions}, ${events}, in ${cost}.`, "    "));
   }
   if (layout.verbose) lines.push(...story.map((line) => `  ${printable(line)}`));
-  // These are never broken into lines, so that they can be copied.
+  // Never wrap these paths and commands, so that the user can copy them.
   if (violation.scenarioFile !== null) lines.push(`    Counterexample: ${printable(violation.scenarioFile)}`);
   if (violation.replay !== null) lines.push(`    Replay: ${printable(violation.replay)}`);
   if (violation.page !== undefined) lines.push(`    Open in a browser: ${printable(violation.page)}`);
@@ -304,7 +310,7 @@ function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
 function verdictPart(result: CampaignResult, { paint, paragraph, verbose }: Layout, page: string | undefined): string {
   const { verdict, stoppedBy, suites, violations, faults, hash, profile, reasons = [] } = result;
   const generated = suites.some(({ runs }) => runs > 0);
-  // The hash covers generated runs only. Without any, it would always be the same.
+  // Show the hash only if there were generated runs. It covers only those, and would otherwise always be the same.
   const hashed = generated ? `  ${paint.faint(`hash of all runs ${printable(hash)}`)}` : "";
   const lines = [
     ...(stoppedBy === "interrupt" ? ["Interrupted: this result covers the runs made until then."] : []),
@@ -319,7 +325,7 @@ function verdictPart(result: CampaignResult, { paint, paragraph, verbose }: Layo
   if (faults.some(({ message }) => !isConditionError(message)))
     next.push("An internal error is a bug in a model, a property or seatrial. Replay it with --tail 40.");
   if (violations.length + faults.length === 0 && stoppedBy !== "interrupt") {
-    // After `npm start`, the next step is a command and not an option.
+    // After `npm start`, suggest a full command, because the user has no command line to add options to.
     const more = profile === "start" ? "npx seatrial run" : "--runs, --profile ci or --time 10m";
     if (!generated && suites.some(({ corpus }) => corpus > 0))
       next.push("See what happens in a file: npx seatrial replay FILE --trace");

@@ -1,31 +1,47 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 
-/** Something that is due at a time. */
+/** An item in the event queue, scheduled for some virtual time. */
 export interface ScheduledItem {
-  /** A link, the timers of a process, or the scenario. Within a lane, the earliest item is always taken first. */
+  /**
+   * The number of the item's lane. A lane groups the items of one link, of one process's timers, or of the scenario.
+   * Within a lane, the earliest item is always taken first.
+   */
   readonly lane: number;
 }
 
-/** The event queue: all scheduled items, and the choice of the next one. */
+/** The event queue of a simulation. It holds all scheduled items, and decides which one happens next. */
 export interface Agenda<P extends ScheduledItem> {
   readonly size: number;
-  /** Virtual time: when the last item taken happened. It never goes back. */
+  /** The current virtual time, at which the last item taken happened. It never goes back. */
   readonly now: Micros;
-  /** When the last item taken was due. Earlier than `now` if it had to wait. */
+  /** The time for which the last item taken was scheduled. Earlier than `now` if the item was delayed. */
   readonly takenDue: Micros;
-  /** @param dueUs not before `now` */
+  /**
+   * Schedules an item.
+   *
+   * @param dueUs the time at which the item is due; must not be before `now`
+   */
   push(dueUs: Micros, item: P): void;
-  /** Takes the next item and moves `now` to its time. Null when nothing is due up to the horizon. */
+  /**
+   * Removes and returns the next item, and advances `now` to its time. Returns null if nothing is due up to
+   * `horizonUs`.
+   */
   take(horizonUs: Micros): P | null;
   /** Moves `now` to a later time, without taking anything. */
   advance(toUs: Micros): void;
-  /** Removes an item. Left out if that is not cheap: the caller then ignores the item when it is taken. */
+  /**
+   * Removes a scheduled item. An implementation omits this method if removal is expensive; the caller then ignores the
+   * item when it is taken.
+   */
   remove?(item: P): void;
 }
 
 const ARITY = 4;
 
-/** The agenda of a timed run: earliest first, and ties in the order of the pushes. A 4-ary heap in parallel arrays. */
+/**
+ * The event queue of a normal, time-ordered run: the earliest item comes first, and ties go in push order. Implemented
+ * as a 4-ary heap in parallel arrays.
+ */
 export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
   size = 0;
   now: Micros = 0;
@@ -41,7 +57,7 @@ export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
     const order = this.#order;
     const items = this.#items;
     let at = this.size++;
-    // A new item was pushed last, so it goes above its parent only if it is due strictly earlier.
+    // Ties go in push order, so the new item moves above its parent only if it is due strictly earlier.
     while (at > 0) {
       const parent = (at - 1) >> 2;
       if (due[parent]! <= dueUs) break;
@@ -73,7 +89,7 @@ export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
     if (toUs > this.now) this.now = toUs;
   }
 
-  /** When the next item is due; infinity: there is none. */
+  /** The time at which the next item is due, or Infinity if the queue is empty. */
   get nextDue(): Micros {
     return this.size === 0 ? Number.POSITIVE_INFINITY : this.#due[0]!;
   }

@@ -1,4 +1,7 @@
 declare module "seedrandom/lib/alea.js" {
-  /** The alea generator alone: seedrandom's main module would bring all of them. */
+  /**
+   * Declares seedrandom's alea generator, which is imported on its own because the main module would load all
+   * generators.
+   */
   export default function alea(seed: string): { int32(): number };
 }

@@ -2,12 +2,18 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Agenda, ScheduledItem } from "./agenda.ts";
 import { randomBits, streamKey } from "./random.ts";
 
-/** Picks the next event: takes the enabled lanes in ascending order, and returns an index. */
+/**
+ * A scheduling strategy that picks the next event. It receives the enabled lanes (queues of events) in ascending order,
+ * and returns an index into that list.
+ */
 export interface Chooser {
   choose(lanes: readonly number[]): number;
 }
 
-/** A choice that the world does not offer, for instance because a recorded list belongs to another scenario. */
+/**
+ * Thrown when a chooser picks a lane that is not enabled, for instance because the recorded choices belong to another
+ * scenario.
+ */
 export class ChoiceError extends Error {
   override readonly name = "ChoiceError";
 }
@@ -19,9 +25,9 @@ interface Entry<P> {
 }
 
 /**
- * The agenda of a run in which a chooser decides. The chooser may take the first item of any lane that is due within
- * `windowUs` of the earliest item. No item is later than that, as in a slow network, so a real system with bounded
- * delays could show every such order. An infinite window allows all orders.
+ * An event queue in which a chooser decides the order. The chooser may take the first item of any lane that is due
+ * within `windowUs` of the earliest item. No item is delayed by more than that, as in a slow network, so a real system
+ * with bounded delays could show every such order. An infinite window allows all orders.
  */
 export class ChosenAgenda<P extends ScheduledItem> implements Agenda<P> {
   size = 0;
@@ -33,7 +39,10 @@ export class ChosenAgenda<P extends ScheduledItem> implements Agenda<P> {
   readonly #windowUs: Micros;
   /** The entries of each lane, the earliest first. */
   readonly #lanes = new Map<number, Entry<P>[]>();
-  /** The first entry of each lane that has one, the earliest last. A choice looks only at those within its window. */
+  /**
+   * The first entry of each non-empty lane, sorted with the earliest last. A choice considers only those within the
+   * window.
+   */
   readonly #heads: Entry<P>[] = [];
   #pushed = 0;
   #byTime = false;
@@ -140,11 +149,12 @@ export function randomChooser(seed: string | number): Chooser {
 }
 
 /**
- * Probabilistic concurrency testing (Burckhardt et al., ASPLOS 2010): each lane has a random priority, and the highest
- * goes first. At `depth - 1` random steps, that lane gets a priority below all others. Finds a bug of depth d in a run
- * of k steps over n lanes with probability at least 1 / (n k^(d-1)).
+ * Returns a chooser for probabilistic concurrency testing (Burckhardt et al., ASPLOS 2010). Each lane has a random
+ * priority, and the highest goes first. At `depth - 1` random steps, the leading lane gets a priority below all others.
+ * Finds a bug of depth d in a run of k steps over n lanes with probability at least 1 / (n k^(d-1)).
  *
- * @param stepsExpected the length of a run; the random steps are drawn from it
+ * @param stepsExpected the expected number of steps in a run; the steps at which priorities change are drawn from this
+ *   range
  */
 export function pctChooser(seed: string | number, depth: number, stepsExpected: number): Chooser {
   const key = streamKey(seed, "chooser/pct");
@@ -173,7 +183,10 @@ export function pctChooser(seed: string | number, depth: number, stepsExpected: 
   };
 }
 
-/** Replays recorded lanes, then always takes the first open one. Throws {@link ChoiceError} if a lane is not open. */
+/**
+ * Returns a chooser that replays the recorded lanes, and after that always takes the first enabled lane. It throws
+ * {@link ChoiceError} if a recorded lane is not enabled.
+ */
 export function replayChooser(recorded: readonly number[]): Chooser {
   let step = 0;
   return {

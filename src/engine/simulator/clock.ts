@@ -2,20 +2,23 @@ import type { ClockReading, Micros } from "../../../models/kernel/index.ts";
 import { randomUniform, type StreamKey } from "./random.ts";
 import type { ClockProfile } from "./system.ts";
 
-/** How many times as slow a held calendar is. It still moves, or the renewal of a lease would change nothing. */
+/**
+ * The factor by which a held (nearly frozen) wall clock is slowed down. It must still advance, or renewing a lease
+ * would not change its timestamp.
+ */
 const HELD_SLOWDOWN = 10_000;
 
 /** The clocks of a host: a monotonic one that drifts against true (virtual) time, and a wall clock at an offset. */
 export class HostClock {
-  /** Local microseconds for each true microsecond. */
+  /** The speed of the clock: local microseconds per microsecond of true (virtual) time. */
   rate: number;
-  /** How far the calendar clock is ahead of the monotonic one. */
+  /** How far the wall clock is ahead of the monotonic clock. */
   offsetUs: Micros;
   readonly #nominalRate: number;
   readonly #overrides: number[] = [];
   #base = 0;
   #since = 0;
-  /** Since when the calendar is held, by the monotonic clock; -1: it is not. */
+  /** The monotonic time since which the wall clock has been held (nearly frozen), or -1 if it is not held. */
   #heldAt = -1;
 
   constructor(rate: number, offsetUs: Micros) {
@@ -24,37 +27,46 @@ export class HostClock {
     this.offsetUs = offsetUs;
   }
 
-  /** The monotonic clock at a true time. */
+  /** Returns the reading of the monotonic clock at a given true (virtual) time. */
   monotonic(trueUs: Micros): Micros {
     return this.rate === 1
       ? this.#base + (trueUs - this.#since)
       : this.#base + Math.floor((trueUs - this.#since) * this.rate);
   }
 
-  /** Both clocks at a true time. */
+  /** Returns the readings of the monotonic and wall clocks at a given true (virtual) time. */
   read(trueUs: Micros): ClockReading {
     const now = this.monotonic(trueUs);
     return { now, wall: this.wallAt(now) };
   }
 
-  /** The calendar clock at a time of the monotonic one. */
+  /** Returns the reading of the wall clock at a given monotonic time. */
   wallAt(now: Micros): Micros {
     return this.#heldAt < 0 ? now + this.offsetUs : now + this.offsetUs - this.#lostUs(now);
   }
 
-  /** Makes the calendar clock all but stand still while the monotonic one goes on, or lets it go on from where it is. */
+  /**
+   * Nearly freezes the wall clock while the monotonic clock keeps running. With `isHeld` false, the wall clock resumes
+   * from its current reading, without catching up.
+   */
   holdCalendar(isHeld: boolean, trueUs: Micros): void {
     const now = this.monotonic(trueUs);
     if (this.#heldAt >= 0) this.offsetUs -= this.#lostUs(now);
     this.#heldAt = isHeld ? now : -1;
   }
 
-  /** How long a duration on this clock takes in true time. Timers that are already set keep their true deadline. */
+  /**
+   * Converts a duration on this clock into true (virtual) time. A later change of rate does not move timers that are
+   * already set.
+   */
   toTrue(localUs: Micros): Micros {
     return this.rate === 1 ? localUs : Math.ceil(localUs / this.rate);
   }
 
-  /** Changes the rate until {@link restoreRate} is called with the same rate. Of several changes, the latest counts. */
+  /**
+   * Changes the clock's rate until {@link restoreRate} is called with the same rate. If several overrides are active,
+   * the latest applies.
+   */
   overrideRate(rate: number, trueUs: Micros): void {
     this.#overrides.push(rate);
     this.#setRate(rate, trueUs);

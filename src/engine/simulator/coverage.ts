@@ -3,7 +3,7 @@ import { NameTable } from "./name-table.ts";
 interface Row {
   readonly name: string;
   counts: number[];
-  /** Hits since a fault last began or ended. They are not in `counts` yet. */
+  /** The number of hits since a fault last began or ended. These are not included in `counts` yet. */
   recent: number;
 }
 
@@ -17,7 +17,9 @@ export class RuleCoverage {
   readonly #byName = new NameTable((name) => this.#addRow(name));
   readonly #columnOf = new Map<string, number>();
   readonly #active: number[];
-  /** The columns of the faults that are active, or that of `none`. */
+  /**
+   * The columns that a hit currently counts in: those of the active faults, or the `none` column if no fault is active.
+   */
   #mask: number[] = [0];
 
   /** @param faultKinds the columns beside `none` */
@@ -27,7 +29,10 @@ export class RuleCoverage {
     this.#active = this.columns.map(() => 0);
   }
 
-  /** A fault begins or ends. Several of one kind may be active. */
+  /**
+   * Records that a fault of this kind begins (`by` is 1) or ends (-1). Several faults of one kind may be active at
+   * once.
+   */
   change(kind: string, by: 1 | -1): void {
     const column = this.#columnOf.get(kind);
     if (column === undefined) return;

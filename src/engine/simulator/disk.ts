@@ -8,15 +8,15 @@ const SALT = { sync: 0, survivors: 1, torn: 2, files: 3 } as const;
 export class Disk<T extends MachineTypes> {
   /** The state that certainly survives a power failure. */
   durable: T["durable"];
-  /** How many faults keep it full. */
+  /** The number of active faults that keep the disk full. */
   full = 0;
-  /** Its process stopped because the disk was full, and has not started again. */
+  /** Whether the disk's process stopped because the disk was full, and has not restarted yet. */
   stoppedProcess = false;
-  /** How much longer faults make each fsync. */
+  /** The extra latency that active faults add to each fsync. */
   slowUs: Micros = 0;
-  /** How many faults make its fsyncs hang. */
+  /** The number of active faults that make fsyncs hang. */
   hung = 0;
-  /** The incarnation of its process that waits for a hanging fsync, or null. */
+  /** The incarnation of the process that is waiting for a hanging fsync, or null if none is. */
   hangsIn: number | null = null;
   readonly #format: DiskFormat<T>;
   readonly #profile: DiskProfile;
@@ -33,7 +33,7 @@ export class Disk<T extends MachineTypes> {
     this.durable = format.empty;
   }
 
-  /** Lets all later random draws follow another key. */
+  /** Switches all later random draws of this disk to another stream key. */
   reseed(key: StreamKey): void {
     this.#key = key;
   }
@@ -43,7 +43,7 @@ export class Disk<T extends MachineTypes> {
     this.#unsynced.push(record);
   }
 
-  /** How long the next fsync takes. */
+  /** Draws the random latency of the next fsync. */
   syncLatencyUs(): Micros {
     const { syncMinUs, syncJitterUs, tailDoublingsMax } = this.#profile;
     return (
@@ -55,7 +55,8 @@ export class Disk<T extends MachineTypes> {
   sync(): void {
     const unsynced = this.#unsynced;
     for (let i = 0; i < unsynced.length; i++) this.durable = this.#format.write(this.durable, unsynced[i]!);
-    // Setting the length would be a slow call, and would free the room that the next write needs.
+    // Empty the array by popping. Setting its length is slow in V8, and would free the capacity that the next write
+    // needs.
     while (unsynced.length > 0) unsynced.pop();
   }
 
@@ -95,7 +96,10 @@ export class Disk<T extends MachineTypes> {
     return true;
   }
 
-  /** Each file keeps a random number of its first unsynced records. False if only one file has any. */
+  /**
+   * Simulates a power failure in which each file independently keeps a random prefix of its unsynced records. Does
+   * nothing and returns false if fewer than two files have unsynced records.
+   */
   #losePowerByFile(): boolean {
     const { file } = this.#format;
     const unsynced = this.#unsynced;

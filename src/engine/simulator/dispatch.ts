@@ -2,35 +2,47 @@ import type { Input, MachineTypes, ProcessId } from "../../../models/kernel/inde
 import { NameTable } from "./name-table.ts";
 import type { Observer, ProcessView, System } from "./system.ts";
 
-/** Beside the 31 bits of {@link System.fields}: the observer hears of a step even if no field has changed. */
+/**
+ * An extra bit in an observer's mask, beside the 31 bits for {@link System.fields}. It makes the observer receive a
+ * step even if no field has changed.
+ */
 const ALWAYS = 1 << 31;
 
 /** A hook of an observer, looked up once: observers have dozens of shapes, which makes method lookups slow in V8. */
 interface Hook<T extends MachineTypes, Name extends "onStep" | "onSend" | "onNote"> {
   readonly observer: Observer<T>;
   readonly method: NonNullable<Observer<T>[Name]>;
-  /** The messages or notes that it has asked for. */
+  /**
+   * The kinds of message or the notes that the observer has subscribed to for this hook. Undefined if it gave no list.
+   */
   readonly names: readonly string[] | undefined;
 }
 
-/** The observers of the steps that one kind of input causes. */
+/** The `onStep` observers for one kind of input. Selects those to call from the state fields that a step changed. */
 class Audience<T extends MachineTypes> {
   readonly #hooks: readonly Hook<T, "onStep">[];
   readonly #masks: readonly number[];
   readonly #byChanged = new Map<number, readonly Hook<T, "onStep">[]>();
 
-  /** @param masks for each hook, the bits of the fields that concern it */
+  /** @param masks for each hook, the bits of the state fields that its observer has subscribed to */
   constructor(hooks: readonly Hook<T, "onStep">[], masks: readonly number[]) {
     this.#hooks = hooks;
     this.#masks = masks;
   }
 
-  /** @param changed the bits of the fields that a step has changed */
+  /**
+   * Returns the hooks to call for a step.
+   *
+   * @param changed the bits of the state fields that the step has changed
+   */
   of(changed: number): readonly Hook<T, "onStep">[] {
     return this.#byChanged.get(changed) ?? this.#select(changed);
   }
 
-  /** The audience of steps that receive a message of this kind. */
+  /**
+   * Returns the observers for steps that receive a message of this kind. Those that subscribed to the kind are called
+   * even if no field changes.
+   */
   receiving(kind: string): Audience<T> {
     const masks = this.#hooks.map(({ names }, i) => (names?.includes(kind) ? ALWAYS : this.#masks[i]!));
     return masks.every((mask, i) => mask === this.#masks[i]) ? this : new Audience(this.#hooks, masks);
@@ -43,7 +55,10 @@ class Audience<T extends MachineTypes> {
   }
 }
 
-/** Calls the observers that an event concerns, by their hooks and {@link Observer.concerns}, in their order. */
+/**
+ * Dispatches each event, in observer order, to the observers that have the matching hook and whose
+ * {@link Observer.concerns} include the event.
+ */
 export class ObserverDispatch<T extends MachineTypes> {
   readonly boots: Observer<T>[] = [];
   readonly crashes: Observer<T>[] = [];
@@ -53,7 +68,7 @@ export class ObserverDispatch<T extends MachineTypes> {
   readonly faults: Observer<T>[] = [];
   readonly #changed: System<T>["changed"];
   readonly #audience: Audience<T>;
-  /** By the kind of the message that was received; null: no observer asks for one. */
+  /** The step observers for each kind of received message. Null if no observer subscribes to received messages. */
   readonly #audiences: NameTable<Audience<T>> | null;
   readonly #sends: NameTable<readonly Hook<T, "onSend">[]>;
   readonly #notes: NameTable<readonly Hook<T, "onNote">[]>;
@@ -86,7 +101,11 @@ export class ObserverDispatch<T extends MachineTypes> {
     this.#notes = new NameTable((name) => notes.filter(({ names }) => names?.includes(name) ?? true));
   }
 
-  /** @param received the kind of the message that the process took; null: its input was no message */
+  /**
+   * Calls `onStep` on the observers that a step concerns.
+   *
+   * @param received the kind of the message that the process received, or null if the input was not a message
+   */
   step(process: ProcessView<T>, before: T["state"], input: Input<T>, received: string | null): void {
     const after = process.state;
     const audience = received === null || this.#audiences === null ? this.#audience : this.#audiences.get(received);
@@ -113,7 +132,8 @@ function maskOf<T extends MachineTypes>(
   let mask = 0;
   for (const field of changes) {
     const bit = fields.indexOf(field);
-    // A field that the system does not compare may have changed.
+    // Always call the observer if it names a field that the system does not compare, because that field may have
+    // changed.
     mask |= bit < 0 ? ALWAYS : 1 << bit;
   }
   return mask;

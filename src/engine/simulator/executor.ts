@@ -22,12 +22,16 @@ import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
 /**
- * Hands events to processes, steps their machines, and carries out the effects one by one.
+ * Delivers events to processes, steps their machines, and performs the resulting effects one by one.
  *
- * Methods that run at every event have no closures: V8 would allocate those at each call, even without a trace.
+ * Methods that run for every event contain no closures, because V8 would allocate those on each call, even with tracing
+ * off.
  */
 export class Executor<T extends MachineTypes> {
-  /** Events so far: deliveries, timers, ends of an fsync or a pause, requests, and what the scenario does. */
+  /**
+   * The number of events so far: message deliveries, timer firings, ends of an fsync or a pause, client requests, and
+   * actions of the scenario.
+   */
   events = 0;
   /** Set to end the run. */
   stopped = false;
@@ -84,7 +88,7 @@ export class Executor<T extends MachineTypes> {
     this.arrive(process, event);
   }
 
-  /** A process takes an event, or keeps it in its inbox while something stalls it. */
+  /** Delivers an event to a process, or queues it in the inbox while the process is stalled. */
   arrive(process: Process<T>, event: WorldEvent<T>): void {
     if (process.stalls !== 0) {
       if (this.#passesDisk(process, event)) this.#step(process, event);
@@ -154,7 +158,10 @@ export class Executor<T extends MachineTypes> {
     }
   }
 
-  /** Like {@link #carryOutFrom}, but also triggers the faults that wait for a point. */
+  /**
+   * Performs effects like {@link #carryOutFrom}, but also triggers the faults that are armed for a point before or
+   * after an effect.
+   */
   #carryOutWatched(process: Process<T>, effects: readonly Effect<T>[], from: number): void {
     const { incarnation } = process;
     for (let i = from; i < effects.length; i++) {
@@ -177,7 +184,10 @@ export class Executor<T extends MachineTypes> {
     }
   }
 
-  /** A process waits before the effect at `from`. While an fsync hangs, it still handles what needs no disk. */
+  /**
+   * Suspends a stalled process before the effect at index `from`. If only a hanging fsync stalls it, the process still
+   * sends and receives messages that need no disk.
+   */
   #wait(process: Process<T>, effects: readonly Effect<T>[], from: number): void {
     const { disk, incarnation, inbox, stalls } = process;
     if (stalls !== STALL.disk || disk.hangsIn !== incarnation || this.#system.passesDisk === undefined) {
@@ -202,7 +212,7 @@ export class Executor<T extends MachineTypes> {
       const passes = effect.kind === "send" && this.#system.passesDisk!(effect.message);
       if (passes && this.points.any) this.points.reach(process.id, effect, "before");
       if (process.incarnation !== incarnation) return;
-      // The process may be paused as well.
+      // The effect must also wait if the process has another stall besides the fsync, such as a pause.
       if (!passes || process.stalls !== STALL.disk) {
         waiting.push(effect);
         continue;
@@ -215,7 +225,9 @@ export class Executor<T extends MachineTypes> {
     process.pendingAt = 0;
   }
 
-  /** Whether a process takes this event although an fsync of it hangs. */
+  /**
+   * Whether a process can handle this event while its fsync hangs, because the event is a message that needs no disk.
+   */
   #passesDisk({ stalls, disk, incarnation }: Process<T>, { kind, payload }: WorldEvent<T>): boolean {
     if (stalls !== STALL.disk || disk.hangsIn !== incarnation || kind !== EVENT.deliver) return false;
     return this.#system.passesDisk?.(payload) ?? false;
@@ -288,7 +300,7 @@ export class Executor<T extends MachineTypes> {
     this.#agenda.push(this.#agenda.now + durationUs, resume);
   }
 
-  /** Ends a stall. After the last one, the process continues where it stopped. */
+  /** Ends one kind of stall of a process. Once no stall is left, the process continues where it stopped. */
   unstall(process: Process<T>, stall: number): void {
     process.stalls &= ~stall;
     if (process.status !== "up") return;
@@ -312,7 +324,7 @@ export class Executor<T extends MachineTypes> {
 
   // ---- Helpers
 
-  /** A process ends and loses its memory. */
+  /** Terminates a process. Its memory and timers are lost, and so are the requests in its inbox. */
   lose(process: Process<T>, how: string): void {
     this.#timers.drop(process);
     for (const event of process.inbox)
@@ -333,7 +345,7 @@ export class Executor<T extends MachineTypes> {
     hash.add(digest);
   }
 
-  /** Adds an entry to the trace, if there is one. */
+  /** Adds an entry to the trace, if tracing is on. */
   tell(process: Process<T> | null, text: () => string, what: TraceEvent<T> = EVENT_WORDS): void {
     this.#trace?.tell({ event: this.events, atUs: this.#agenda.now, process, hash: this.hash.low, what, text });
   }

@@ -1,4 +1,4 @@
-/** The fields that kinds of fault share. */
+/** The schema fields that several kinds of fault share. */
 import * as Schema from "effect/Schema";
 import { described, integer, Milliseconds, optional, Probability, withDefault } from "./schema.ts";
 
@@ -24,10 +24,12 @@ export const PointSchema = described(
   "Waits for a point in the work of a process, instead of a time.",
 );
 
-/** A point in the work of a process, at which a fault is injected or an operation starts. */
+/**
+ * A point in the execution of a process, such as just before a certain effect, that triggers a fault or an operation.
+ */
 export type FaultPointSpec = typeof PointSchema.Type;
 
-/** Ids or roles of processes, or hosts; at least one. */
+/** The schema of a non-empty list of targets, each a process id, a role or a host name. */
 export const TargetNames = Schema.Array(Schema.String).check(Schema.isMinLength(1));
 
 export const startFields = {

@@ -1,7 +1,7 @@
 /**
- * Each kind of fault, as data and as behaviour. To add one, append it to {@link FaultSchema}. The compiler then asks
- * for its injection here, its text in `narration/faults.ts` and its generator in `suites/shared/fault-arbitrary.ts`. A
- * fault of a whole host also belongs in {@link HOST_FAULTS}.
+ * Defines every kind of fault: its schema and how it is injected. To add a kind, append it to {@link FaultSchema}. The
+ * compiler then asks for its injection here, its text in `narration/faults.ts` and its generator in
+ * `suites/shared/fault-arbitrary.ts`. A fault that affects a whole host also belongs in {@link HOST_FAULTS}.
  */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
@@ -125,9 +125,12 @@ export type Fault = typeof FaultSchema.Type;
 /** The kinds of fault, in the order in which reports list them. */
 export const FAULT_KINDS: readonly Fault["kind"][] = FaultSchema.members.map(({ fields }) => fields.kind.literal);
 
-/** A fault that the supervisor carries out. It ends when its processes have started again. */
+/**
+ * A fault that the supervisor performs by restarting processes gracefully, as a deployment does. It ends when its
+ * processes have started again.
+ */
 export type DeploymentFault = Extract<Fault, { readonly graceMs: number }>;
-/** Any other fault of processes or their hosts, not of links. */
+/** A fault that targets processes or their hosts rather than links, and is not a `DeploymentFault`. */
 export type ProcessFault = Exclude<Extract<Fault, { readonly target: string }>, DeploymentFault>;
 export type LinkFault = Exclude<Fault, ProcessFault | DeploymentFault>;
 
@@ -146,7 +149,10 @@ export function affectsHost({ kind }: ProcessFault): boolean {
   return HOST_FAULTS.has(kind);
 }
 
-/** Injects a fault into one process. Null if the fault does not apply to it. */
+/**
+ * Injects a fault into one process. Returns the function that heals it, or null if the fault does not apply to the
+ * process.
+ */
 export function injectProcessFault<T extends MachineTypes>(
   world: World<T>,
   id: ProcessId,
@@ -155,7 +161,7 @@ export function injectProcessFault<T extends MachineTypes>(
   const process = world.process(id);
   const { disk, clock, incarnation } = process;
   const isUp = process.status === "up";
-  // When the power returns, only the processes that were up restart.
+  // Remember which processes are up, because only those restart when the power returns.
   const onHost = world.processes.filter(({ host, status }) => host === process.host && status === "up");
   const reboot = () => {
     for (const { id: other } of onHost) world.boot(other);
@@ -204,9 +210,10 @@ export function injectProcessFault<T extends MachineTypes>(
 }
 
 /**
- * Injects a fault into links between processes. Null if it applies to no link.
+ * Injects a fault into the links between processes. Returns the function that heals it, or null if the fault applies to
+ * no link.
  *
- * @param resolve the processes that a name in the fault stands for
+ * @param resolve returns the processes that a name in the fault refers to
  */
 export function injectLinkFault<T extends MachineTypes>(
   world: World<T>,
@@ -228,7 +235,7 @@ export function healAll(heals: readonly HealFault[]): HealFault {
 
 interface LinkFaultPlan {
   readonly links: readonly Link[];
-  /** The end of the fault's line in the trace. */
+  /** The text that names the affected links at the end of the fault's trace line, such as ` from m1 to m2`. */
   readonly targetText: string;
   inject(this: void, link: Link): HealFault;
 }
@@ -286,7 +293,10 @@ export function networkLinks<T extends MachineTypes>(
   return from.flatMap((a) => to.filter((b) => apart(a, b)).map((b) => world.link(a, b)));
 }
 
-/** Cuts a link. Retransmitted messages wait until it is healed. */
+/**
+ * Returns a function that cuts a link and returns the function to heal it. On a link that retransmits, messages wait
+ * until it is healed.
+ */
 export function cutLink<T extends MachineTypes>(world: World<T>): (link: Link) => HealFault {
   return (link) => {
     link.cuts++;

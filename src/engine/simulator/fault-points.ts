@@ -2,29 +2,37 @@ import type { Effect, MachineTypes, ProcessId } from "../../../models/kernel/ind
 
 /** A point in the work of a process at which a fault is injected: before or after the n-th effect of a kind. */
 export interface FaultPoint {
-  /** Null: whichever process gets there first. */
+  /** The process that must reach the point, or null for whichever process reaches it first. */
   readonly process: ProcessId | null;
-  /** A process whose effects do not count. */
+  /** A process whose effects never trigger this point. */
   readonly except?: ProcessId | undefined;
   readonly effect: Effect<MachineTypes>["kind"];
-  /** The kind or detail of the message, the kind of the record, or the name of the timer or note. Null: any. */
+  /**
+   * The name that the effect must match: the kind or detail of a message, the kind of a record, or the name of a timer
+   * or note. Null matches any.
+   */
   readonly detail: string | null;
-  /** 1: the first such effect after the point was armed. */
+  /**
+   * The occurrence of the effect that triggers the fault. 1 means the first matching effect after the point was armed.
+   */
   readonly nth: number;
   readonly edge: "before" | "after";
   readonly fire: (process: ProcessId) => void;
 }
 
-/** The points at which faults wait for a process. */
+/** The armed fault points of a world. Fires each one when a process reaches it. */
 export class FaultPoints {
-  /** Replaced at each change, because faults that fire in {@link reach} change it. */
+  /**
+   * The armed points, each with the number of matching effects left until it fires. The array is replaced instead of
+   * mutated, because faults that fire can change it while {@link reach} iterates over it.
+   */
   #armed: readonly { readonly point: FaultPoint; left: number }[] = [];
   readonly #messageDetail: (message: unknown) => string;
   readonly #messageGroup: (message: unknown) => string | null;
 
   /**
-   * @param messageDetail the system's name for a message, beside its kind
-   * @param messageGroup the name that it shares with others
+   * @param messageDetail returns the system's more precise name for a message, beyond its kind
+   * @param messageGroup returns the name of the group that a message belongs to, or null
    */
   constructor(
     messageDetail: (message: unknown) => string = kindOf,
@@ -34,7 +42,7 @@ export class FaultPoints {
     this.#messageDetail = messageDetail;
   }
 
-  /** Whether any fault waits. If none does, nobody has to call {@link reach}. */
+  /** Whether any fault point is armed. If none is, callers can skip {@link reach}. */
   get any(): boolean {
     return this.#armed.length > 0;
   }
@@ -47,7 +55,7 @@ export class FaultPoints {
     this.#armed = [];
   }
 
-  /** Fires the faults that wait right before or after this effect of a process. */
+  /** Fires the armed faults whose point is right before or right after (`edge`) this effect of a process. */
   reach(process: ProcessId, effect: Effect<MachineTypes>, edge: "before" | "after"): void {
     const all = this.#armed;
     for (let i = 0; i < all.length; i++) {
@@ -87,7 +95,7 @@ function detailOf(effect: Effect<MachineTypes>): string {
   }
 }
 
-/** The kind of a message, record or response: unions have one. */
+/** Returns the `kind` field of a message, record or response, or an empty string if it has none. */
 function kindOf(value: unknown): string {
   return (value as { readonly kind?: string } | null)?.kind ?? "";
 }

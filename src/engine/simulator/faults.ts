@@ -41,7 +41,7 @@ export class FaultInjector<T extends MachineTypes> {
     this.supervisor = new Supervisor(world);
   }
 
-  /** Puts the faults on the agenda. */
+  /** Schedules the injection of each fault at its time. */
   schedule(faults: readonly Fault[]): void {
     for (const fault of faults)
       this.#world.schedule(this.#world.originUs + Math.round(fault.atMs * 1000), () => {
@@ -51,10 +51,10 @@ export class FaultInjector<T extends MachineTypes> {
   }
 
   /**
-   * Ends all faults and starts all processes.
+   * Ends all faults and restarts all processes that are down.
    *
-   * @param stayDown processes that stay down permanently, as far as the system must tolerate their loss
-   * @param stayApart processes that run and stay cut off from all others permanently, under the same condition
+   * @param stayDown processes that stay down permanently, but only as many as the system must tolerate losing
+   * @param stayApart processes that keep running but stay partitioned from all others permanently, with the same limit
    */
   heal(stayDown: readonly string[], stayApart: readonly string[] = []): void {
     const world = this.#world;
@@ -85,9 +85,9 @@ export class FaultInjector<T extends MachineTypes> {
   }
 
   /**
-   * Injects a fault now. Null if it finds no target.
+   * Injects a fault immediately. Returns null if the fault finds no target.
    *
-   * @param self the process that the fault may name as `self`
+   * @param self the process that the target name `self` refers to
    */
   strike(fault: Fault, self: string | null): ActiveFault | null {
     if (this.#healed) return null;
@@ -135,7 +135,10 @@ export class FaultInjector<T extends MachineTypes> {
     return this.supervisor.deploy(fault, targets, onDone);
   }
 
-  /** Injects a fault into each target; a fault of a whole host only into the first to which it applies. */
+  /**
+   * Injects a fault into each target. A fault that affects a whole host is injected only into the first target to which
+   * it applies.
+   */
   #injectIntoTargets(fault: ProcessFault, targets: readonly ProcessId[]): HealFault | null {
     const heals: HealFault[] = [];
     for (const target of targets) {
@@ -160,7 +163,10 @@ export function durationMsOf(fault: Fault): number | null {
   return "downMs" in fault ? fault.downMs : "durationMs" in fault ? fault.durationMs : null;
 }
 
-/** Waits for a point. Does nothing if the point names a process that does not exist. */
+/**
+ * Arms a fault point, so that `fire` is called when a process reaches it. Does nothing if the point names a process
+ * that does not exist.
+ */
 export function armFaultPoint<T extends MachineTypes>(
   world: World<T>,
   on: FaultPointSpec,

@@ -1,4 +1,6 @@
-/** A rolling hash of 64 bits in two lanes. Order matters; numbers are taken modulo 2^32. */
+/**
+ * A 64-bit rolling hash, kept as two 32-bit halves. The order of the inputs matters, and numbers are taken modulo 2^32.
+ */
 export class RollingHash {
   #a = 0x243f6a88;
   #b = 0x13198a2e;
@@ -28,7 +30,7 @@ export class RollingHash {
     this.#b = other.#b;
   }
 
-  /** 16 hexadecimal digits. */
+  /** Returns the hash as 16 hexadecimal digits. */
   digest(): string {
     return hex(finish(this.#a)) + hex(finish(this.#b ^ this.#a));
   }

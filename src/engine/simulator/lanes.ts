@@ -1,6 +1,7 @@
 /**
- * The lanes on the agenda of a world: one for each directed link, then one for the timers of each process, then one for
- * the ends of its stalls, and the last one for the scenario. Recorded choices name lanes by these numbers.
+ * Numbers the lanes (independent queues of events) of a world's event queue. First comes one lane per directed link,
+ * then one per process for its timers, then one per process for the ends of its stalls, and last one lane for the
+ * scenario. Recorded scheduling choices refer to lanes by these numbers.
  */
 export class Lanes {
   readonly scenario: number;
@@ -13,7 +14,11 @@ export class Lanes {
     this.scenario = this.#links + 2 * processes;
   }
 
-  /** @param from the index of the process that sends */
+  /**
+   * Returns the lane number of the directed link between two processes.
+   *
+   * @param from the index of the sending process
+   */
   link(from: number, to: number): number {
     return from * this.#processes + to;
   }

@@ -2,9 +2,15 @@ import type { MachineTypes, Micros, ProcessId } from "../../../models/kernel/ind
 import { randomHeavyTail, randomInt, randomUniform, type StreamKey, streamKey } from "./random.ts";
 import { isMessageNamed, type NetworkProfile, type System } from "./system.ts";
 
-/** A fault's effect on a link. With several, the delays add up and the highest probabilities apply. */
+/**
+ * The effect of one fault on a link. If several faults are active, their delays add up and the highest probabilities
+ * apply.
+ */
 export interface LinkDegradation {
-  /** The probability for one message. The profile's counts where it is higher. */
+  /**
+   * The probabilities that a message is lost, duplicated or reordered. Where the network profile's probability is
+   * higher, that applies instead.
+   */
   readonly loss: number;
   readonly duplicate: number;
   readonly reorder: number;
@@ -13,7 +19,7 @@ export interface LinkDegradation {
 
 /** A fault that holds back messages of a link. */
 export interface Clog {
-  /** The kinds or details of the messages that it holds back; null: all. */
+  /** The kinds or details of the messages to hold back, or null to hold back all messages. */
   readonly messages: readonly string[] | null;
 }
 
@@ -21,23 +27,28 @@ export interface Clog {
 export class Link {
   readonly from: ProcessId;
   readonly to: ProcessId;
-  /** A connection neither duplicates nor reorders; see System.connected. */
+  /** Whether the link is a connection, which neither duplicates nor reorders messages. See System.connected. */
   readonly connection: boolean;
   /** Lost messages are retransmitted; see System.retransmits. */
   readonly retransmits: boolean;
-  /** A link between two processes of one host: the profile and the faults of the network do not affect it. */
+  /** Whether both processes are on the same host. The network profile and network faults do not affect such a link. */
   readonly local: boolean;
-  /** Messages sent so far. The number of a message on its link is the address of its random draws. */
+  /** The number of messages sent so far. A message's sequence number on its link determines its random draws. */
   sent = 0;
-  /** How many faults cut it. */
+  /** The number of active faults that cut the link. */
   cuts = 0;
-  /** How many faults refuse its connections. */
+  /** The number of active faults that refuse connections on the link. */
   refusals = 0;
   readonly clogs: Clog[] = [];
-  /** When the last message that keeps the order arrives. */
+  /**
+   * The arrival time of the latest message that was not reordered. Later in-order messages must not arrive before it.
+   */
   lastDueUs: Micros = 0;
   readonly troubles: LinkDegradation[];
-  /** Datagrams between connected processes; see System.isDatagram. */
+  /**
+   * A companion link for the datagrams that two connected processes exchange outside their connection. Null until first
+   * used. See System.isDatagram.
+   */
   datagrams: Link | null = null;
   #seed: string | number;
   #key: StreamKey | null = null;
@@ -60,13 +71,16 @@ export class Link {
     this.troubles = troubles;
   }
 
-  /** The key of its random draws, derived on first use: a partition cuts many links that never carry anything. */
+  /**
+   * The key of the link's random stream. It is derived on first use, because a partition cuts many links that never
+   * carry a message.
+   */
   get key(): StreamKey {
     this.#key ??= streamKey(this.#seed, `link/${this.from}/${this.to}`);
     return this.#key;
   }
 
-  /** Lets all later random draws follow another seed. */
+  /** Switches all later random draws of this link to another seed. */
   reseed(seed: string | number): void {
     this.#seed = seed;
     this.#key = null;
@@ -86,16 +100,16 @@ const LOCAL = { minUs: 20, maxUs: 50 } as const;
 
 const SALT = { loss: 0, duplicate: 1, latency: 2, copyLatency: 3, reorder: 4, resend: 5 } as const;
 
-/** The arrival of a message that waits until its link is no longer cut. */
+/** A special arrival time, which means that the message is held until its link is no longer cut. */
 export const ARRIVES_AFTER_HEAL = -2;
 
-/** How long TCP waits before it sends something again; each time it is twice as long. */
+/** TCP's initial retransmission timeout. It doubles with each retransmission. */
 const RESEND_US = 200_000;
 const RESENDS_MAX = 8;
 
 /**
- * When the next message on a link arrives. The profile and the link's faults decide whether it is lost, delayed or
- * reordered. A message that is not reordered does not overtake the one before it.
+ * Draws the arrival time of the next message on a link. The network profile and the link's faults decide whether the
+ * message is lost, delayed or reordered. A message that is not reordered does not overtake the one before it.
  *
  * @returns the time of arrival, -1 if the message is lost, or {@link ARRIVES_AFTER_HEAL}
  */
@@ -126,7 +140,10 @@ export function arrivalTime(link: Link, profile: NetworkProfile, nowUs: Micros):
   return dueUs;
 }
 
-/** How much later a message arrives that was lost at first. */
+/**
+ * Returns the extra delay of a message whose first transmission was lost, and which TCP retransmits with exponential
+ * backoff.
+ */
 function resendDelay(key: StreamKey, number: number, loss: number): Micros {
   let delayUs = RESEND_US;
   for (let resend = 1; resend < RESENDS_MAX && randomUniform(key, number, SALT.resend + resend) < loss; resend++)
@@ -134,7 +151,10 @@ function resendDelay(key: StreamKey, number: number, loss: number): Micros {
   return delayUs;
 }
 
-/** Between processes of one host, no message is lost or overtakes another. */
+/**
+ * Draws the arrival time of a message between two processes on the same host. Such messages are never lost or
+ * reordered.
+ */
 function localArrival(link: Link, number: number, nowUs: Micros): Micros {
   const dueUs = nowUs + randomInt(link.key, number, SALT.latency, LOCAL.minUs, LOCAL.maxUs);
   if (dueUs > link.lastDueUs) link.lastDueUs = dueUs;
@@ -148,7 +168,10 @@ export function isHeldBack<T extends MachineTypes>(link: Link, message: T["messa
   );
 }
 
-/** When a copy of the message that was sent last arrives, or -1 if there is none. */
+/**
+ * Decides whether the network duplicates the message just sent on a link. Returns the arrival time of the duplicate, or
+ * -1 if there is none.
+ */
 export function copyArrival(link: Link, profile: NetworkProfile, nowUs: Micros): Micros {
   if (link.connection || link.local) return -1;
   let { duplicate } = profile;
@@ -157,7 +180,7 @@ export function copyArrival(link: Link, profile: NetworkProfile, nowUs: Micros):
   const number = link.sent - 1;
   if (randomUniform(link.key, number, SALT.duplicate) >= duplicate) return -1;
   const { latencyMinUs, latencyJitterUs, tailDoublingsMax } = profile;
-  // The copy takes another route: its own delay is about ten times as long, and it keeps no order.
+  // The duplicate takes another route: its random delay is about ten times as long, and it may arrive out of order.
   return (
     nowUs + latencyMinUs + 10 * randomHeavyTail(link.key, number, SALT.copyLatency, latencyJitterUs, tailDoublingsMax)
   );

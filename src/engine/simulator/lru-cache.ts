@@ -1,4 +1,4 @@
-/** How often all caches were emptied. */
+/** The number of times that all caches were cleared. A cache empties itself when it sees this change. */
 let epoch = 0;
 
 /** Empties all caches of this thread. */
@@ -6,14 +6,14 @@ export function clearAllCaches(): void {
   epoch++;
 }
 
-/** A cache by text that keeps the entries used last. Values are shared, so callers must not change them. */
+/** A least-recently-used cache with string keys. Values are shared, so callers must not mutate them. */
 export class LruCache<V> {
   readonly #keep: number;
   #recent = new Map<string, V>();
   #older = new Map<string, V>();
   #epoch = epoch;
 
-  /** @param keep how many entries it keeps at least; it keeps at most twice as many */
+  /** @param keep the number of recent entries that the cache always keeps; it holds at most twice as many */
   constructor(keep: number) {
     this.#keep = keep;
   }

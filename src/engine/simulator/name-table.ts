@@ -1,8 +1,9 @@
 const SLOTS = 64;
 
 /**
- * A map for a few names that are looked up at every event, such as the kinds of messages. It caches the last name of
- * each length: V8 inlines that comparison, while a Map costs a call and a hash.
+ * A fast map for a few names that are looked up at every event, such as the kinds of messages. It caches the most
+ * recently used name of each length, because V8 inlines that string comparison, whereas a Map lookup costs a call and a
+ * hash.
  */
 export class NameTable<V> {
   readonly #make: (name: string) => V;

@@ -11,13 +11,13 @@ export type SendOutcome = "onItsWay" | "lost" | "refused";
 
 /** The links between the processes of a world, and the messages that faults hold back. */
 export class Network<T extends MachineTypes> {
-  /** While this is true, the profile of the network loses, duplicates and reorders nothing; latencies stay. */
+  /** While true, the network profile causes no loss, duplication or reordering. Latencies still apply. */
   calm = false;
   readonly #system: System<T>;
   readonly #agenda: Agenda<WorldEvent<T>>;
   #seed: string | number;
   readonly #lanes: Lanes;
-  /** By the indexes of sender and receiver; made on their first use. */
+  /** The links, indexed by sender and then by receiver. Each is created on first use. */
   readonly #links: (Link | undefined)[][];
   readonly #profile: NetworkProfile;
   readonly #reliableProfile: NetworkProfile;
@@ -34,7 +34,7 @@ export class Network<T extends MachineTypes> {
     this.#seed = seed;
     this.#lanes = lanes;
     this.#links = system.processes.map(() => []);
-    // Written out, so that the profiles of all runs have one shape.
+    // List the fields explicitly, so that V8 gives the profiles of all runs the same hidden class.
     const { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder } = network;
     this.#profile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder };
     this.#reliableProfile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss: 0, duplicate: 0, reorder: 0 };
@@ -53,7 +53,10 @@ export class Network<T extends MachineTypes> {
     return link;
   }
 
-  /** Faults of a link affect its datagrams too. */
+  /**
+   * Returns the companion link that carries the datagrams of a connection. Faults on the connection's link affect it
+   * too.
+   */
   #datagrams(link: Link): Link {
     const { from, to, local, troubles } = link;
     link.datagrams ??= new Link(`${this.#seed}/datagrams`, from, to, false, local, false, troubles);
@@ -88,7 +91,7 @@ export class Network<T extends MachineTypes> {
     return "onItsWay";
   }
 
-  /** Lets all later random draws follow another seed. */
+  /** Switches all later random draws of the network to another seed. */
   reseed(seed: string | number): void {
     this.#seed = seed;
     for (const link of this.#links.flat()) {
@@ -123,12 +126,16 @@ export class Network<T extends MachineTypes> {
     if (free.length === 0) return;
     const gone = new Set(free);
     this.#held = this.#held.filter((entry) => !gone.has(entry));
-    // They arrive after what was on its way when the link was clogged, and before whatever is sent next.
+    // The released messages arrive after those that were in flight when the link was clogged, and before any that are
+    // sent from now on.
     link.lastDueUs = Math.max(this.#agenda.now + this.#profile.latencyMinUs, link.lastDueUs);
     for (const { event } of free) this.#agenda.push(link.lastDueUs, event);
   }
 
-  /** A process has ended. If its host is up, the kernel resets its connections, after delivering what it had sent. */
+  /**
+   * Resets the connections of a process that has exited, as the kernel does if the host is still up. Peers get the
+   * reset after the messages that the process had already sent.
+   */
   hangUp(ended: Process<T>, processes: Iterable<Process<T>>): void {
     if (this.#system.reset === undefined || !ended.hasPower) return;
     for (const other of processes) {
@@ -140,7 +147,10 @@ export class Network<T extends MachineTypes> {
     }
   }
 
-  /** If the receiver's host is up, its kernel refuses the connection. The sender learns of it after a round trip. */
+  /**
+   * Sends "connection refused" back to the sender of a message, as the receiver's kernel does if its host is up. The
+   * sender learns of it after a round trip.
+   */
   #refuse(from: Process<T>, to: Process<T>, link: Link, message: T["message"]): void {
     const refusal = this.#system.refusal?.(message) ?? null;
     if (refusal === null || !to.hasPower) return;
@@ -148,7 +158,8 @@ export class Network<T extends MachineTypes> {
     const back = this.link(to, from);
     const stuck = [link, back].find(({ clogs, cuts }) => clogs.length > 0 || cuts > 0);
     if (stuck !== undefined && link.retransmits) {
-      // The sender keeps retrying, and learns of the refusal when it gets through.
+      // The link is blocked, so hold the refusal back. The sender keeps retrying, and learns of the refusal once it
+      // gets through.
       this.#held.push({ link: stuck, event: this.#delivery(to, from, from.incarnation, refusal) });
       return;
     }

@@ -6,26 +6,29 @@ import { type StreamKey, streamKey } from "./random.ts";
 import type { DiskProfile, ProcessSpec, ProcessView, System } from "./system.ts";
 import type { WorldOptions } from "./world-options.ts";
 
-/** Why a process does nothing for a while: bits of {@link Process.stalls}. */
+/** The reasons for which a process can be stalled, as bit flags for {@link Process.stalls}. */
 export const STALL = { disk: 1, cpu: 2, paused: 4 } as const;
 
 /** The kinds of {@link WorldEvent}. */
 export const EVENT = { deliver: 0, timer: 1, resume: 2, request: 3, action: 4 } as const;
 
-/** The trace hash takes these numbers, in place of an event's kind, when a process starts or ends. */
+/** The codes that are added to the trace hash, in place of an event kind, when a process starts or ends. */
 export const MARK = { start: 6, end: 7 } as const;
 
-/** An item on the agenda of a world. Its fields are only declared, which makes it faster to construct. */
+/** An event in the event queue of a world. Its fields use `declare`, which makes construction faster. */
 export class WorldEvent<T extends MachineTypes> implements ScheduledItem {
-  /** One of {@link EVENT}. */
+  /** The kind of the event, as a value of {@link EVENT}. */
   declare readonly kind: number;
   declare readonly lane: number;
   /** The process that it happens to; null for an action of the scenario. */
   declare readonly process: Process<T> | null;
-  /** The incarnation it is meant for, or {@link ANY_INCARNATION}. */
+  /** The incarnation of the process that the event is addressed to, or {@link ANY_INCARNATION}. */
   declare readonly incarnation: number;
   declare readonly from: ProcessId;
-  /** In the order of {@link EVENT}: a message, a {@link Timer}, the stall that ends, a request, an action. */
+  /**
+   * The data of the event, depending on its kind (in the order of {@link EVENT}): a message, a {@link Timer}, the stall
+   * that ends, a request, or an action.
+   */
   declare readonly payload: unknown;
 
   constructor(
@@ -45,13 +48,22 @@ export class WorldEvent<T extends MachineTypes> implements ScheduledItem {
   }
 }
 
-/** For an event that reaches whichever incarnation is up when it comes, such as a datagram. */
+/**
+ * The `incarnation` of an event that reaches whichever incarnation of the process is up when it arrives, such as a
+ * datagram.
+ */
 export const ANY_INCARNATION = -1;
 
-/** A timer of a process. While its event is on the agenda at `queuedUs`, setting it to a later time costs no push. */
+/**
+ * A timer of a process. Postponing it needs no queue operation: its event stays queued at `queuedUs`, and is requeued
+ * when that time comes.
+ */
 export class Timer<T extends MachineTypes> {
   readonly name: TimerName;
-  /** The key of its random draws; null until the first one. Most timers have a fixed duration. */
+  /**
+   * The key of the timer's random stream. Null until the first draw, because most timers have a fixed duration and
+   * never need one.
+   */
   key: StreamKey | null = null;
   readonly event: WorldEvent<T>;
   armings = 0;
@@ -87,15 +99,21 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   /** When the present pause began. */
   pausedAt: Micros = 0;
   pausedUs: Micros = 0;
-  /** How long each step takes on a slow host. */
+  /** The time that each step takes while a fault slows the host down. */
   stepCostUs: Micros = 0;
   pending: readonly Effect<T>[] = [];
   pendingAt = 0;
-  /** A fault that fired before the effect at `pendingAt` stalls the process. Such faults must not fire again. */
+  /**
+   * Whether the process stalled after the fault points before the effect at `pendingAt` had been checked. They must not
+   * fire again when it resumes.
+   */
   heldBefore = false;
   readonly inbox: WorldEvent<T>[] = [];
   #seed: string | number;
-  /** How often each timer was set before the last crash, so that the addresses of its draws never repeat. */
+  /**
+   * How often each timer was set before the last crash. The count continues after a restart, so that the timer never
+   * repeats its random draws.
+   */
   readonly #timerArmings = new Map<TimerName, number>();
 
   constructor(spec: ProcessSpec<T>, index: number, clock: HostClock, diskProfile: DiskProfile, seed: string | number) {
@@ -129,14 +147,17 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
     return timer.key;
   }
 
-  /** Lets all later random draws follow another seed. */
+  /** Switches all later random draws of this process, for its timers and its disk, to another seed. */
   reseed(seed: string | number): void {
     this.#seed = seed;
     for (const timer of this.timers) timer.key = null;
     this.disk.reseed(streamKey(seed, `disk/${this.id}`));
   }
 
-  /** Removes a firing from the inbox, because the machine has set or cancelled the timer before it saw that firing. */
+  /**
+   * Removes a timer's pending firing from the inbox, because the machine reset or cancelled the timer before it handled
+   * that firing.
+   */
   forgetFiring(timer: Timer<T>): void {
     const at = this.inbox.indexOf(timer.event);
     if (at >= 0) this.inbox.splice(at, 1);
@@ -161,7 +182,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
     this.inbox.push(...other.inbox.map((event) => events.of(event)));
   }
 
-  /** The process ends and loses its memory. */
+  /** Marks the process as down, and discards its timers and other volatile state. */
   lose(): void {
     for (const timer of this.timers) {
       this.#timerArmings.set(timer.name, timer.armings);

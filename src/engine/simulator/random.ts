@@ -1,8 +1,9 @@
 import alea from "seedrandom/lib/alea.js";
 
 /**
- * The key of a stream of random draws. Each draw mixes the key with an address, such as the number of a message on its
- * link. Removing a fault or operation therefore leaves all unrelated draws as they were.
+ * The key of a stream of random draws. Each draw hashes the key with an address, such as the sequence number of a
+ * message on its link, instead of advancing a generator. Removing a fault or operation therefore leaves all unrelated
+ * draws unchanged.
  */
 export type StreamKey = number;
 
@@ -11,7 +12,10 @@ export function streamKey(seed: string | number, name: string): StreamKey {
   return alea(`${seed}/${name}`).int32();
 }
 
-/** 32 bits for an address of a stream, as a signed integer. Several draws at one address need different salts. */
+/**
+ * Returns 32 pseudo-random bits, as a signed integer, determined by a stream key, an address (position) in the stream,
+ * and a salt. Use different salts for several draws at one address.
+ */
 export function randomBits(key: StreamKey, address: number, salt: number): number {
   let h = Math.imul(address ^ Math.imul(salt, 0x9e3779b1), 0x85ebca6b) ^ key;
   h = Math.imul(h ^ (h >>> 15), 0x2c1b3c6d);
@@ -20,20 +24,26 @@ export function randomBits(key: StreamKey, address: number, salt: number): numbe
   return h ^ (h >>> 16);
 }
 
-/** A number in [0, 1) for an address of a stream. */
+/**
+ * Returns a pseudo-random number in [0, 1), determined by a stream key, an address (position) in the stream, and a
+ * salt.
+ */
 export function randomUniform(key: StreamKey, address: number, salt: number): number {
   return (randomBits(key, address, salt) >>> 0) * 2 ** -32;
 }
 
-/** An integer in [min, max] for an address of a stream. */
+/**
+ * Returns a pseudo-random integer in [min, max], determined by a stream key, an address (position) in the stream, and a
+ * salt.
+ */
 export function randomInt(key: StreamKey, address: number, salt: number, min: number, max: number): number {
   return min + Math.floor(randomUniform(key, address, salt) * (max - min + 1));
 }
 
 /**
- * An integer from a distribution with a heavy tail: half of the draws lie in [0, scale), and each doubling of the
- * value halves what is left, up to `doublingsMax` doublings (a Pareto tail of exponent 1, cut off). Integer arithmetic
- * only, so that it is the same on every machine.
+ * Returns a pseudo-random integer from a heavy-tailed distribution. Half of the draws lie in [0, scale), and each
+ * doubling of the value halves the remaining probability, up to `doublingsMax` doublings (a truncated Pareto tail with
+ * exponent 1). Uses only integer arithmetic, so the result is the same on every machine.
  */
 export function randomHeavyTail(
   key: StreamKey,

@@ -11,9 +11,9 @@ export function optional<S extends Schema.Top>(schema: S, description: string) {
   return Schema.optionalKey(described(schema, description));
 }
 
-/** A field that may be left out; it then has this value. */
+/** Makes a schema field optional, with `value` as its default. */
 export function withDefault<S extends Schema.Constraint>(schema: S, value: S["Encoded"], description?: string) {
-  // The annotations only tell the reader of the JSON Schema.
+  // The annotations only document the default in the JSON Schema. They do not apply it.
   const annotations = description === undefined ? { default: value } : { default: value, description };
   const annotated = (schema as unknown as Schema.Top).annotate(annotations) as unknown as S;
   return Schema.withDecodingDefaultKey<S>(Effect.succeed(value))(annotated);

@@ -3,24 +3,28 @@ import type { DeploymentFault, HealFault } from "./fault-kinds.ts";
 import type { Observer, ProcessView } from "./system.ts";
 import type { World } from "./world.ts";
 
-/** Docker's back-off, with a lower limit: twice as long after each exit, and short again after ten seconds of work. */
+/**
+ * The restart back-off, like Docker's but with a lower maximum. The delay doubles after each exit, and resets once a
+ * process has run for ten seconds.
+ */
 const BACKOFF = { firstUs: 100_000, maxUs: 10_000_000, resetUs: 10_000_000 };
 
-/** How often a rolling restart looks whether a process is ready. */
+/** The interval at which a rolling restart checks whether a process is ready. */
 const READINESS_POLL_US = 50_000;
 
-/** What the supervisor knows about one start of a process. */
+/** The supervisor's record of one incarnation of a process. */
 interface Start {
   readonly incarnation: number;
   readonly atUs: number;
   hasExited: boolean;
-  /** Set from SIGTERM on: what follows when the process has ended. */
+  /** The callback to run when the process has ended. Null until the process is sent SIGTERM. */
   onEnd: (() => void) | null;
 }
 
 /**
- * Stops and starts processes as Docker, systemd or a kubelet does: see `System.supervision`. It has to observe the
- * world. Without supervision, processes never exit, and SIGTERM kills them at once.
+ * Stops and restarts processes as Docker, systemd or a kubelet does: see `System.supervision`. It must be registered as
+ * an observer of the world. In a system without `supervision`, processes never exit by themselves, and SIGTERM kills
+ * them immediately.
  */
 export class Supervisor<T extends MachineTypes> implements Observer<T> {
   readonly concerns = { notes: ["exit"] };
@@ -33,7 +37,7 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
     this.#world = world;
   }
 
-  /** Whether a process has got SIGTERM, and has not started again yet. */
+  /** Whether some process has received SIGTERM and has not restarted yet. */
   get isDeploying(): boolean {
     return this.#restarting > 0;
   }
@@ -42,7 +46,10 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
     return this.#startOf(this.#world.process(id)).hasExited;
   }
 
-  /** After the heal, exits that faults have caused delay no restart. */
+  /**
+   * Clears all restart back-offs. Called when the faults are healed, so that exits caused by faults do not delay later
+   * restarts.
+   */
   resetBackoffs(): void {
     this.#backoffsUs.clear();
   }
@@ -53,7 +60,7 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
 
   onNote(process: ProcessView<T>): void {
     const start = this.#startOf(process);
-    // The process is still carrying out the effects of its step.
+    // Defer this, because the process is still performing the effects of its step.
     this.#after(0, () => {
       if (process.incarnation !== start.incarnation) return;
       start.hasExited = true;
@@ -63,10 +70,11 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
   }
 
   /**
-   * Restarts processes one after the other. Null if none of them can be stopped. After the heal, no further process
-   * is stopped, and one that is shutting down keeps its grace period.
+   * Performs a rolling restart of the targets, one after the other. Returns the function that heals the fault, or null
+   * if no target can be stopped. After healing, no further process is stopped, and one that is shutting down keeps its
+   * grace period.
    *
-   * @param onDone called when the last one has started again
+   * @param onDone called when the last target has started again
    */
   deploy(fault: DeploymentFault, targets: readonly ProcessId[], onDone: () => void): HealFault | null {
     const world = this.#world;
@@ -80,7 +88,7 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
       if (process === undefined) onDone();
       else if (!isStoppable(process)) next();
       else {
-        // A worker that listens on no port is never ready.
+        // Wait for readiness only if the process was ready before. A worker that listens on no port is never ready.
         const wasReady = isReady(process);
         const goOn = () => (wasReady && left.length > 0 && !isReady(process) ? poll() : next());
         const poll = (): void => this.#after(READINESS_POLL_US, goOn);
@@ -96,7 +104,7 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
     const start = this.#startOf(process);
     this.#restarting++;
     start.onEnd = () => {
-      // If another fault has ended the process, that fault starts it again.
+      // Restart the process only if it exited for this restart. If another fault ended it, that fault restarts it.
       const isOurs = start.hasExited;
       const { incarnation } = process;
       this.#after(Math.round(downMs * 1000), () => {

@@ -22,14 +22,14 @@ export interface ToyRecord {
   readonly values: readonly number[];
 }
 
-/** The effects that a machine carries out on its own. */
+/** The configuration of a toy machine: the effects that it performs on boot, on timers and on messages. */
 export interface ToyConfig {
   readonly onBoot?: readonly ToyEffect[];
-  /** By the name of the timer. */
+  /** The effects to perform when a timer fires, by the name of the timer. */
   readonly onTimer?: Readonly<Record<string, readonly ToyEffect[]>>;
-  /** By the kind of the message. */
+  /** The effects to perform when a message arrives, by the kind of the message. */
   readonly onReceive?: Readonly<Record<string, readonly ToyEffect[]>>;
-  /** A `ping` with a lower number is sent back with the next one. */
+  /** The limit for exchanging pings. A `ping` numbered below it is answered by a `ping` with the next number. */
   readonly pingsMax?: number;
 }
 
@@ -48,7 +48,7 @@ export interface ToyTypes {
   readonly request: ToyMessage;
   readonly response: ToyMessage;
   readonly record: ToyRecord;
-  /** All numbers written, in order. */
+  /** The content of the toy disk: all numbers written, in order. */
   readonly durable: readonly number[];
   readonly config: ToyConfig;
 }
@@ -123,11 +123,11 @@ export interface JournalEntry {
   readonly atUs: Micros;
   readonly process: ProcessId;
   readonly text: string;
-  /** The process's clock readings; only for inputs. */
+  /** The clock readings of the process. Present only in entries that record an input. */
   readonly clock?: ClockReading;
 }
 
-/** Writes down what happens. */
+/** An observer for tests that records the events of a toy world as text. */
 export class Journal implements Observer<ToyTypes> {
   readonly entries: JournalEntry[] = [];
   readonly sent: JournalEntry[] = [];
@@ -141,7 +141,7 @@ export class Journal implements Observer<ToyTypes> {
     this.#tell(process, `boot ${process.state.restored.join(" ")}`.trimEnd());
   }
 
-  /** A machine takes an input. The machine calls this itself, to record the clocks, too. */
+  /** Records an input of a process. The machine calls this itself, so that its clock readings are recorded too. */
   take(process: ProcessId, input: Input<ToyTypes>): void {
     const { now, wall } = input;
     this.entries.push({ atUs: this.#now(), process, text: describeInput(input), clock: { now, wall } });
@@ -182,7 +182,7 @@ export class Journal implements Observer<ToyTypes> {
   }
 }
 
-/** Every message takes a millisecond, and none is lost. */
+/** A network profile in which every message takes exactly one millisecond, and none is lost. */
 export const EVEN_NETWORK: NetworkProfile = {
   latencyMinUs: 1000,
   latencyJitterUs: 0,
@@ -194,7 +194,7 @@ export const EVEN_NETWORK: NetworkProfile = {
 
 export interface ToyWorldOptions {
   readonly seed?: number;
-  /** The hosts of processes that share one. */
+  /** Maps process ids to hosts, for processes that should share a host. */
   readonly hosts?: Readonly<Record<ProcessId, string>>;
   readonly network?: Partial<NetworkProfile>;
   readonly disk?: Partial<DiskProfile>;
@@ -203,7 +203,7 @@ export interface ToyWorldOptions {
   readonly trace?: TraceSink;
   /** Whether messages go over connections. */
   readonly connected?: boolean;
-  /** The kind of message with which a process goes on while an fsync of it hangs. */
+  /** The kind of message that a process can still send and receive while its fsync hangs. */
   readonly passesDisk?: string;
   /** How many processes may be lost permanently. */
   readonly losses?: number;
@@ -257,8 +257,8 @@ export function runToys(
 }
 
 /**
- * The system of some toy machines. The sender of an `ask` learns of a refused connection; all learn of a reset one. The
- * role `first` is the first process that is up.
+ * Creates a system of toy machines. Only the sender of an `ask` message is told of a refused connection, but all peers
+ * are told of a reset one. The role `first` resolves to the first process that is up.
  */
 export function toySystem(
   configs: Readonly<Record<ProcessId, ToyConfig>>,

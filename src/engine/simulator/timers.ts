@@ -36,7 +36,10 @@ export class Timers<T extends MachineTypes> {
     }
   }
 
-  /** Whether a timer whose event was taken fires. A postponed timer is queued again; a cancelled one is dropped. */
+  /**
+   * Whether a timer should fire, now that its event has been taken from the event queue. Requeues a postponed timer,
+   * and drops a cancelled one.
+   */
   fires(timer: Timer<T>): boolean {
     const due = this.#agenda.takenDue;
     if (due !== timer.queuedUs) return false;
@@ -50,7 +53,7 @@ export class Timers<T extends MachineTypes> {
     return true;
   }
 
-  /** Takes the timers of a process that has ended from the agenda. */
+  /** Removes the timers of a process that has ended from the event queue. */
   drop(process: Process<T>): void {
     if (this.#agenda.remove === undefined) return;
     for (const timer of process.timers) this.#agenda.remove(timer.event);

@@ -8,17 +8,17 @@ export type TraceEvent<T extends MachineTypes> =
   | { readonly kind: "step"; readonly input: Input<T>; readonly before: T["state"] }
   /** A process carries out an effect. If the effect is a message that is lost, `lost` follows. */
   | { readonly kind: "effect"; readonly effect: Effect<T> }
-  /** The last message of the process does not arrive. */
+  /** The message that the process has just sent is lost. */
   | { readonly kind: "lost"; readonly to: ProcessId }
   | ({ readonly kind: "fault" | "faultEnds"; readonly fault: Fault } & FaultTargets)
-  /** Anything else. Only {@link TraceEntry.text} says what. */
+  /** Any other event. It has no structured data, and only {@link TraceEntry.text} describes it. */
   | { readonly kind: "words" };
 
 export const EVENT_WORDS = { kind: "words" } as const;
 
-/** One thing that happened in a world. */
+/** An entry in the trace of a world, such as a step, an effect or a fault. */
 export interface TraceEntry<T extends MachineTypes = MachineTypes> {
-  /** The number of the event that it belongs to. */
+  /** The number of the event that the entry belongs to. One event can produce several entries. */
   readonly event: number;
   readonly atUs: Micros;
   /** The process concerned; null for an action of the scenario. */

@@ -11,8 +11,8 @@ export interface WorldOptions<T extends MachineTypes> {
   readonly clock: ClockProfile;
   /** The kinds of fault that get a column in {@link RuleCoverage}. */
   readonly faultKinds: readonly string[];
-  /** Chooses what happens next; by default, the earliest event. */
+  /** The event queue, which chooses what happens next. By default, the earliest event comes first. */
   readonly agenda?: Agenda<WorldEvent<T>>;
-  /** Receives a full trace. This is slow, so campaigns leave it out. */
+  /** Receives a full trace. Tracing is slow, so campaigns omit it. */
   readonly trace?: TraceSink;
 }

@@ -12,22 +12,22 @@ import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
 /**
- * A simulated world: processes with their disks, the network between them, and the events to come. It knows neither
- * faults nor properties: faults call its methods, and properties are its observers.
+ * A simulated world: processes with their disks, the network between them, and the queue of pending events. The world
+ * does not depend on faults or properties: faults call its methods, and properties observe it.
  */
 export class World<T extends MachineTypes> {
   readonly system: System<T>;
   readonly processes: readonly Process<T>[];
   readonly coverage: RuleCoverage;
-  /** Where faults wait for a process to reach a point in its work. */
+  /** The armed fault points: faults that wait until a process reaches a certain effect. */
   readonly points: FaultPoints;
   readonly hash: RollingHash;
   readonly network: Network<T>;
-  /** How many faults were injected into this world, by kind, whoever has injected them. */
+  /** The number of faults injected into this world, by kind, whether by the simulator or by a suite. */
   readonly struck = new Map<string, number>();
   /** {@link run} stops after this number of events. */
   eventsMax = Number.POSITIVE_INFINITY;
-  /** The time from which the times of a scenario count: the end of its setup. */
+  /** The origin of the times in a scenario: the virtual time at which its setup ended. */
   originUs: Micros = 0;
   readonly #options: WorldOptions<T>;
   readonly #agenda: Agenda<WorldEvent<T>>;
@@ -51,11 +51,11 @@ export class World<T extends MachineTypes> {
   }
 
   /**
-   * A copy of this world, without observers. Given the same faults and requests, both behave the same. Copying is
-   * cheap, because states, messages and disks are immutable and shared.
+   * Returns a copy of this world, without observers. Given the same faults and requests, both worlds behave the same.
+   * Copying is cheap, because states, messages and disks are immutable and shared.
    *
    * @param trace receives the trace of the copy
-   * @throws Error if faults or actions of the scenario are still scheduled: they belong to this world
+   * @throws Error if faults or actions of the scenario are still scheduled, because they are bound to this world
    */
   copy(trace?: TraceSink): World<T> {
     const agenda = this.#agenda;
@@ -76,12 +76,15 @@ export class World<T extends MachineTypes> {
     return copy;
   }
 
-  /** Events so far: deliveries, timers, ends of an fsync or a pause, requests, and what the scenario does. */
+  /**
+   * The number of events so far: message deliveries, timer firings, ends of an fsync or a pause, client requests, and
+   * actions of the scenario.
+   */
   get events(): number {
     return this.#executor.events;
   }
 
-  /** Set by an observer to end the run. */
+  /** Whether the run was stopped. An observer sets this to end the run. */
   get stopped(): boolean {
     return this.#executor.stopped;
   }
@@ -100,12 +103,15 @@ export class World<T extends MachineTypes> {
     return this.#agenda.now;
   }
 
-  /** When the next event is due. Now, unless events happen in time. */
+  /**
+   * The time at which the next event is due. If a chooser orders the events instead of their times, this is always
+   * `now`.
+   */
   get nextDueUs(): Micros {
     return this.#agenda instanceof TimedAgenda ? this.#agenda.nextDue : this.now;
   }
 
-  /** From here on, latencies and timeouts are drawn from another seed. Messages in flight are not affected. */
+  /** Switches to another seed for all later latencies and timeouts. Messages in flight are not affected. */
   reseed(seed: string | number): void {
     this.network.reseed(seed);
     for (const process of this.processes) process.reseed(seed);
@@ -116,7 +122,10 @@ export class World<T extends MachineTypes> {
     for (const process of this.processes) this.boot(process.id);
   }
 
-  /** Runs all events up to `untilUs` and moves the time there, unless an observer or {@link eventsMax} stops it. */
+  /**
+   * Runs all events up to `untilUs` and advances the clock to that time, unless an observer or {@link eventsMax} stops
+   * the run first.
+   */
   run(untilUs: Micros): void {
     const agenda = this.#agenda;
     const executor = this.#executor;
@@ -139,14 +148,14 @@ export class World<T extends MachineTypes> {
     return true;
   }
 
-  /** Runs an action of the scenario at a time. */
+  /** Schedules an action of the scenario for the virtual time `atUs`. */
   schedule(atUs: Micros, action: () => void): void {
     this.#agenda.push(atUs, new WorldEvent<T>(EVENT.action, this.#executor.lanes.scenario, null, 0, "", action));
   }
 
   /**
-   * Performs an action of the scenario a microsecond from now, before all else that is due then, and returns that time.
-   * A run that has {@link schedule}d the action for that time before its start behaves the same.
+   * Performs an action of the scenario one microsecond from now, before everything else that is due then, and returns
+   * that time. The result is the same as if the action had been {@link schedule}d for that time before the run started.
    */
   act(action: () => void): Micros {
     this.run(this.now);
@@ -162,7 +171,10 @@ export class World<T extends MachineTypes> {
     return process;
   }
 
-  /** The process that an id or a role such as `leader` stands for now, or null. */
+  /**
+   * Returns the process with this id, or the one that currently has this role, such as `leader`. Returns null if there
+   * is none.
+   */
   resolve(name: string): Process<T> | null {
     const known = this.#byId.get(name);
     if (known !== undefined) return known;
@@ -170,13 +182,16 @@ export class World<T extends MachineTypes> {
     return id === null ? null : this.process(id);
   }
 
-  /** The processes that an id, a role or the name of a host stands for now. A host stands for all its processes. */
+  /**
+   * Returns the processes that a process id, a role or a host name currently refers to. A host name refers to all
+   * processes on that host.
+   */
   resolveAll(name: string): readonly Process<T>[] {
     const one = this.resolve(name);
     return one === null ? this.processes.filter(({ host }) => host === name) : [one];
   }
 
-  /** A client's request reaches a process now. It is lost if the process is not up. */
+  /** Delivers a client's request to a process immediately. The request is lost if the process is not up. */
   request(to: ProcessId, id: RequestId, body: T["request"]): void {
     const process = this.process(to);
     if (process.status !== "up") {
@@ -207,7 +222,7 @@ export class World<T extends MachineTypes> {
     this.#executor.carryOut(process, step.effects);
   }
 
-  /** A process dies. Its writes are in the host's page cache and survive. */
+  /** Kills a process while its host stays up. Its unsynced writes are in the host's page cache, and survive. */
   kill(id: ProcessId, how = "killed"): void {
     const process = this.process(id);
     if (process.status !== "up") return;
@@ -215,20 +230,23 @@ export class World<T extends MachineTypes> {
     this.#executor.lose(process, how);
   }
 
-  /** Sends a process a message from itself, which no fault of the network affects. */
+  /** Sends a message to a process as if from itself, so that no network fault affects it. */
   signal(id: ProcessId, message: T["message"], text?: string): void {
     const process = this.process(id);
     if (text !== undefined) this.#executor.tell(process, () => text);
     this.network.send(process, process, message);
   }
 
-  /** A process has done its job, and never starts again. It does not count as lost. */
+  /**
+   * Permanently stops a process that has finished its job. It does not count towards the losses that the system must
+   * tolerate.
+   */
   retire(id: ProcessId): void {
     this.kill(id, "exits");
     this.process(id).status = "dead";
   }
 
-  /** The power of a process's host fails: all processes of the host die, and unsynced writes may be lost. */
+  /** Cuts the power of a process's host. All processes on the host die, and unsynced writes may be lost. */
   losePower(id: ProcessId, torn: boolean, byFile = false): void {
     const { host } = this.process(id);
     this.#powerLosses.set(host, (this.#powerLosses.get(host) ?? 0) + 1);
@@ -242,8 +260,8 @@ export class World<T extends MachineTypes> {
   }
 
   /**
-   * Corrupts a record on a process's disk. A checksum reveals it, so the process never starts again. Does nothing and
-   * returns false if the system need not tolerate the loss.
+   * Corrupts a record on a process's disk. A checksum detects the corruption, so the process never starts again. Does
+   * nothing and returns false if the system is not required to tolerate losing the process.
    */
   corrupt(id: ProcessId): boolean {
     if (!this.mayLose(id)) return false;
@@ -270,14 +288,20 @@ export class World<T extends MachineTypes> {
     this.#executor.tell(process, () => "stays down permanently");
   }
 
-  /** Marks a process that the caller cuts off permanently, so that nobody waits for it. Call {@link mayLose} first. */
+  /**
+   * Marks a process as permanently partitioned, so that liveness properties do not wait for it. The caller must cut its
+   * links. Call {@link mayLose} first.
+   */
   keepApart(id: ProcessId): void {
     this.#lost.add(id);
     this.process(id).apart = true;
     this.#executor.tell(this.process(id), () => "stays cut off permanently");
   }
 
-  /** A process takes no steps until {@link unpause} was called as often as this. Its clock runs on. */
+  /**
+   * Pauses a process. It takes no steps until each call of this method is matched by a call of {@link unpause}. Its
+   * clock keeps running.
+   */
   pause(id: ProcessId): void {
     const process = this.process(id);
     if (process.status !== "up") return;
@@ -286,7 +310,7 @@ export class World<T extends MachineTypes> {
     this.#executor.tell(process, () => "paused");
   }
 
-  /** Ends a pause. After the last one, the process takes what has arrived. */
+  /** Ends one pause of a process. After the last one, the process handles the inputs that arrived in the meantime. */
   unpause(id: ProcessId): void {
     const process = this.process(id);
     if (process.pausedBy === 0 || --process.pausedBy > 0) return;
@@ -295,7 +319,10 @@ export class World<T extends MachineTypes> {
     this.#executor.unstall(process, STALL.paused);
   }
 
-  /** Ends a fault that makes fsyncs of a process hang. After the last one, the hanging fsync takes as long as usual. */
+  /**
+   * Ends one fault that makes a process's fsyncs hang. After the last such fault, the hanging fsync completes with its
+   * normal latency.
+   */
   releaseDisk(id: ProcessId): void {
     const process = this.process(id);
     if (process.disk.letGo(process.incarnation))
@@ -308,7 +335,10 @@ export class World<T extends MachineTypes> {
 
   // ---- Faults
 
-  /** Counts a fault in {@link struck}. {@link faultBegins} does so for those of the simulator. */
+  /**
+   * Adds one to the count of injected faults of this kind. Suites call this for their own faults; {@link faultBegins}
+   * calls it for those of the simulator.
+   */
   countFault(kind: string): void {
     this.struck.set(kind, (this.struck.get(kind) ?? 0) + 1);
   }
@@ -323,7 +353,7 @@ export class World<T extends MachineTypes> {
     this.coverage.change(kind, -1);
   }
 
-  /** Adds an entry to the trace, if there is one. */
+  /** Adds an entry to the trace, if tracing is on. */
   tell(text: () => string, what: TraceEvent<T> = EVENT_WORDS): void {
     this.#executor.tell(null, text, what);
   }

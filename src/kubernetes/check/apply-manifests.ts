@@ -17,9 +17,10 @@ import type { Finding, LoadedObject } from "./result.ts";
 import { reachSteadyState, type SteadyState } from "./steady-state.ts";
 
 /**
- * Applies manifests to a cluster that has what they take for granted, and says what became of each object.
+ * Applies manifests to a cluster that provides everything they assume to exist, and reports the resulting state of each
+ * object.
  *
- * @param nodes none: the cluster gets those that the manifests need
+ * @param nodes the cluster's nodes. If empty, the cluster gets the nodes that the manifests need
  */
 export function installManifests(
   manifests: CheckManifests,
@@ -74,12 +75,15 @@ export function installManifests(
   };
 }
 
-/** Only `check` has an ingress controller and a gateway. */
+/**
+ * Returns the fields of an object that `check` does not simulate. Ingresses and routes have none, because `check`,
+ * unlike other commands, has an ingress controller and a gateway.
+ */
 function ignoredHere(object: KubeObject) {
   return hasBackends(object) ? [] : ignoredFieldsIn(object);
 }
 
-/** The object, if no model acts on it. */
+/** Returns the object with the reason why it is left out if no model acts on it, and otherwise an empty list. */
 function whyIgnored(object: KubeObject): readonly LeftOut[] {
   const reason = ignoredHere(object).find(({ field }) => field === "")?.why;
   return reason === undefined ? [] : [{ object, reason, hasPods: hasPods(object) }];
@@ -91,7 +95,10 @@ function ignoredFields(object: KubeObject): readonly Finding[] {
   );
 }
 
-/** One entry for each object, with all of its errors. Only the first names the object. */
+/**
+ * Returns one entry for each rejected object, whose reason joins all of its validation errors. Only the first error in
+ * the reason names the object.
+ */
 function refusedIn(flaws: readonly ManifestDiagnostic[]): readonly LoadedObject[] {
   const refused = new Map<string, LoadedObject>();
   for (const { object, field, message } of flaws) {

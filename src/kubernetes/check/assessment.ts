@@ -9,10 +9,10 @@ import { placementFindings } from "./placement.ts";
 import type { Finding, Guess, IncidentResult, SkippedIncident } from "./result.ts";
 import { webhookFindings } from "./webhooks.ts";
 
-/** What the figures rest on. */
+/** The caveats of a check's figures: the guesses behind them, further findings, and the incidents that were skipped. */
 interface Assessment {
   readonly guesses: readonly Guess[];
-  /** In addition to those of the steady state. */
+  /** The findings in addition to those of the steady state. */
   readonly findings: readonly Finding[];
   readonly skipped: readonly SkippedIncident[];
 }

@@ -1,6 +1,6 @@
 import type { ServiceFigures, WorkloadFigures } from "./result.ts";
 
-/** The downtime of a service in an incident, in a few characters. */
+/** Formats a service's downtime in an incident as a short table cell. */
 export function serviceCell(figures: ServiceFigures): string {
   const { outageSeconds, failedShare, failedShareMax = failedShare, failingSeconds, recoveredAfterSeconds } = figures;
   const { failedShareAtEnd = outageSeconds > 0 ? 1 : failedShareMax } = figures;
@@ -13,7 +13,7 @@ export function serviceCell(figures: ServiceFigures): string {
   return failingSeconds === undefined ? share : `${seconds(failingSeconds)} (${share})`;
 }
 
-/** The time for which a workload lacks pods in an incident, in a few characters. */
+/** Formats the time for which a workload has too few pods in an incident as a short table cell. */
 export function workloadCell({ belowWantedSeconds, recoveredAfterSeconds }: WorkloadFigures): string {
   return recoveredAfterSeconds === null ? "forever" : seconds(belowWantedSeconds);
 }
@@ -22,7 +22,7 @@ function percent(share: number): string {
   return `${Math.max(1, Math.round(share * 100))} %`;
 }
 
-/** The exact figures are in the result file. */
+/** Formats seconds as a whole number, or as `< 1`. The exact figures are in the result file. */
 function seconds(value: number): string {
   return value > 0 && value < 1 ? "< 1" : String(Math.round(value));
 }

@@ -6,7 +6,7 @@ import type { Trial } from "./trial.ts";
 
 export const SHORT_DEADLINE = "short-deadline";
 
-/** Finds Deployments that come up only after they have been reported as failed. */
+/** Finds Deployments that become available only after they have exceeded their progress deadline. */
 export class ProgressDeadlines {
   readonly #startMs: number;
   readonly #missed = new Map<string, { readonly after: number; readyAfter: number }>();

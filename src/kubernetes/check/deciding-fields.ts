@@ -12,12 +12,12 @@ import type { WorkloadFigures } from "./result.ts";
 
 const TEMPLATE = "spec.template.spec";
 
-/** What happened to a workload in a run, besides its figures. */
+/** The observations about a workload in a run, in addition to its measured figures. */
 export interface Observations {
   readonly program?: Program | undefined;
-  /** Whether requests failed because of it. */
+  /** Whether requests failed because of the workload. */
   readonly hasFailedRequests?: boolean;
-  /** The index of the container that gets those requests. */
+  /** The index of the container that receives the workload's requests. */
   readonly serving?: number;
   readonly wasPreempted?: boolean;
   readonly wasOutvoted?: boolean;
@@ -26,7 +26,7 @@ export interface Observations {
   readonly unschedulable?: string | undefined;
   /** Whether a pod was still bound to a lost node at the end, and nobody had deleted it. */
   readonly isTolerating?: boolean;
-  /** Why the API refused its pods at some time. */
+  /** The reason why the API server rejected the workload's pods at some point in the run. */
   readonly refusal?: string | undefined;
 }
 
@@ -39,7 +39,10 @@ function cause(decidedBy: string, remedy: string): Cause {
   return { decidedBy, remedy };
 }
 
-/** The field of a workload that decides what an incident did to it; empty if it did nothing. */
+/**
+ * Returns the field of a workload that determines how an incident affected it, or an empty string if the incident had
+ * no effect.
+ */
 export function decidingField(incident: Incident, object: KubeObject, figures: Figures): string {
   return causeOf(incident, object, figures, {}).decidedBy;
 }
@@ -60,7 +63,8 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
       "give it a priority as high as that of its neighbours, or leave room for their rollouts",
     );
   const isDown = readyMin === 0 || seen.wasOutvoted === true;
-  // That a pod is not replaced matters less than that the others were not enough.
+  // If several pods were not enough to survive an unplanned incident, report that rather than why a pod was not
+  // replaced.
   const stuck = isDown && wanted > 1 && !isPlanned ? null : whyNotReplaced(object, figures, isSilent, seen);
   if (stuck !== null) return stuck;
   // Without a probe, a StatefulSet stops the next member before the last one is back.
@@ -99,7 +103,10 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
   );
 }
 
-/** What the scheduler says, the field that this is about, and the remedy. The first that fits decides. */
+/**
+ * The causes of unschedulable pods: a pattern for the scheduler's message, the responsible field, and the remedy. The
+ * first matching entry is used.
+ */
 const UNSCHEDULABLE: readonly (readonly [RegExp, string, string])[] = [
   [
     /Insufficient|Too many pods/,
@@ -131,7 +138,7 @@ export function failedWebhookIn(message: string): string | undefined {
   return /failed calling webhook "(.*?)"/.exec(message)?.[1];
 }
 
-/** Why the successor of a pod comes late or never. Null: nothing keeps it. */
+/** Returns the reason why a pod's replacement comes late or never, or null if nothing holds it up. */
 function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean, seen: Observations): Cause | null {
   const isForEver = figures.recoveredAfterSeconds === null;
   const webhook = failedWebhookIn(seen.refusal ?? "");
@@ -166,7 +173,7 @@ function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean,
   return null;
 }
 
-/** Ends a remedy that would not be enough without a probe. */
+/** The suffix for a remedy that is not enough without a readiness probe. */
 export const AND_A_PROBE = ", and add a readiness probe";
 
 /** Why requests fail although other pods are ready. */
@@ -206,7 +213,10 @@ function decidingRollout(object: KubeObject, wanted: number): Cause {
   );
 }
 
-/** Whether a rule spreads the pods. One that does not select them has no such effect. */
+/**
+ * Returns whether a topology spread constraint or anti-affinity rule spreads a workload's pods. A rule that does not
+ * select those pods has no such effect.
+ */
 export function isKeptApart(object: KubeObject): boolean {
   const { affinity, topologySpreadConstraints = [] } = podSpecOf(object) ?? {};
   const apart = affinity?.podAntiAffinity;

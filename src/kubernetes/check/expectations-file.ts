@@ -12,7 +12,10 @@ import type { Statement } from "./application/index.ts";
 import { isStatedKey, isWorkloadName, statementsIn } from "./application/statements.ts";
 import type { Expectation, LimitedFigure } from "./index.ts";
 
-/** The name of the file beside the manifests. kubectl and kustomize pass over it: they read .yaml, .yml and .json. */
+/**
+ * The name of the expectations file next to the manifests. kubectl and kustomize ignore it, because they read only
+ * .yaml, .yml and .json files.
+ */
 export const EXPECTATIONS_FILE = "seatrial.expect";
 
 const FIGURES: Readonly<Record<string, LimitedFigure>> = {
@@ -23,18 +26,19 @@ const FIGURES: Readonly<Record<string, LimitedFigure>> = {
 
 /** The names that an expectation may use. */
 interface Known {
-  /** `shop/web` */
+  /** The known services, as `namespace/name`, such as `shop/web`. */
   readonly services: readonly string[];
   readonly incidents: readonly string[];
 }
 
 /**
- * The expectations beside the manifests. Those for a single manifest may name services of the manifests beside it.
+ * Loads the expectations from the `seatrial.expect` files next to the manifests. If only a single manifest is checked,
+ * the file may also name services of the other manifests in its folder.
  *
- * @param paths files and folders with manifests
- * @param files the manifests in them
- * @param named a file that is to be read instead
- * @throws UsageError with file, line and field of each mistake
+ * @param paths the files and folders with manifests
+ * @param files the manifest files found in `paths`
+ * @param named an expectations file to read instead
+ * @throws UsageError with the file, line and field of each error
  */
 export function loadExpectations(
   paths: readonly string[],
@@ -46,7 +50,10 @@ export function loadExpectations(
   return documents.flatMap((document) => expectationsIn(document, known, isComplete));
 }
 
-/** What the same files state about the programs behind these objects. The other parameters are as above. */
+/**
+ * Loads the statements about the programs behind `objects` from the `seatrial.expect` files. The other parameters are
+ * as in {@link loadExpectations}.
+ */
 export function loadStatements(
   paths: readonly string[],
   files: readonly string[],
@@ -57,7 +64,10 @@ export function loadStatements(
   return documents.flatMap((document) => statementsIn(document, objects, isComplete));
 }
 
-/** `isComplete`: the files may name only objects of these manifests. */
+/**
+ * Reads the expectations files for the manifests. In the result, `isComplete` says whether the files may name only
+ * objects of these manifests.
+ */
 function documentsFor(paths: readonly string[], files: readonly string[], named: string | undefined) {
   const folders = paths.filter((path) => existsSync(path) && statSync(path).isDirectory());
   const near = new Set([...folders, ...files.filter((file) => file !== "-").map(dirname)]);
@@ -106,7 +116,9 @@ function expectationsIn(document: SourceDocument, known: Known, isComplete: bool
   return found;
 }
 
-/** YAML takes a `*` without quotes for an alias. */
+/**
+ * Reads an expectations file, and puts quotes around each bare `*` key, which YAML would otherwise parse as an alias.
+ */
 function textOf(file: string): string {
   try {
     return decodeFileText(readFileSync(file)).replace(/^(\s*)\*(\s*:)/gm, '$1"*"$2');
@@ -123,7 +135,10 @@ function shapeOf(figure: LimitedFigure): string {
   return figure === "failedShare" ? "a share such as 10%" : "a duration such as 30s";
 }
 
-/** Seconds, or a share of 1. Null: it is neither. */
+/**
+ * Parses the limit for a figure: seconds, or a share between 0 and 1 for `failedShare`. Returns null if the value is
+ * invalid.
+ */
 function mostOf(figure: LimitedFigure, value: unknown): number | null {
   if (value === "any") return Number.POSITIVE_INFINITY;
   if (figure !== "failedShare") return parseSeconds(String(value));

@@ -5,17 +5,20 @@ export type LimitedFigure = "outageSeconds" | "failedShare" | "recoveredAfterSec
 
 /** An upper limit for a figure. `*` stands for all services or incidents that no other expectation names. */
 export interface Expectation {
-  /** `shop/web` */
+  /** The service as `namespace/name`, such as `shop/web`. */
   readonly service: string;
   readonly incident: string;
   readonly figure: LimitedFigure;
-  /** Infinity: anything is accepted. */
+  /** The highest acceptable value. Infinity accepts any value. */
   readonly most: number;
-  /** Where it is written: `k8s/seatrial.expect:3`, or an option. */
+  /** The source of the expectation: a file and line such as `k8s/seatrial.expect:3`, or a command-line option. */
   readonly from: string;
 }
 
-/** The expectation that counts: one for this service before one for this incident, and that before one for the rest. */
+/**
+ * Returns the most specific expectation that applies, or null. An expectation that names the service wins over one that
+ * names only the incident, and that wins over one that names neither.
+ */
 export function expectationFor(
   expectations: readonly Expectation[],
   service: string,
@@ -38,7 +41,7 @@ function nearness({ service, incident }: Expectation): number {
   return (service === "*" ? 0 : 2) + (incident === "*" ? 0 : 1);
 }
 
-/** In these, nothing fails that could not have been prepared for, so no request has to fail. */
+/** The planned incidents. Manifests can prepare for everything that happens in them, so no request has to fail. */
 export const PLANNED: readonly string[] = ["node-drained", "nodes-upgraded", "pod-killed", "rollout"];
 
 /** Whether an incident is planned, or a pair of planned ones. */
@@ -46,17 +49,20 @@ export function isPlanned(incident: string): boolean {
   return incident.split("+").every((part) => PLANNED.includes(part));
 }
 
-/** The drains and rollouts that should have ended. That a broken version never arrives is as it should be. */
+/**
+ * Returns the blocked drains and rollouts that should have completed. The rollout of a broken version is excluded,
+ * because it is supposed to stall.
+ */
 export function blockedIn({ incident, blocked }: IncidentResult): readonly BlockedOperation[] {
   return includesIncident(["rollout-broken"], incident) ? blocked.filter(isDrain) : blocked;
 }
 
-/** Whether it is a drain, or an upgrade of a node. */
+/** Returns whether a blocked operation is a drain or a node upgrade, rather than a rollout. */
 export function isDrain({ what }: BlockedOperation): boolean {
   return !what.startsWith("rollout");
 }
 
-/** Whether one of the incidents is this one, or a pair with it. */
+/** Returns whether `incident`, or either half of it if it is a pair, is in `incidents`. */
 export function includesIncident(incidents: readonly string[], incident: string): boolean {
   return incident.split("+").some((part) => incidents.includes(part));
 }

@@ -7,17 +7,17 @@ import { applyManifests, type Experiment, type IncidentResult, planExperiments }
 export interface ExperimentsTask {
   readonly manifests: Manifests;
   readonly nodes: readonly Node[];
-  /** Their names. */
+  /** The names of the incidents to run. */
   readonly incidents: readonly string[];
   readonly isFilmed: boolean;
-  /** How many of them any thread has taken: a number of 32 bits. */
+  /** A shared 32-bit counter of the experiments that threads have claimed so far. */
   readonly taken: SharedArrayBuffer;
 }
 
 /** A result, and the index of its experiment. */
 export type NumberedResult = readonly [number, IncidentResult];
 
-/** Tries what no other thread has taken, until nothing is left. */
+/** Claims and runs experiments that no other thread has claimed, until none are left. */
 export function* runUnclaimedExperiments(
   experiments: readonly Experiment[],
   taken: SharedArrayBuffer,
@@ -31,7 +31,10 @@ export function* runUnclaimedExperiments(
   }
 }
 
-/** Takes a worker's share. The same manifests give the same steady state in every thread, and so the same list. */
+/**
+ * Runs a worker's share of the experiments. Every thread builds the same list of experiments, because the same
+ * manifests give the same steady state.
+ */
 export function performExperimentsTask({
   manifests,
   nodes,

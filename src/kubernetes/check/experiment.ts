@@ -28,20 +28,20 @@ import { Timeline } from "./timeline.ts";
 import { runningTimerSeconds, startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
 import type { Trial } from "./trial.ts";
 
-/** The longest time between two looks at the cluster; changes are seen when they happen. */
+/** The longest interval between two samples of the cluster. Changes are also sampled as soon as they happen. */
 const STEP_MS = 1000;
-/** An incident is over when everything has been as before for this time. */
+/** An incident is over once all services and workloads have been back to normal for this long. */
 const RECOVERED_MS = 30_000;
-/** Nothing more is expected after this time without any change, besides the timers that are running. */
+/** An experiment ends after this long without any change, plus the duration of the timers that are still running. */
 const QUIET_MS = 60_000;
 const LIMIT_MS = 7_200_000;
-/** How much longer an upgrade may take for each node. */
+/** The extra time that a cluster upgrade may take for each node. */
 const LIMIT_A_NODE_MS = 300_000;
-/** A volume is taken from a lost node after six minutes without a pod. */
+/** Kubernetes force-detaches a volume from a lost node after no pod has used it there for six minutes. */
 const FORCED_DETACH_SECONDS = 360;
-/** The longest pause of a controller whose pods the API refuses. */
+/** The longest retry backoff of a controller whose pods the API server rejects. */
 const RETRY_SECONDS_MAX = 1000;
-/** How much of the steady state before an incident its status history shows. */
+/** The number of seconds of steady state that an incident's status history shows before the incident begins. */
 const BEFORE_SECONDS = 10;
 
 /** A steady state, and the model of the programs that run in it. */
@@ -64,7 +64,7 @@ export function subjectsToMeasure(
       .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(displayNameOf(object)))
       .map((object) => {
         const name = objectNameOf(object);
-        // It has as many as it wants, whoever says how many that is.
+        // Use the number of ready pods in the steady state as the desired number, regardless of what sets that number.
         return { object, name, wanted: podsOf(trial, name).filter(isPodReady).length };
       })
       .filter(({ wanted }) => wanted > 0),
@@ -73,9 +73,9 @@ export function subjectsToMeasure(
 }
 
 export interface ExperimentOptions {
-  /** The incident begins after this time. */
+  /** The delay before the incident begins. */
   readonly phaseMs: number;
-  /** Whether to keep what happened to each service, node and pod. */
+  /** Whether to record the status history of each service, node and pod. */
   readonly isFilmed: boolean;
 }
 
@@ -171,7 +171,10 @@ function statusesOf(trial: Trial, services: readonly EntryPoint[], shares: reado
   ];
 }
 
-/** The longest timer of the manifests, or of a controller that works for them, that may be running. */
+/**
+ * Returns the duration of the longest timer that may still be running, whether the manifests set it or a controller
+ * that acts on them does.
+ */
 function runningTimersSeconds(trial: Trial, meter: OutageMeter, { workloads, application }: MeasuredSubjects): number {
   const [{ lost }, disks] = [trial, attachedDisks(trial)];
   const seconds = workloads.flatMap(({ object, name, wanted }) => {

@@ -18,10 +18,10 @@ export type { IncidentScript, IncidentTarget };
 
 export interface Incident {
   readonly name: string;
-  /** One sentence. */
+  /** A one-sentence description of the incident. */
   readonly summary: string;
   readonly strikes: "node" | "zone" | "master" | "workload" | "cluster";
-  /** Both incidents, if they happen together. */
+  /** The two component incidents, if this incident is a pair that happens at the same time. */
   readonly pair?: readonly [Incident, Incident];
   readonly course: (trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]) => IncidentScript;
 }
@@ -41,7 +41,7 @@ const TABLE: readonly (readonly [name: string, Incident["strikes"], Incident["co
   ["rollout-broken", "workload", rollOut(BROKEN_VERSION), "A new version is rolled out whose image cannot be pulled."],
 ];
 
-/** All incidents of `check`, in the order of its results. A new one is a row of the table above. */
+/** All incidents of `check`, in the order of its results. To add an incident, add a row to `TABLE`. */
 export const INCIDENTS: readonly Incident[] = TABLE.map(([name, strikes, course, summary]) => ({
   name,
   summary,
@@ -49,7 +49,7 @@ export const INCIDENTS: readonly Incident[] = TABLE.map(([name, strikes, course,
   course,
 }));
 
-/** Two incidents at the same time, such as a drain during a rollout. */
+/** Combines two incidents into one in which both happen at the same time, such as a drain during a rollout. */
 export function combineIncidents(one: Incident, other: Incident): Incident {
   return {
     name: `${one.name}+${other.name}`,
@@ -74,7 +74,10 @@ export function combineIncidents(one: Incident, other: Incident): Incident {
   };
 }
 
-/** Pairs the targets of two incidents. A node goes with the workloads that have pods on it, a master with all. */
+/**
+ * Pairs up the targets of two incidents. A node is paired with the workloads that have pods on it, and a control plane
+ * node with all workloads.
+ */
 function pairsOf(
   [one, other]: readonly [Incident, Incident],
   steady: Trial,
@@ -99,7 +102,9 @@ function pairsOf(
 
 const ROLLED: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
-/** The targets of an incident that differ, as far as these workloads are concerned. */
+/**
+ * Returns the distinct targets of an incident. Targets that are equivalent for the given workloads are merged into one.
+ */
 export function targetsOf(
   incident: Incident,
   steady: Trial,
@@ -116,7 +121,7 @@ export function targetsOf(
     );
     if (pod !== undefined) placed.push([pod.spec.nodeName ?? ""]);
   }
-  /** Which workloads have how many pods on some nodes. */
+  /** Returns a key that says how many pods each workload has on the given nodes. */
   const loadOf = (nodes: readonly string[]) =>
     placed.map((places) => places.filter((node) => nodes.includes(node)).length).join();
   const groups = new Map<string, IncidentTarget>();
@@ -176,7 +181,9 @@ export function whyNoTarget(incident: Incident, steady: Trial, workloads: readon
   return name === "pod-killed" ? "only DaemonSets run" : "no Deployment, StatefulSet or DaemonSet runs";
 }
 
-/** The masters, by the names of their nodes, with all their hosts, and what only one of them does at a time. */
+/**
+ * Returns the control plane nodes, each with its node name, its simulated hosts, and the leader roles that it holds.
+ */
 function mastersOf({ cluster: { world }, nodes }: Trial) {
   const hosts = world.processes.filter(({ config }) => config.kind === "apiServer").map(({ host }) => host);
   const names = nodes.filter(isMaster).map(({ metadata }) => metadata.name);
@@ -193,7 +200,10 @@ function mastersOf({ cluster: { world }, nodes }: Trial) {
 
 const LEADERS = ["leader", "managerLeader", "schedulerLeader"];
 
-/** `node-lost`, or two that happen together: `node-drained+rollout`. */
+/**
+ * Parses incident names such as `node-lost`, or `node-drained+rollout` for two that happen together. Defaults to all
+ * incidents.
+ */
 export function parseIncidentNames(names: readonly string[] | undefined): readonly Incident[] {
   return names === undefined
     ? INCIDENTS

@@ -22,7 +22,7 @@ export type { Expectation, LimitedFigure } from "./expectations.ts";
 export { INCIDENTS } from "./incidents.ts";
 export type * from "./result.ts";
 
-/** Applies manifests to a cluster without any fault, and says what became of each object. */
+/** Applies manifests to a fault-free cluster, and reports the resulting state of each object. */
 export function applyManifests(manifests: CheckManifests & DescribedManifests, nodes: readonly Node[]): ModelledState {
   const application = applicationOf(manifests);
   const webhooks = failClosedWebhooksIn(manifests.objects.map(({ object }) => object));
@@ -40,23 +40,29 @@ export function assertFewEnoughPods(objects: readonly KubeObject[]): void {
   if (pods > PODS_MAX) throw new UsageError(`the manifests ask for ${pods} pods: expected at most ${PODS_MAX}`);
 }
 
-/** A disk can leave a node when the node has reported that it is unmounted, with its next status. */
+/**
+ * The incidents that move volumes between nodes. Their results depend on timing, because a volume can detach only after
+ * its node's next status report says that it is unmounted.
+ */
 const MOVES_DISKS: readonly string[] = ["node-drained", "pod-killed", "rollout"];
-/** Larger clusters are tried in one phase only, because each takes long. */
+/**
+ * The largest cluster in which an incident is run at several offsets from the node heartbeat. Larger clusters use only
+ * one offset, because each run is slow.
+ */
 const PHASED_NODES_MAX = 12;
 
 /** An incident with one of its targets. */
 export interface Experiment {
   readonly incident: string;
   readonly target: string;
-  /** Runs it in a copy of the steady state. */
+  /** Runs the experiment in a copy of the steady state. */
   readonly tryOut: () => IncidentResult;
 }
 
 /**
- * Lists each incident with each of its targets. The experiments are independent.
+ * Returns an experiment for each incident and each of its targets. The experiments are independent of each other.
  *
- * @param isFilmed whether to keep what happened to each service, node and pod
+ * @param isFilmed whether to record the status history of each service, node and pod
  */
 export function planExperiments(
   steady: ModelledState,
@@ -98,7 +104,10 @@ function hasDisks(trial: Trial, { nodes, workload }: IncidentTarget): boolean {
   return disks.some(({ claim, node }) => nodes.includes(node) || claims.includes(claim));
 }
 
-/** Problems without any fault: objects that do not start, and budgets and Services that do not work. */
+/**
+ * Returns the problems that show without any fault: objects that do not start, and budgets and Services that do not
+ * work.
+ */
 export function steadyStateProblems(objects: readonly KubeObject[]): readonly string[] {
   if (totalDesiredPods(objects) > PODS_MAX) return [];
   const { loaded, findings } = reachSteadyState(objects, []);
@@ -110,7 +119,7 @@ export function steadyStateProblems(objects: readonly KubeObject[]): readonly st
   ];
 }
 
-/** Whether anything ran that a verdict could be about. */
+/** Returns whether any workload is running. Without one, there is nothing to give a verdict on. */
 export function hasWorkloads({ loaded }: Pick<SteadyState, "loaded">, objects: readonly KubeObject[]): boolean {
   const running = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
   return objects.some((object) => podSpecOf(object) !== null && running.has(displayNameOf(object)));

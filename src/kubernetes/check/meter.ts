@@ -13,14 +13,20 @@ import type { Trial } from "./trial.ts";
 
 /** The services that answered, and the workloads that had all their pods, before an incident. */
 export interface MeasuredSubjects {
-  /** With the Ingresses. */
+  /** The Services and Ingresses that are measured. */
   readonly services: readonly EntryPoint[];
   readonly workloads: readonly { readonly object: KubeObject; readonly name: ObjectName; readonly wanted: number }[];
-  /** Left out: programs need nothing, and ingress controllers learn of endpoints at once. */
+  /**
+   * The model of the programs. If omitted, programs have no dependencies, and ingress controllers see endpoint changes
+   * at once.
+   */
   readonly application?: Application;
 }
 
-/** The times for which a value was below its full value. A value holds until the next one. Times are in seconds. */
+/**
+ * Tracks a value over time, and measures how long it is below its full value. Each sample holds until the next one.
+ * Times are in seconds.
+ */
 class Series {
   value: number;
   lowest: number;
@@ -54,7 +60,7 @@ class Series {
     return this.value >= this.#full;
   }
 
-  /** The share that was missing from the first loss to the last. */
+  /** The average share of the full value that was missing between the first loss and the last. */
   get missingShare(): number {
     return this.#missing === 0 ? 0 : Math.round((1000 * this.#missing) / (this.#last - this.#first)) / 1000;
   }
@@ -64,12 +70,12 @@ class Series {
   }
 }
 
-/** To a tenth of a second; what is shorter still counts. */
+/** Rounds seconds up to a tenth, so that a shorter time still counts. */
 function rounded(seconds: number): number {
   return Math.ceil(Math.round(seconds * 1_000_000) / 100_000) / 10;
 }
 
-/** What a workload has cost a service, in seconds of its whole traffic. */
+/** The downtime and lost requests that one workload has caused a service, in seconds of the service's whole traffic. */
 interface Blame {
   downSeconds: number;
   lostSeconds: number;
@@ -81,7 +87,10 @@ function worstFirst(causes: ReadonlyMap<KubeObject, Blame>): readonly ObjectName
     .map(([object]) => objectNameOf(object));
 }
 
-/** A node that has just booted has no clients, and passes no health check, until its proxy has written rules. */
+/**
+ * Returns a view of the cluster without the proxies that have not written their rules yet. Until its proxy has done so,
+ * a freshly booted node has no clients and fails health checks.
+ */
 function withSyncedProxies(trial: Trial): RoutedCluster {
   const { world, lost } = trial;
   const proxies = new Set(trial.proxies);
@@ -111,18 +120,18 @@ class Balancers extends LoadBalancers {
 export class OutageMeter {
   readonly #watched: MeasuredSubjects;
   readonly #services: readonly Series[];
-  /** The same without the requests that load balancers send to lost nodes. */
+  /** The share of answered requests for each service, not counting requests that load balancers send to lost nodes. */
   readonly #servicesAtPods: readonly Series[];
   readonly #workloads: readonly Series[];
   readonly #startMs: number;
   readonly #balancers: Balancers;
   readonly #paths: RequestPaths;
-  /** For each service, the workloads because of which it failed. */
+  /** For each service, the workloads that caused its requests to fail. */
   readonly #causes: readonly Map<KubeObject, Blame>[];
-  /** The causes at the last sample, each with the share of requests that were answered. */
+  /** The causes of failures at the last sample, each with the share of requests that were answered. */
   #blamed: (readonly [Blame, number])[] = [];
   #blamedAt = 0;
-  /** The workloads that had no majority at the last sample. */
+  /** The workloads that had lost their quorum at the last sample. */
   #outvoted: readonly KubeObject[] = [];
   #byWorkload: ReadonlyMap<string, readonly Pod[]> = new Map();
   #listensAtMs = Number.POSITIVE_INFINITY;
@@ -205,7 +214,7 @@ export class OutageMeter {
     }
   }
 
-  /** When something next changes that only depends on time. */
+  /** The next time at which a measured value changes just because time passes. */
   get dueAtMs(): number {
     return Math.min(this.#balancers.changesAtMs, this.#listensAtMs);
   }
@@ -214,7 +223,7 @@ export class OutageMeter {
     return nowMs >= this.dueAtMs;
   }
 
-  /** The workloads that had no majority at the last sample. */
+  /** The workloads that had lost their quorum at the last sample. */
   get outvoted(): readonly KubeObject[] {
     return this.#outvoted;
   }
@@ -224,14 +233,14 @@ export class OutageMeter {
     return this.#byWorkload.get(displayName(workload)) ?? [];
   }
 
-  /** Nothing has changed since the last sample. */
+  /** Extends the last sample up to `nowMs`. Call it when nothing has changed since that sample. */
   goOn(nowMs: number): void {
     const at = (nowMs - this.#startMs) / 1000;
     this.#chargeUntil(at);
     for (const series of [...this.#services, ...this.#servicesAtPods, ...this.#workloads]) series.add(at);
   }
 
-  /** Whether everything is as before. */
+  /** Whether all services and workloads are at their full values, as before the incident. */
   get isWhole(): boolean {
     return [...this.#services, ...this.#workloads].every(({ isFull }) => isFull);
   }

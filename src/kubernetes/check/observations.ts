@@ -16,7 +16,7 @@ import type { Trial } from "./trial.ts";
 export class WorkloadObserver {
   readonly #watched: MeasuredSubjects;
   readonly #meter: OutageMeter;
-  /** By the index of the workload. */
+  /** The observations so far, by the index of the workload. */
   readonly #seen: Observations[];
 
   constructor(watched: MeasuredSubjects, meter: OutageMeter) {
@@ -25,7 +25,7 @@ export class WorkloadObserver {
     this.#seen = watched.workloads.map(() => ({}));
   }
 
-  /** Call it after each sample of the meter. */
+  /** Records observations about each workload. Call it after each sample of the meter. */
   observe(trial: Trial): void {
     for (const [i, { object, name, wanted }] of this.#watched.workloads.entries()) {
       const note = (more: Observations) => this.#seen.splice(i, 1, { ...this.#seen[i], ...more });
@@ -38,7 +38,7 @@ export class WorkloadObserver {
     }
   }
 
-  /** Call it at the end of the run. */
+  /** Returns the observations about the workload at `index`. Call it at the end of the run. */
   observationsOf(index: number, trial: Trial, services: readonly ServiceFigures[]): Observations {
     const { workloads, application } = this.#watched;
     const { object, name } = workloads[index]!;

@@ -7,13 +7,19 @@ import { totalDowntime } from "./worst.ts";
 /** The incidents in which the cluster learns only from missing heartbeats that a node is gone. */
 export const SILENT_NODES: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];
 
-/** Nodes report every ten seconds. */
+/** The interval between two heartbeats of a node. */
 export const HEARTBEAT_MS = 10_000;
 
-/** A disk leaves a node after its next report, so an incident is tried at several times between two. */
+/**
+ * The start offsets within a heartbeat interval at which an incident is run. The offset matters because a volume
+ * detaches only after its node's next status report.
+ */
 export const PHASES_MS: readonly number[] = [0, 3300, 6700];
 
-/** The time until these nodes have just sent a heartbeat. If they fall silent then, the cluster notices it last. */
+/**
+ * Returns the time until the given nodes have just sent a heartbeat. If they fail at that moment, the cluster takes the
+ * longest to notice.
+ */
 export function untilHeartbeatMs(steady: Trial, nodes: readonly string[]): number {
   const trial = steady.copy();
   const renewals = () =>
@@ -26,11 +32,12 @@ export function untilHeartbeatMs(steady: Trial, nodes: readonly string[]): numbe
 }
 
 /**
- * Adds the best figures to those of nodes that fell silent just after a heartbeat. Had they done so just before the
- * next one, the cluster would have seen and done the same, so only the first ten seconds drop out.
+ * Adds best-case figures to a result in which nodes went silent just after a heartbeat, which is the worst case. If
+ * they had gone silent just before the next heartbeat, the cluster would have behaved the same, so the best case only
+ * omits the first ten seconds.
  *
- * @param early the figures after those seconds
- * @param endSeconds when the nodes come back, which does not depend on heartbeats
+ * @param early the figures as measured after those first ten seconds
+ * @param endSeconds the time at which the nodes come back, which does not depend on heartbeats
  */
 export function withBestPhase(
   result: IncidentResult,
@@ -57,7 +64,10 @@ export function withBestPhase(
   };
 }
 
-/** Merges several phases: the worst of each figure with the best beside it, and the timeline of the worst phase. */
+/**
+ * Merges the results of one incident at several heartbeat offsets. Keeps the worst and the best value of each figure,
+ * and the timeline of the worst run.
+ */
 export function worstOfPhases(results: readonly IncidentResult[]): IncidentResult {
   const [first, ...others] = results as readonly [IncidentResult, ...IncidentResult[]];
   if (others.length === 0) return first;
@@ -98,7 +108,10 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
   };
 }
 
-/** The worst end and all causes. */
+/**
+ * Merges a service's figures from another run into `known`: keeps the highest `failedShareAtEnd`, and the union of
+ * `causedBy`.
+ */
 function endOf(
   known: Partial<ServiceFigures>,
   { failedShareAtEnd, causedBy }: ServiceFigures,

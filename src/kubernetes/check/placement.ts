@@ -29,7 +29,7 @@ import { isSilentForever } from "./worst.ts";
 
 type Workload = MeasuredSubjects["workloads"][number];
 
-/** A part of the cluster that an incident takes away as a whole. */
+/** A failure domain: a node or a zone, which an incident takes down as a whole. */
 interface Domain {
   readonly name: "node" | "zone";
   readonly label: string;
@@ -47,7 +47,7 @@ const DOMAINS: readonly Domain[] = [
   { name: "zone", label: ZONE_LABEL, incidents: ["zone-lost"], of: zoneOf },
 ];
 
-/** Workloads for different pools of nodes need a round each. */
+/** The most rounds of worst-case placement. Workloads that need different node pools each take a separate round. */
 const ROUNDS_MAX = 3;
 const QUIET_MS = 30_000;
 
@@ -59,7 +59,7 @@ export function placementFindings(
   results: readonly IncidentResult[],
 ): readonly Finding[] {
   const { application } = watched;
-  // Each workload is to answer for its own pods only.
+  // Remove the dependencies, so that each workload is judged by its own pods only.
   const programs = new Map([...application.programs].map(([name, program]) => [name, { ...program, needs: [] }]));
   const measured = { ...watched, application: { ...application, programs } };
   const isPlaced = ({ name }: Workload) => steady.placed.some((one) => displayName(one) === displayName(name));
@@ -111,7 +111,10 @@ export function placementFindings(
   return [...findings.values(), ...drains];
 }
 
-/** The incidents drain one node at a time. Autoscalers and surge upgrades do not, and only a budget makes them wait. */
+/**
+ * Reports a workload that simultaneous drains could take down, because no PodDisruptionBudget protects it. The
+ * incidents drain one node at a time, but autoscalers and surge upgrades do not, and only a budget makes them wait.
+ */
 function simultaneousDrains(
   workload: Workload,
   trial: Trial,
@@ -154,12 +157,12 @@ function isForcedApart(object: KubeObject): boolean {
   );
 }
 
-/** The keys of the Services that stand for all pods of a workload. */
+/** Returns the keys of the Services that select all pods of a workload, rather than a single pod. */
 function servicesOf({ name }: Workload, { programs, providers }: Application): readonly string[] {
   return programs.get(displayName(name))!.services.filter((key) => !isForOnePod(providers.get(key)!.service));
 }
 
-/** How many of its pods a workload needs to answer. */
+/** Returns the number of its pods that a workload needs in order to answer requests. */
 function neededBy({ name, wanted }: Workload, { programs }: Application): number {
   const quorum = programs.get(displayName(name))?.quorum?.value;
   return quorum === undefined ? 1 : Math.max(1, quorum.majority - (quorum.members - wanted));
@@ -174,7 +177,10 @@ function podsIn(trial: Trial, { name }: Workload): readonly Pod[] {
   return podsByWorkload(trial).get(displayName(name)) ?? [];
 }
 
-/** A copy of a cluster in which the scheduler had to place these workloads on these nodes, as far as their rules let it. */
+/**
+ * Returns a copy of the cluster in which the pods of `workloads` have been moved onto `nodes`, as far as their
+ * scheduling rules allow.
+ */
 function packed(
   steady: Trial,
   workloads: readonly Workload[],
@@ -203,7 +209,7 @@ function packed(
   const isRefused = ({ status }: Pod) => findCondition(status?.conditions, "PodScheduled")?.status === "False";
   const isUp = (pod: Pod) => isPodReady(pod) && !isDeleting(pod);
   send(others.map((node) => ({ kind: "cordon", node })));
-  // One pod of each workload at a time, as a drain with a budget would move them.
+  // Move one pod of each workload at a time, as a drain with a PodDisruptionBudget would.
   for (let turn = 0; turn < Math.max(...workloads.map((one) => one.wanted)); turn++) {
     const moving = workloads
       .map((one) => podsIn(trial, one))

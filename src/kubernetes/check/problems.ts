@@ -4,7 +4,10 @@ import { findingsOf, isKnownTo, isSilentService, noveltyOf } from "./report/find
 import type { CheckProblem, CheckResult, Finding, IncidentResult } from "./result.ts";
 import { type PeakFigures, peaksOf, subjectName } from "./worst.ts";
 
-/** Differences that come from chance alone, such as the moment of a heartbeat, are not worse. */
+/**
+ * The amount by which each figure may exceed the baseline without counting as worse. Smaller differences can come from
+ * chance alone, such as the timing of a heartbeat.
+ */
 const TOLERANCES = { outageSeconds: 10, recoveredAfterSeconds: 10, failedShare: 0.05 };
 
 const FIGURES: readonly LimitedFigure[] = ["outageSeconds", "failedShare", "recoveredAfterSeconds"];
@@ -12,10 +15,13 @@ const FIGURES: readonly LimitedFigure[] = ["outageSeconds", "failedShare", "reco
 type Facts = Pick<CheckResult, "loaded" | "incidents"> & Partial<Pick<CheckResult, "findings">>;
 
 /**
- * Lists objects that do not start or are refused, findings that fail, and figures that are worse than expected.
+ * Lists the problems that fail a check: objects that do not start or are rejected, findings of severity failure, and
+ * figures that are worse than expected.
  *
- * @param expectations without any, and without a baseline, an outage is a figure and not a failure
- * @param baseline an earlier result: only what is worse than there counts, and every new warning does
+ * @param expectations the limits for figures. Without any, and without a baseline, an outage is only reported and is
+ *   not a failure
+ * @param baseline an earlier result. If given, only things that are worse than in it count, and so does every new
+ *   warning
  */
 export function problemsIn(
   facts: Facts,
@@ -84,7 +90,11 @@ function findingProblem(
   return isSilentService(finding) && limit !== undefined ? problem(`; it has a limit (${limit.from})`) : [];
 }
 
-/** @param before the figure in the baseline; null: there is no baseline */
+/**
+ * Returns a problem if a figure is worse than its expectation or the baseline allows.
+ *
+ * @param before the figure in the baseline, or null if there is no baseline
+ */
 function problemOf(
   peak: PeakFigures,
   figure: LimitedFigure,
@@ -119,7 +129,10 @@ function lostSecondsIn(incidents: readonly IncidentResult[]): ReadonlyMap<string
   return lost;
 }
 
-/** A planned incident that cost no request must stay so. Otherwise, the loss must not grow by more than chance. */
+/**
+ * Returns a problem if a service loses more requests than in the baseline. A planned incident that lost no requests
+ * must still lose none. In other cases, the loss must not grow by more than chance explains.
+ */
 function moreFailures({ service, incident }: PeakFigures, lost: number, before: number): readonly CheckProblem[] {
   const isNew = before === 0 && lost > 0 && isPlanned(incident);
   if (!isNew && lost <= 1.5 * before + TOLERANCES.outageSeconds) return [];
@@ -150,7 +163,10 @@ function amount(figure: LimitedFigure, value: number): string {
   return value === Number.POSITIVE_INFINITY ? "forever" : `${value} s`;
 }
 
-/** A service without figures must not pass if something is expected of it, or if the baseline measured it. */
+/**
+ * Returns a problem for each service that has no figures although it has an expectation, or although the baseline
+ * measured it.
+ */
 function unmeasured(
   { loaded }: Facts,
   expectations: readonly Expectation[],

@@ -10,14 +10,14 @@ import type { Finding } from "./result.ts";
 interface Reference {
   readonly kind: "ConfigMap" | "Secret";
   readonly name: string;
-  /** Empty: the whole object. */
+  /** The key that the pod needs, or an empty string if it needs the whole object. */
   readonly key: string;
   readonly field: string;
 }
 
 type Mapping = Readonly<Record<string, Json | undefined>>;
 
-/** Every cluster makes it in each namespace. */
+/** The name of the ConfigMap with the root certificates, which every cluster creates in each namespace. */
 const ROOT_CERTIFICATES = "kube-root-ca.crt";
 
 export function referencesIn(object: KubeObject): readonly Reference[] {
@@ -67,9 +67,11 @@ export function referencesIn(object: KubeObject): readonly Reference[] {
 }
 
 /**
- * Why the containers of a workload never start, in the kubelet's words; null if nothing keeps them.
+ * Returns the kubelet's message if a missing ConfigMap, Secret or key keeps a workload's containers from starting, and
+ * otherwise null.
  *
- * @param refused what the API did not take; everything else that is not among the objects is taken to exist
+ * @param refused the objects that the API server rejected. Any other object that is not in `objects` is assumed to
+ *   exist
  */
 export function missingReferenceOf(
   object: KubeObject,
@@ -97,7 +99,10 @@ export function missingReferenceIn(
   return null;
 }
 
-/** The object of a reference, if it is given without the key. */
+/**
+ * Returns the referenced ConfigMap or Secret if it is among the objects but lacks the referenced key, and otherwise
+ * null.
+ */
 function lacksKey(
   { kind, name, key }: Reference,
   namespace: string,
@@ -109,7 +114,10 @@ function lacksKey(
   return given === undefined || key === "" || keysOf(given).includes(key) ? null : given;
 }
 
-/** Whether a program adds keys to it: it is an account's token, a role may write it by name, or it is empty and a role may write its kind. */
+/**
+ * Returns whether a program may add keys to a ConfigMap or Secret later. That is the case if it is a service account
+ * token, if a role may write it by name, or if it is empty and a role may write its kind.
+ */
 function isFilledLater(given: KubeObject, objects: readonly KubeObject[]): boolean {
   if ((given as Secret).type === TOKEN_SECRET_TYPE) return true;
   return rulesAllowing(objects, ["update", "patch"], [`${given.kind.toLowerCase()}s`]).some(({ resourceNames = [] }) =>
@@ -137,7 +145,7 @@ function keysOf(object: KubeObject): readonly string[] {
   return [data, stringData, binaryData].flatMap((values) => Object.keys(values ?? {}));
 }
 
-/** ConfigMaps and Secrets that somebody else has to create. */
+/** Returns a finding for each ConfigMap and Secret that pods refer to but the manifests do not define. */
 export function externalReferences(objects: readonly KubeObject[], refused: readonly ObjectName[]): readonly Finding[] {
   const nameOf = (kind: string, namespace: string, name: string) => `${kind} ${namespace || "default"}/${name}`;
   const known = new Set([

@@ -75,7 +75,10 @@ export function serviceMatrix(
   return [SERVICE_CELLS, ...matrix("SERVICE", incidents, rows, serviceCell)];
 }
 
-/** A row for each service or workload, and a column for each incident, whose name takes two lines. */
+/**
+ * Renders a table with a row for each service or workload, and a column for each incident. An incident's name takes two
+ * header lines.
+ */
 function matrix<F>(
   title: string,
   incidents: readonly string[],
@@ -94,7 +97,10 @@ function matrix<F>(
   ];
 }
 
-/** A heading, and a row for each service with the worst of each incident. */
+/**
+ * Returns the cells of the downtime table: a header row, and a row for each service with its worst figure in each
+ * incident.
+ */
 export function matrixRows(incidents: readonly IncidentResult[]): readonly (readonly string[])[] {
   const names = [...new Set(incidents.map(({ incident }) => incident))];
   const rows = worstFiguresOf(incidents, "services").map((row) => [row.name, ...cellsOf(row, names, serviceCell)]);
@@ -107,7 +113,7 @@ function cellsOf<F>({ byIncident }: WorstFigures<F>, incidents: readonly string[
   return incidents.map((incident) => (figures.has(incident) ? cellOf(figures.get(incident)!) : ""));
 }
 
-/** How it comes to that, for the worst target of each incident. */
+/** Renders the timeline of each incident, for its worst target. */
 export function timelineLines(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
   const worst = new Map<string, IncidentResult>();
   for (const result of incidents) {
@@ -128,7 +134,7 @@ export function timelineLines(incidents: readonly IncidentResult[], paint: Color
 
 const MOMENTS_MAX = 8;
 
-/** Seconds with too few pods only count between incidents that do the same to services. */
+/** Returns a score for ranking results. Service downtime dominates, and seconds with too few pods only break ties. */
 const lossOf = (result: IncidentResult) => totalDowntime(result, 1000);
 
 function blockedLines(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
@@ -140,7 +146,10 @@ function blockedLines(incidents: readonly IncidentResult[], paint: Colors): read
   return lines.length === 0 ? [] : ["", ...new Set(lines)];
 }
 
-/** Figures that are worse than expected. Objects that do not start were printed before. */
+/**
+ * Renders the problems whose figures are worse than expected. Objects that do not start are omitted, because they were
+ * printed earlier.
+ */
 function failures(
   problems: readonly CheckProblem[],
   loaded: readonly LoadedObject[],
@@ -155,7 +164,7 @@ function failures(
   return lines.length === 0 ? [] : ["", "Not as expected:", ...lines];
 }
 
-/** The fields that decide how bad it is, each with its workloads. */
+/** Renders the manifest fields that determine the incidents' impact, each with its workloads. */
 function decidingFieldLines(incidents: readonly IncidentResult[]): readonly string[] {
   const fields = new Map<string, Set<string>>();
   for (const { workloads } of incidents)
@@ -170,12 +179,15 @@ function decidingFieldLines(incidents: readonly IncidentResult[]): readonly stri
   ];
 }
 
-/** A paragraph whose first line stands out. */
+/** Wraps a paragraph so that its first line is indented less than the others. */
 export function hangingIndent(text: string): string {
   return wrapText(text, WIDTH, "    ").slice(2);
 }
 
-/** Objects that are assumed to exist share one paragraph; each other finding has its own. */
+/**
+ * Renders findings as paragraphs. The objects that are assumed to exist share one paragraph, and every other finding
+ * has its own.
+ */
 function findingLines(findings: readonly CheckFinding[]): readonly string[] {
   const taken = findings.filter(({ id }) => id === "taken-to-exist");
   const others = findings.filter(({ id }) => id !== "taken-to-exist");
@@ -187,7 +199,10 @@ function findingLines(findings: readonly CheckFinding[]): readonly string[] {
   ];
 }
 
-/** A paragraph for each object; those of one kind that are not simulated for the same reason share one. */
+/**
+ * Renders a paragraph for each object that is not ready. Objects of one kind that are not simulated for the same reason
+ * share a paragraph.
+ */
 function notReadyLines(objects: readonly LoadedObject[], paint: Colors): readonly string[] {
   const groups = groupBy(objects, (one) =>
     one.state === "not simulated" ? `${one.kind} ${one.reason}` : displayName(one),

@@ -17,14 +17,16 @@ import {
 } from "./report/wording.ts";
 import type { CheckProblem, CheckResult, Risk } from "./result.ts";
 
-/** Results of release 366bd7d have no list. */
+/**
+ * Returns the risks of a result. For results of release 366bd7d, which store no risks, they are derived from the rest.
+ */
 function risksOf(result: CheckResult, problems: readonly CheckProblem[]): readonly Risk[] {
   return result.risks ?? risksIn({ ...result, problems });
 }
 
 /**
- * JUnit XML with a test case for each object that should run, and for each service in each incident. A risk that does
- * not fail the command is a skipped case, and so is what was not checked.
+ * Renders a result as JUnit XML, with a test case for each object that should run, and for each service in each
+ * incident. Risks that do not fail the command, and things that were not checked, become skipped test cases.
  */
 export function checkAsJunit(result: CheckResult, problems: readonly CheckProblem[]): string {
   const { loaded, incidents, gate } = result;
@@ -84,7 +86,7 @@ export function checkAsJunit(result: CheckResult, problems: readonly CheckProble
   ].join("\n");
 }
 
-/** Markdown for the comment of a pull request. */
+/** Renders a result as Markdown for a pull request comment. */
 export function checkAsMarkdown(result: CheckResult, problems: readonly CheckProblem[]): string {
   const { incidents, guesses = [] } = result;
   const risks = risksOf(result, problems);

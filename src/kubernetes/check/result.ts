@@ -4,64 +4,83 @@ import type { StatusHistory } from "../cluster/driver/status-history.ts";
 
 /** The result of `seatrial check`. `--json` writes it as it is. */
 export interface CheckResult {
-  /** `unknown`: nothing could be simulated, or the baseline cannot tell whether a finding is new. */
+  /**
+   * The verdict of the check. It is `unknown` if nothing could be simulated, or if the baseline cannot tell whether a
+   * finding is new.
+   */
   readonly verdict: "holds" | "violated" | "unknown";
   readonly loaded: readonly LoadedObject[];
   readonly findings: readonly Finding[];
   readonly guesses?: readonly Guess[];
   readonly incidents: readonly IncidentResult[];
   readonly skipped?: readonly SkippedIncident[];
-  /** For a later `--baseline`: the values that the API lets nobody change, by object and field. */
+  /**
+   * The values of the fields that the API server does not allow to change, by object and field. A later run with
+   * `--baseline` compares against them.
+   */
   readonly immutableFields?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
   /** Why the verdict is `violated`. */
   readonly problems?: readonly CheckProblem[];
-  /** Everything above as one list, the worst first. All reports show this list. */
+  /**
+   * All findings, problems and downtime merged into one list of risks, the worst first. Every report format shows this
+   * list.
+   */
   readonly risks?: readonly Risk[];
   readonly gate?: Gate;
-  /** With `--fix`: what keeps the services up. */
+  /** The changes that keep the services up. Present only with `--fix`. */
   readonly fix?: Fix;
 }
 
 /** A line of the user's files. */
 export interface SourceLocation {
   readonly file: string;
-  /** Lines count from 1. Left out: only the file is known, as for the template of a chart. */
+  /** The line number, counting from 1. Omitted if only the file is known, as for the template of a chart. */
   readonly line?: number;
 }
 
 /**
- * `failure`: it does not work, and the command fails. `warning`: a risk, which fails the command only if a baseline
- * lacks it. `note`: what the check took for granted or left out, which never fails it.
+ * The severity of a finding or risk. A `failure` means that something does not work, and fails the command. A `warning`
+ * is a risk, and fails the command only if there is a baseline that lacks it. A `note` records something that the check
+ * assumed or left out, and never fails the command.
  */
 export type Severity = "failure" | "warning" | "note";
 
-/** What a rule says about an object. `id` names the rule, and `text` continues a sentence that begins with the object. */
+/**
+ * A rule's finding about an object. `id` names the rule, and `text` continues a sentence that begins with the object's
+ * name.
+ */
 export interface Finding extends CheckFinding, Partial<SourceLocation> {
-  /** Left out in results of release 366bd7d. */
+  /** The severity of the finding. Absent in results written by release 366bd7d. */
   readonly severity?: Severity;
-  /** Such as `spec.ports[0].targetPort`. */
+  /** The path of the field that the finding is about, such as `spec.ports[0].targetPort`. */
   readonly field?: string;
-  /** Tells apart the findings of one rule about one object, such as the name of a port. It has no figure or index. */
+  /**
+   * Distinguishes several findings of one rule about one object, for example by the name of a port. It contains no
+   * measured figure or array index.
+   */
   readonly key?: string;
-  /** What to change, as an imperative. */
+  /** The suggested change, phrased as an imperative. */
   readonly fix?: string;
 }
 
-/** One cause, with all that follows from it. Its severity is `failure` exactly if it fails the command. */
+/**
+ * A single cause of trouble, together with all of its consequences. Its severity is `failure` if and only if it fails
+ * the command.
+ */
 export interface Risk extends Finding {
   readonly severity: Severity;
   /** Why it happens, if `text` does not say so. */
   readonly cause?: string;
   readonly incidents?: readonly string[];
-  /** `Service shop/web` */
+  /** The display names of the affected services, such as `Service shop/web`. */
   readonly services?: readonly string[];
-  /** The longest time in which requests fail; null: forever. */
+  /** The longest time for which requests fail, or null if they fail forever. */
   readonly seconds?: number | null;
-  /** How it differs from the limits or the baseline. */
+  /** Descriptions of the ways in which this risk exceeds the limits or is worse than the baseline. */
   readonly violations?: readonly string[];
 }
 
-/** What the verdict was compared with. */
+/** The limits and the baseline against which the verdict was decided. */
 export interface Gate {
   /** The measured services that have a limit, such as `shop/web`. */
   readonly limited: readonly string[];
@@ -72,15 +91,15 @@ export interface Gate {
   readonly undecided?: string;
 }
 
-/** What the check inferred about a program, and used for its figures. */
+/** A guess that the check made about a program, and used to compute its figures. */
 export interface Guess extends ObjectName, Partial<SourceLocation> {
-  /** Continues a sentence that begins with the object: `needs Service shop/db`. */
+  /** The guess, as the rest of a sentence that begins with the object's name: `needs Service shop/db`. */
   readonly assumed: string;
-  /** `env DB_HOST` */
+  /** The evidence for the guess, such as `env DB_HOST`. */
   readonly evidence: string;
   /** The field that holds the evidence. */
   readonly field?: string;
-  /** What to write into `seatrial.expect` if the guess is wrong. */
+  /** The statement to write in `seatrial.expect` if the guess is wrong. */
   readonly override: string;
 }
 
@@ -88,20 +107,22 @@ export interface Guess extends ObjectName, Partial<SourceLocation> {
 export interface SkippedIncident {
   readonly incident: string;
   readonly reason: string;
-  /** Whether `--incidents` names it. */
+  /** Whether the user named this incident in `--incidents`. */
   readonly isAskedFor: boolean;
 }
 
-/** Something that does not start, is refused, or is worse than expected. */
+/**
+ * A reason why the check fails: an object that does not start or is rejected, or a figure that is worse than expected.
+ */
 export interface CheckProblem {
-  /** `Service shop/web` */
+  /** The display name of the affected object, such as `Service shop/web`. */
   readonly subject: string;
-  /** Empty for what is wrong without any fault. */
+  /** The incident in which the problem occurs. Empty if it occurs without any fault. */
   readonly incident: string;
   readonly text: string;
 }
 
-/** Changes that were run through the same incidents. */
+/** The changes that `--fix` proposes, verified by running them through the same incidents. */
 export interface Fix {
   /** Strategic merge patches, one for each object. */
   readonly patches: readonly KubeObject[];
@@ -109,16 +130,19 @@ export interface Fix {
   readonly workloads: readonly FixedWorkload[];
   /** The results with all changes, for the targets that affect a changed workload. */
   readonly incidents: readonly IncidentResult[];
-  /** Whether each change is needed. If not, the time was up before all were tried without it. */
+  /**
+   * Whether each change has been shown to be necessary. False if time ran out before the search had tried removing
+   * every change.
+   */
   readonly isSmallest: boolean;
 }
 
 export interface FixedWorkload extends ObjectName {
-  /** Empty: nothing that was tried helps. */
+  /** Descriptions of the changes to this workload. Empty if none of the changes that were tried helps. */
   readonly changes: readonly string[];
   /** Warnings to read before applying the changes. */
   readonly cautions: readonly string[];
-  /** Drains and rollouts that end only with the changes. */
+  /** The drains and rollouts that were blocked, and that complete with the changes. */
   readonly unblocked: readonly string[];
   /** The shortfalls that remain. */
   readonly left: readonly string[];
@@ -128,11 +152,17 @@ export interface FixedWorkload extends ObjectName {
 
 export interface LoadedObject extends ObjectName {
   readonly state: "running" | "not started" | "refused" | "not simulated";
-  /** In the words of the API, the scheduler or the kubelet; empty if there is nothing to say. */
+  /**
+   * The reason for the object's state, in the words of the API server, the scheduler or the kubelet. Empty if there is
+   * none.
+   */
   readonly reason: string;
   /** The field that the reason is about. */
   readonly field?: string;
-  /** Only for what is not simulated: in a real cluster it has pods, so the figures are incomplete. */
+  /**
+   * Whether an object that is not simulated would have pods in a real cluster, in which case the figures are
+   * incomplete. Absent for simulated objects.
+   */
   readonly hasPods?: boolean;
 }
 
@@ -140,39 +170,45 @@ export interface LoadedObject extends ObjectName {
 export interface IncidentResult {
   readonly incident: string;
   readonly target: string;
-  /** Targets of which the same is true, as far as these manifests are concerned. Only `target` was tried. */
+  /** The other targets that are equivalent to `target` for these manifests. Only `target` was actually run. */
   readonly equalTargets: readonly string[];
   readonly services: readonly ServiceFigures[];
   readonly workloads: readonly WorkloadFigures[];
   readonly blocked: readonly BlockedOperation[];
   readonly timeline: readonly TimelineEntry[];
-  /** Only for pages. */
+  /** The status of each service, node and pod over time. Recorded only for HTML pages. */
   readonly film?: StatusHistory;
 }
 
 export interface ServiceFigures {
-  /** Left out: a Service. An Ingress or a route has the figures of its worst backend. */
+  /** The kind of the entry point, omitted for a Service. An Ingress or a route has the figures of its worst backend. */
   readonly kind?: string;
   readonly namespace: string;
   readonly name: string;
   /** The time in which no request was answered. */
   readonly outageSeconds: number;
-  /** The least, where it depends on when the last heartbeat of a node came. */
+  /** The best-case value of `outageSeconds`, if the outage depends on the timing of a node's last heartbeat. */
   readonly outageSecondsMin?: number;
   /** The share of failed requests from the first failure to the last. */
   readonly failedShare: number;
-  /** The time in which some requests failed, or all. */
+  /** The time during which some or all requests failed. */
   readonly failingSeconds?: number;
-  /** The same without the requests that a load balancer sent to a node that was down. Left out: no less. */
+  /**
+   * Like `failingSeconds`, but not counting requests that a load balancer sent to a node that was down. Omitted if it
+   * is not less than `failingSeconds`.
+   */
   readonly podFailingSeconds?: number;
   /** The largest share of requests that failed at the same time. */
   readonly failedShareMax?: number;
   /** The share of requests that still failed when the run ended. */
   readonly failedShareAtEnd?: number;
-  /** When requests failed for the last time; null: they still did when the run ended. */
+  /** The time at which requests last failed, or null if they were still failing when the run ended. */
   readonly recoveredAfterSeconds: number | null;
   readonly recoveredAfterSecondsMin?: number | null;
-  /** The workloads whose missing pods made requests fail, the worst first: its own, or those that it depends on. */
+  /**
+   * The workloads whose missing pods made requests fail, the worst first. They are the service's own workloads, or
+   * workloads that it depends on.
+   */
   readonly causedBy?: readonly ObjectName[];
 }
 
@@ -180,12 +216,15 @@ export interface WorkloadFigures extends ObjectName {
   readonly wanted: number;
   readonly readyMin: number;
   readonly belowWantedSeconds: number;
-  /** When it had all its pods again; null: it had not when the run ended. */
+  /** The time at which the workload had all its pods again, or null if it still lacked some when the run ended. */
   readonly recoveredAfterSeconds: number | null;
   readonly recoveredAfterSecondsMin?: number | null;
-  /** The field that decides what the incident does to its pods or its requests; empty if it does nothing. */
+  /**
+   * The field that determines how the incident affects the workload's pods or requests. Empty if the incident has no
+   * effect.
+   */
   readonly decidedBy: string;
-  /** What to change about that field, as an imperative. */
+  /** The suggested change to the field in `decidedBy`, phrased as an imperative. */
   readonly remedy?: string;
 }
 

@@ -33,16 +33,16 @@ export interface SteadyState {
   readonly trial: Trial;
   readonly loaded: readonly LoadedObject[];
   readonly findings: readonly Finding[];
-  /** The workloads whose pods are where a dump has them. */
+  /** The workloads whose pods were placed on the same nodes as in a cluster dump. */
   readonly placed: readonly ObjectName[];
 }
 
-/** What is known about manifests beyond the objects that are applied. */
+/** Additional information about the manifests, beyond the objects to apply. */
 export interface Surroundings {
-  /** Objects that are taken to exist, besides namespaces and StorageClasses. */
+  /** The objects that are assumed to exist, in addition to namespaces and StorageClasses. */
   readonly assumed?: readonly KubeObject[];
   readonly placements?: readonly Placement[];
-  /** What the rules of findings look at. Left out: the objects that are applied. */
+  /** The input for the rules that produce findings. Defaults to a context with only the applied objects. */
   readonly context?: Context;
 }
 
@@ -51,13 +51,13 @@ const NODES_MS = 60_000;
 const APPLY_MS = 120_000;
 const AFTERWARDS_MS = 5000;
 const START_MS = 3_600_000;
-/** When nothing has changed for this time, nothing will; probes may make it longer. */
+/** The cluster counts as settled once nothing has changed for this long. Probes may extend this time. */
 const QUIET_MS = 45_000;
 
 /**
- * Applies the objects to a cluster without any fault, and waits until they run or nothing changes any more.
+ * Applies the objects to a fault-free cluster, and waits until they are running or nothing changes any more.
  *
- * @param invalid objects that are not among them, because the API refuses them
+ * @param invalid the objects that were left out of `objects` because the API server rejects them
  */
 export function reachSteadyState(
   objects: readonly KubeObject[],
@@ -131,7 +131,10 @@ export function reachSteadyState(
   return { trial, loaded, findings, placed: placed.map(({ workload }) => workload) };
 }
 
-/** Only a ReplicaSet says in its status why the API refuses its pods. For the others, a dry run asks. */
+/**
+ * Returns the reason why a workload is not running, or null if it is. Only a ReplicaSet reports in its status why the
+ * API server rejects its pods, so for other kinds this finds out with a dry run.
+ */
 function whyNotStarted(trial: Trial, object: KubeObject): string | null {
   const reason = whyNotRunning(trial, object);
   if (reason === null || !/(was|were) created$/.test(reason)) return reason;
@@ -165,7 +168,9 @@ function withSpec(object: KubeObject, fields: object): KubeObject {
   return { ...object, spec: { ...(object as Deployment).spec, ...fields } } as KubeObject;
 }
 
-/** A Job that deleted itself could not say whether it has succeeded. */
+/**
+ * Removes `ttlSecondsAfterFinished` from a Job, because a Job that has been deleted cannot show whether it succeeded.
+ */
 function keptAfterItsEnd(object: KubeObject): KubeObject {
   if (object.kind !== "Job") return object;
   const { ttlSecondsAfterFinished: _, ...spec } = (object as Job).spec;
@@ -184,9 +189,9 @@ function removeFinished(trial: Trial, workloads: readonly KubeObject[]): void {
 }
 
 /**
- * Applies the objects one by one. Returns those that were refused, with the message of the API.
+ * Applies the objects one by one. Returns the rejected objects, each with the API server's message.
  *
- * @param prepare gives what is sent in place of an object
+ * @param prepare returns the object to send in place of a given object
  */
 export function applyObjects(
   trial: Trial,

@@ -6,7 +6,7 @@ import { joinNames } from "../../engine/narration/text.ts";
 import { type AttachedDisk, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import type { TimelineEntry } from "./result.ts";
 
-/** Tells what the cluster notices and does during an incident, from what the API shows. */
+/** Builds the timeline of an incident: what the cluster notices and does, as visible through the API. */
 export class Timeline {
   readonly #start: number;
   readonly #moments: { readonly atSeconds: number; readonly subjects: string[]; readonly verb: string }[] = [];
@@ -50,7 +50,10 @@ export class Timeline {
     this.#observeDisks(atMs, pods, disks);
   }
 
-  /** A disk moves, or a pod waits for one that another node still has. */
+  /**
+   * Adds a timeline entry when a volume is attached or detached, or when a pod waits for a volume that is still
+   * attached to another node.
+   */
   #observeDisks(atMs: number, pods: readonly Pod[], disks: readonly AttachedDisk[]): void {
     const has = (list: readonly AttachedDisk[], { claim, node }: AttachedDisk) =>
       list.some((one) => one.claim === claim && one.node === node);

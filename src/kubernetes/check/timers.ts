@@ -1,10 +1,10 @@
-/** How long a cluster may stay quiet before a timer of the manifests ends. */
+/** Computes how long a cluster may show no change while a timer that the manifests set is still running. */
 import { sleepOf } from "../../../models/machinery/commands.ts";
 import type { Container, KubeObject, Pod, PodSpec, Probe } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
 import { podSpecOf } from "../cluster/manifests/index.ts";
 
-/** A longer timer counts as one that never ends. */
+/** The longest timer that the simulation waits for. A longer one is treated as never expiring. */
 export const TIMER_SECONDS_MAX = 7200;
 /** The scheduler tries a pod again after five minutes at the latest. */
 const RESCHEDULING_SECONDS = 300;
@@ -30,10 +30,10 @@ function probeSeconds(probe: Probe | undefined): number {
 }
 
 /**
- * The longest timer that may be running for a pod.
+ * Returns the duration of the longest timer that may be running for a pod.
  *
- * @param lost the nodes without power or network
- * @param startSeconds how long programs take to start
+ * @param lost the nodes that have no power or no network
+ * @param startSeconds the time that the pod's programs take to start
  */
 export function runningTimerSeconds(pod: Pod, lost: ReadonlySet<string>, startSeconds: number): number {
   const { metadata, spec } = pod;

@@ -5,12 +5,15 @@ import { msToUs } from "../../raft/etcd/raft-config.ts";
 import type { Cluster, InjectedFault } from "../cluster/driver/cluster.ts";
 import type { KubectlCommand } from "../cluster/system/requests.ts";
 
-/** A cluster as the scripts of incidents see it: they name hosts, and wait for answers of kubectl. */
+/**
+ * The cluster interface for incident scripts. Through it, scripts refer to hosts by name, and wait for kubectl's
+ * answers.
+ */
 export class Trial {
   readonly cluster: Cluster;
   readonly world: Cluster["world"];
   readonly proxies: ReadonlySet<string>;
-  /** The end of the longest pause that an incident has begun. */
+  /** The time at which the longest wait that an incident script has begun will end. */
   waitsUntilMs = 0;
   readonly #answers = new Map<RequestId, KubectlResponse>();
   readonly #powerFailures: { readonly host: string; readonly fault: InjectedFault }[] = [];
@@ -59,7 +62,7 @@ export class Trial {
     this.cluster.runToChange(this.world.now + msToUs(msMax));
   }
 
-  /** Returns a function that gives the answer of kubectl, or null before there is one. */
+  /** Sends a kubectl command. Returns a function that gives kubectl's answer, or null while there is none yet. */
   kubectl(command: KubectlCommand): () => KubectlResponse | null {
     const id = this.cluster.kubectl(command);
     return () => this.#answers.get(id) ?? null;

@@ -25,19 +25,26 @@ const WRITTEN_GROUPS: readonly string[] = [
   "coordination.k8s.io",
 ];
 
-/** The namespace of an application that has nothing to do with a webhook. */
+/** A namespace that stands for an application unrelated to the webhook under test. */
 const BYSTANDER = { apiVersion: "v1", kind: "Namespace", metadata: { name: "seatrial-bystander" } } as KubeObject;
 
 const ANSWER_MS = 2000;
 
-/** The configurations with only those webhooks that make the API refuse such objects while their Service is down. */
+/**
+ * Returns the webhook configurations, reduced to their fail-closed webhooks. While such a webhook's Service is down,
+ * the API server rejects objects that controllers, kubelets or incidents write.
+ */
 export function failClosedWebhooksIn(objects: readonly KubeObject[]): readonly WebhookConfiguration[] {
   return objects
     .filter((object): object is WebhookConfiguration => /^(Validating|Mutating)WebhookConfiguration$/.test(object.kind))
     .flatMap((configuration) => keeping(configuration, failsClosed));
 }
 
-/** Conditions need CEL, which this API server does not have. Nothing has validated the webhook. */
+/**
+ * Returns whether a webhook makes the API server reject the cluster's own writes while its Service is down. Webhooks
+ * with `matchConditions` are excluded, because those need CEL, which this API server lacks. The webhook has not been
+ * validated, so fields may be missing.
+ */
 function failsClosed({ failurePolicy = "Fail", clientConfig, matchConditions = [], rules = [] }: Webhook): boolean {
   const isWritten = rules.some(({ apiGroups = [] }) => apiGroups.some((group) => WRITTEN_GROUPS.includes(group)));
   return failurePolicy === "Fail" && clientConfig?.service !== undefined && matchConditions.length === 0 && isWritten;
@@ -51,12 +58,15 @@ function keeping(
   return webhooks.length === 0 ? [] : [{ ...configuration, webhooks }];
 }
 
-/** `shop/policy` */
+/** Returns the `namespace/name` of a webhook's Service, such as `shop/policy`. */
 function serviceOf({ clientConfig: { service } }: Webhook): string {
   return `${service?.namespace}/${service?.name}`;
 }
 
-/** This API server asks no webhook about bindings, so it refuses the pod instead: either way, the pod does not start. */
+/**
+ * Extends a webhook that guards `pods/binding` to guard pod creation too. The simulated API server calls no webhooks
+ * for bindings, so it rejects the pod instead. Either way, the pod does not start.
+ */
 function withBindingsAsPods(webhook: Webhook): Webhook {
   const ofPods = rulesFor("pods/binding", webhook).map((rule) => ({
     ...rule,
@@ -66,7 +76,10 @@ function withBindingsAsPods(webhook: Webhook): Webhook {
   return { ...webhook, rules: [...(webhook.rules ?? []), ...ofPods] };
 }
 
-/** A binding or an eviction has no labels for an object selector to match. */
+/**
+ * Returns a webhook's rules that match the creation of a binding or an eviction. Returns none if its object selector
+ * requires labels, because those objects have no labels.
+ */
 function rulesFor(subresource: "pods/binding" | "pods/eviction", { rules = [], objectSelector = {} }: Webhook) {
   if (!matchesLabels(selectorOf(objectSelector), {})) return [];
   return rules.filter(
@@ -75,7 +88,10 @@ function rulesFor(subresource: "pods/binding" | "pods/eviction", { rules = [], o
   );
 }
 
-/** Registers the webhooks whose Services answer, after all else as installers do. Returns those that are in effect. */
+/**
+ * Registers the webhooks whose Services answer. This happens after everything else is applied, as installers do it.
+ * Returns the configurations that are in effect.
+ */
 export function registerWebhooks(trial: Trial, configurations: readonly WebhookConfiguration[]): readonly KubeObject[] {
   if (configurations.length === 0) return [];
   const reach = new Reachability(trial);
@@ -89,7 +105,10 @@ export function registerWebhooks(trial: Trial, configurations: readonly WebhookC
   return served.filter((one) => !refused.has(one));
 }
 
-/** Takes away the Service of each webhook that is in effect, and tries what the cluster then needs to recover. */
+/**
+ * Takes down the Service of each active webhook, tries the operations that the cluster then needs in order to recover,
+ * and reports those that fail.
+ */
 export function webhookFindings(
   { trial: steady, loaded }: SteadyState,
   objects: readonly KubeObject[],
@@ -139,7 +158,10 @@ export function webhookFindings(
   });
 }
 
-/** This API server asks no webhook about evictions, so no drain shows this. */
+/**
+ * Reports the fail-closed webhooks of `service` that guard evictions, and so can block a drain. No simulated drain
+ * shows this, because the simulated API server calls no webhooks for evictions.
+ */
 function evictionGuards(
   configurations: readonly WebhookConfiguration[],
   service: string,
@@ -160,7 +182,10 @@ function evictionGuards(
   );
 }
 
-/** The field in the configuration as it is written, with all its webhooks. */
+/**
+ * Returns the path of a webhook's `failurePolicy` field. The index refers to the configuration as the user wrote it,
+ * with all its webhooks.
+ */
 function policyFieldOf(configuration: KubeObject, webhook: string, objects: readonly KubeObject[]): string {
   const written = objects.find((one) => displayNameOf(one) === displayNameOf(configuration)) as WebhookConfiguration;
   return `webhooks[${written.webhooks!.findIndex(({ name }) => name === webhook)}].failurePolicy`;
@@ -171,7 +196,10 @@ function podIn(namespace: string, labels: Readonly<Record<string, string>>): Kub
   return { apiVersion: "v1", kind: "Pod", metadata: { name: "successor", namespace, labels }, spec } as KubeObject;
 }
 
-/** The name of the webhook because of which the API refuses an object. kubectl would try again for minutes. */
+/**
+ * Tries to write an object in a copy of the cluster, and returns the name of the webhook that makes the API server
+ * reject it, if any. It watches for the first rejection, because kubectl would retry for minutes.
+ */
 function refuserOf(steady: Trial, object: KubeObject): string | undefined {
   const trial = steady.copy();
   let refuser: string | undefined;

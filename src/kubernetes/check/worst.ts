@@ -2,7 +2,7 @@ import type { ObjectName } from "../cluster/driver/names.ts";
 import { displayName } from "../cluster/driver/names.ts";
 import type { IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
 
-/** The figures of one service or workload, of the worst target of each incident. */
+/** The figures of one service or workload in each incident, taken from that incident's worst target. */
 export interface WorstFigures<F> {
   readonly name: string;
   readonly byIncident: readonly (readonly [incident: string, figures: F])[];
@@ -10,7 +10,7 @@ export interface WorstFigures<F> {
 
 type Figures = { readonly services: ServiceFigures; readonly workloads: WorkloadFigures };
 
-/** The worst that each incident does to each service or workload, over all its targets. */
+/** Returns the worst figures of each service or workload in each incident, over all of the incident's targets. */
 export function worstFiguresOf<K extends keyof Figures>(
   incidents: readonly IncidentResult[],
   of: K,
@@ -27,7 +27,10 @@ export function worstFiguresOf<K extends keyof Figures>(
   return [...all].map(([name, known]) => ({ name, byIncident: [...known] }));
 }
 
-/** `shop/web` for a Service, and `Ingress shop/web` or `Deployment shop/web` for everything else. */
+/**
+ * Returns the name under which figures are reported: `shop/web` for a Service, and a name with the kind, such as
+ * `Ingress shop/web` or `Deployment shop/web`, for everything else.
+ */
 export function subjectName(figures: ServiceFigures | WorkloadFigures): string {
   return figures.kind === undefined ? `${figures.namespace}/${figures.name}` : displayName(figures as ObjectName);
 }
@@ -41,7 +44,7 @@ export function isSilentForever({
   return outageSeconds > 0 && recoveredAfterSeconds === null && failedShareAtEnd === 1;
 }
 
-/** The most important figure comes first. */
+/** Returns a sort key that says how bad the figures are, with the most important number first. */
 function badness(figures: ServiceFigures | WorkloadFigures): readonly number[] {
   const isForEver = Number(figures.recoveredAfterSeconds === null);
   if (!("outageSeconds" in figures)) return [isForEver, figures.belowWantedSeconds, figures.wanted - figures.readyMin];
@@ -55,24 +58,24 @@ function isWorse(one: readonly number[], other: readonly number[]): boolean {
 }
 
 /**
- * The seconds that an incident costs all services and workloads together.
+ * Returns the total seconds of downtime that an incident causes for all services and workloads.
  *
- * @param perSilence how many seconds with too few pods count as one without answers
+ * @param perSilence the number of seconds with too few pods that count as much as one second without answers
  */
 export function totalDowntime({ services, workloads }: IncidentResult, perSilence: number): number {
   const silent = services.reduce((sum, { outageSeconds, failedShare }) => sum + outageSeconds + failedShare, 0);
   return silent + workloads.reduce((sum, { belowWantedSeconds }) => sum + belowWantedSeconds, 0) / perSilence;
 }
 
-/** The worst of each figure of a service in an incident. They may come from different targets. */
+/** The worst value of each figure for one service in one incident. The values may come from different targets. */
 export interface PeakFigures {
-  /** `shop/web` or `Ingress shop/web` */
+  /** The name of the service, such as `shop/web` or `Ingress shop/web`. */
   readonly service: string;
   readonly incident: string;
-  /** Infinity: the service never recovers. */
+  /** The longest outage. Infinity if the service never recovers. */
   readonly outageSeconds: number;
   readonly failedShare: number;
-  /** Infinity: never */
+  /** The longest time until recovery. Infinity if the service never recovers. */
   readonly recoveredAfterSeconds: number;
 }
 

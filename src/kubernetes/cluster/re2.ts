@@ -1,7 +1,10 @@
 /** Go's regular expressions (RE2), which patterns of schemas and rules in CEL use. They match in linear time. */
 import { RE2JS, RE2JSSyntaxException } from "re2js";
 
-/** Rules may build their patterns from objects, so the memo has a limit. */
+/**
+ * The maximum size of the cache of compiled patterns. The limit is needed because CEL rules may build patterns from the
+ * objects that they check.
+ */
 const COMPILED_MAX = 2000;
 
 const compiled = new Map<string, RE2JS | string>();

@@ -15,7 +15,10 @@ export function loadNodes(files: readonly string[]): readonly Node[] {
   return nodes;
 }
 
-/** Prints the warnings about manifests, except for what is not simulated: that belongs to the result. */
+/**
+ * Prints the warnings about manifests, except those about features that are not simulated, which are reported in the
+ * result.
+ */
 export function printManifestWarnings({ warnings }: Manifests): void {
   const others = warnings.filter(({ message }) => !message.includes("not simulated"));
   for (const line of formatDiagnostics(others)) warn(`warning: ${line}`);

@@ -8,7 +8,7 @@ import { checkClusterOptions } from "./options.ts";
 
 export { CLUSTER_FIELDS } from "./options.ts";
 
-/** Every cluster has a store and an API server. */
+/** Sample processes for checking whether a property can read a cluster. Every cluster has a store and an API server. */
 const CLUSTER_PROCESSES: readonly ProcessSample[] = [
   { config: { kind: "member", raft: {} }, state: null },
   { config: { kind: "apiServer" }, state: null },

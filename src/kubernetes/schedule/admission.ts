@@ -10,7 +10,10 @@ import type {
 import { annotationOf } from "../../../models/machinery/meta.ts";
 import { BETA_STORAGE_CLASS_ANNOTATION } from "../../../models/machinery/well-known.ts";
 
-/** Adds what admission in an API server would add to objects from files. */
+/**
+ * Applies the defaults that an API server's admission plugins would add to objects read from files: pod priorities, and
+ * the default storage class.
+ */
 export function applyAdmission(objects: readonly KubeObject[]): readonly KubeObject[] {
   const priorities = objectsOfKind<PriorityClass>(objects, "PriorityClass");
   const storage = defaultClassOf(objectsOfKind<StorageClass>(objects, "StorageClass"));
@@ -27,8 +30,8 @@ export function objectsOfKind<O extends KubeObject>(objects: readonly KubeObject
 }
 
 /**
- * Sets priority and preemption policy from the class of the pod, or else from the default class. Of several default
- * classes, the one with the lowest value counts (plugin/pkg/admission/priority/admission.go).
+ * Sets a pod's priority and preemption policy from its PriorityClass, or else from the default class. If there are
+ * several default classes, the one with the lowest value is used (plugin/pkg/admission/priority/admission.go).
  */
 function withPriority(pod: Pod, classes: readonly PriorityClass[]): Pod {
   if (pod.spec.priority !== undefined) return pod;

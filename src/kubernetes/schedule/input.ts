@@ -1,4 +1,4 @@
-/** The files of `seatrial schedule`. */
+/** Loads the input files of `seatrial schedule`. */
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { Profile } from "../../../models/scheduler/framework/profile.ts";
 import { readConfiguration } from "../../../models/scheduler/plugins/config.ts";

@@ -11,7 +11,7 @@ import { applyAdmission, objectsOfKind } from "./admission.ts";
 export interface Placement {
   readonly pod: PodInfo;
   readonly profile: Profile;
-  /** The result of the first attempt; null if there was none. */
+  /** The result of the pod's first scheduling attempt, or null if it was not attempted. */
   readonly result: CycleResult | null;
   readonly node: string | null;
   /** Why the pod has no node, or had none at first. */
@@ -21,15 +21,16 @@ export interface Placement {
 }
 
 export interface Placements {
-  /** Computed one by one, as they are asked for. */
+  /** The placement of each pod. The placements are computed lazily, one at a time. */
   readonly placements: Iterable<Placement>;
-  /** Waiting pods that name a scheduler without a profile. */
+  /** The pending pods whose `schedulerName` matches no profile. */
   readonly foreign: readonly Pod[];
 }
 
 /**
- * Schedules the waiting pods, the highest priority first, then in their given order. Each counts for the following
- * ones. If every plugin is asked and no pod waits, each pod on a node is tried again as if only it had no node.
+ * Schedules the pending pods, highest priority first, and otherwise in the given order. Each placement affects the
+ * following ones. If `allPlugins` is set and no pod is pending, each pod that has a node is scheduled again as if it
+ * alone had none.
  */
 export function placePods(given: readonly KubeObject[], profiles: readonly Profile[], allPlugins: boolean): Placements {
   const objects = applyAdmission(given);
@@ -90,7 +91,7 @@ class Cluster {
     return { ...nothing, result, node, message, preemption };
   }
 
-  /** Tries a pod again that has a node, without any effect. */
+  /** Schedules a pod that already has a node as if it had none, without changing the cluster. */
   placeAgain(pod: PodInfo, profile: Profile): Placement {
     const snapshot = withoutPod(this.#snapshot, pod.id, pod.pod.spec.nodeName!);
     const result = schedulePod(profile, this.#listers, snapshot, pod, { ...USUAL, allPlugins: true });
@@ -98,7 +99,7 @@ class Cluster {
     return { pod, profile, result, node: result.node?.name ?? null, message, preemption: null };
   }
 
-  /** Makes a decision, and puts the pod on the node that it has found. */
+  /** Runs one scheduling cycle for a pod, and assigns the pod to the node that it finds. */
   #attempt(pod: PodInfo, profile: Profile): CycleResult {
     const options = { ...USUAL, start: this.#start, allPlugins: this.#allPlugins };
     const result = schedulePod(profile, this.#listers, this.#snapshot, pod, options);

@@ -20,7 +20,7 @@ export function renderPods(pods: readonly PodResult[], paint: Colors): string {
   return lines([["POD", "PRIORITY", "NODE", ""], ...rows]);
 }
 
-/** The answer of each node, and the score of each plugin. */
+/** Renders the explanation of a pod's placement: each node's filter result, and each plugin's score. */
 export function renderExplanation(pod: PodResult, paint: Colors): string {
   return `\n${pod.namespace}/${pod.name}${heading(pod)}\n${explanation(pod, paint)}`;
 }
@@ -48,7 +48,10 @@ function explanation({ nodes, node: chosen }: PodResult, paint: Colors): string 
   return lines([header, ...rows]) + (own.length === 0 ? "" : `\n${lines([["", "NODE", "FILTER", "ANSWER"], ...own])}`);
 }
 
-/** For example `75 × 2 (3)`: the normalised score, the weight, and the raw score if it differs. */
+/**
+ * Formats a plugin's score for a node, such as `75 × 2 (3)`: the normalised score, the weight, and the raw score if it
+ * differs.
+ */
 function scoreCell({ scores }: NodeResult, plugin: string): string {
   const score = scores?.[plugin];
   if (score === undefined) return "";

@@ -11,7 +11,7 @@ export interface StatusResult {
 
 export interface ScoreResult {
   readonly raw: number;
-  /** From 0 to 100, before the weight. */
+  /** The normalised score, from 0 to 100, before it is multiplied by the weight. */
   readonly normalised: number;
   readonly weight: number;
 }
@@ -19,9 +19,9 @@ export interface ScoreResult {
 export interface NodeResult extends StatusResult {
   /** The plugin that refused the node, or null. */
   readonly plugin: string | null;
-  /** The answer of every filter, only if all were asked. */
+  /** The result of every filter plugin. Present only if all filters were run. */
   readonly filters?: Readonly<Record<string, StatusResult>>;
-  /** By plugin; null if the node was not scored. */
+  /** The node's scores by plugin, or null if the node was not scored. */
   readonly scores: Readonly<Record<string, ScoreResult>> | null;
   /** The sum of the normalised scores, each multiplied by its weight. */
   readonly total: number | null;
@@ -38,7 +38,7 @@ export interface PodResult {
   /** The node on which victims make room for the pod. */
   readonly nominatedNode: string | null;
   readonly victims: readonly string[];
-  /** Answers of preFilters other than success, only if all filters were asked. */
+  /** The results of preFilter plugins, other than plain success. Present only if all filters were run. */
   readonly preFilters?: Readonly<Record<string, StatusResult & { readonly nodeNames: readonly string[] | null }>>;
   /** Plugins that have skipped the scoring of this pod. */
   readonly notScoring: readonly string[];
@@ -54,7 +54,11 @@ export interface ScheduleResult {
   readonly pods: readonly PodResult[];
 }
 
-/** @param withNodes whether to include the answers of all nodes */
+/**
+ * Converts a pod's placement to its entry in the output of `seatrial schedule`.
+ *
+ * @param withNodes whether to include the filter and score results of all nodes
+ */
 export function podResult(placement: Placement, withNodes: boolean): PodResult {
   const { pod, profile, result, node, message, preemption } = placement;
   const answers = result?.answers ?? null;

@@ -20,7 +20,7 @@ import { UsageError } from "../../runner/loader/usage-error.ts";
 import { storageClass } from "../cluster/manifests/index.ts";
 import { objectsOfKind } from "./admission.ts";
 
-/** It is used if the files have no class at all. */
+/** The default StorageClass that is added if workloads create claims and the files have no StorageClass at all. */
 const STANDARD_CLASS = storageClass("standard", true);
 
 const PODS = strategyFor(resourceOfKind("v1", "Pod"));
@@ -46,7 +46,7 @@ function keyOf(kind: string, { namespace, name }: { readonly namespace?: string;
   return `${kind}/${namespace ?? ""}/${name}`;
 }
 
-/** The workloads that have pods already, by themselves or through a ReplicaSet or a Job. */
+/** Returns the keys of the workloads that already have pods, either directly or through a ReplicaSet or a Job. */
 function ownersOfPods(objects: readonly KubeObject[]): ReadonlySet<string> {
   const byKey = new Map(objects.map((object) => [keyOf(object.kind, object.metadata), object]));
   const owners = new Set<string>();
@@ -103,7 +103,7 @@ function objectsCreatedFor(workload: KubeObject, nodes: readonly Node[]): readon
   }
 }
 
-/** Kubernetes is made for clusters of up to 150,000 pods. */
+/** The limit on the number of pods. Kubernetes is designed for clusters of up to 150,000 pods. */
 const PODS_MAX = 150_000;
 
 function numbered(count: number): readonly number[] {
@@ -126,7 +126,7 @@ function daemonPod(set: DaemonSet, node: string): Pod {
   return { ...pod, metadata: { ...pod.metadata, name: `${set.metadata.name}-${node}` } };
 }
 
-/** A real pod has a random end of its name. */
+/** Names a pod after its `generateName` and its index, where a real pod would get a random suffix. */
 function withNumberedName(pod: Pod, index: number): Pod {
   const { generateName = "", ...metadata } = pod.metadata as Pod["metadata"] & { readonly generateName?: string };
   return { ...pod, metadata: { ...metadata, name: `${generateName}${index + 1}` } };

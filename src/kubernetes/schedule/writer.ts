@@ -18,7 +18,7 @@ export class ResultWriter {
     this.#output.write(`${this.#count++ === 0 ? "" : ","}\n${JSON.stringify(pod, null, 1)}`);
   }
 
-  /** Returns false after a write error, which is reported. */
+  /** Finishes and closes the file. If writing has failed, prints a warning and returns false. */
   end(): boolean {
     this.#output.write("\n]}\n");
     const error = this.#output.close();

@@ -5,10 +5,10 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 /** The API group of the objects with which clients inject faults and control time. */
 export const CONTROL_API_GROUP = "seatrial.io";
 
-/** Resources that change all the time, or only tell of other changes. */
+/** The resources that change constantly, or that only report other changes. */
 const NOISY_RESOURCES: readonly string[] = ["leases", "events"];
 
-/** Whether anybody but the components themselves cares about changes of this resource. */
+/** Returns whether changes to a resource matter to clients, rather than only to the cluster's own components. */
 export function isClientVisible(resource: string): boolean {
   return !NOISY_RESOURCES.includes(resource) && !resource.endsWith(`.${CONTROL_API_GROUP}`);
 }
@@ -17,11 +17,14 @@ export function isWriteRequest({ verb }: ApiRequest): boolean {
   return verb !== "get" && verb !== "list";
 }
 
-/** The meaning of a step of an API server: something new, or only that a CronJob is due. */
+/**
+ * The activity in one step of an API server: nothing of interest, a change that matters to clients, or only a CronJob
+ * creating its scheduled Job.
+ */
 export type ApiActivity = "nothing" | "change" | "schedule";
 
 export function activityIn(before: ApiServerState, after: ApiServerState): ApiActivity {
-  // It has its first list, and answers from now on.
+  // A change of phase counts as activity: once the API server has its first list, it starts answering requests.
   if (before.reflector.phase !== after.reflector.phase) return "change";
   let news: ApiActivity = "nothing";
   for (let i = 0; i < after.caches.length; i++) {
@@ -36,7 +39,7 @@ export function activityIn(before: ApiServerState, after: ApiServerState): ApiAc
   return news;
 }
 
-/** The events of a cache after a revision, the newest first. */
+/** Yields the events of a watch cache that are newer than `revision`, the newest first. */
 export function* changesAfter(revision: number, { ring, ringStart }: ApiServerState["caches"][number]) {
   for (let last = ring.length - 1; last >= ringStart; last--) {
     const event = at(ring, last)!;
@@ -49,7 +52,7 @@ function isScheduled({ type, object }: CacheEvent): boolean {
   return type === "added" && (object.metadata.ownerReferences ?? []).some(({ kind }) => kind === "CronJob");
 }
 
-/** Whether a kubelet only says that its node is still there. */
+/** Returns whether a change is only a node heartbeat, in which nothing but timestamps differs. */
 export function isHeartbeat({ type, object, old }: CacheEvent): boolean {
   return type === "modified" && withoutTimes(object) === withoutTimes(old);
 }

@@ -47,7 +47,10 @@ export type ClientRequest =
       readonly flight: RequestId;
       readonly outcome: ReviewOutcome;
     }
-  /** Nothing happens; see `sameAsRecorded`. */
+  /**
+   * A checkpoint of a recording. It has no effect, and only carries the two trace hashes that `sameAsRecorded`
+   * compares.
+   */
   | { readonly kind: "checkpoint"; readonly recorded: string; readonly reached: string };
 
 /** An answer to a client. A watch gets several. */
@@ -57,7 +60,7 @@ export type ClientResponse =
   | { readonly kind: "end"; readonly status: Status | null }
   /** The connection to the API server broke. */
   | { readonly kind: "broken" }
-  /** Nobody has asked for this: an API server wants an admission webhook to be called. */
+  /** An unsolicited message: an API server asks for an admission webhook to be called. */
   | {
       readonly kind: "review";
       readonly server: ProcessId;
@@ -70,7 +73,7 @@ interface Waiting {
   readonly kind: "call" | "watch";
   readonly connection: string;
   readonly server: ProcessId;
-  /** How many API servers have refused it. */
+  /** The number of API servers that have refused the connection for this request. */
   readonly refusals: number;
   readonly message: ApiMessage;
 }
@@ -91,7 +94,7 @@ export interface ClientsState {
 export interface ClientsConfig {
   readonly kind: "clients";
   readonly servers: readonly ProcessId[];
-  /** Whether their requests come from a recording of release 366bd7d. */
+  /** Whether the clients' requests come from a recording made by release 366bd7d. */
   readonly isOfRelease?: boolean;
 }
 
@@ -109,8 +112,8 @@ const PING = "ping";
 const PING_US = 10_000_000;
 
 /**
- * All clients outside the simulation, behind a load balancer: each connection goes to one API server. It breaks when
- * the server ends, or is silent for ten seconds.
+ * The machine that represents all clients outside the simulation, behind a load balancer. Each connection goes to one
+ * API server, and breaks when that server stops or is silent for ten seconds.
  */
 export const clientsMachine: Machine<ClientsTypes> = {
   boot(_durable, { servers }) {
@@ -227,7 +230,10 @@ class ClientsTurn {
     }
   }
 
-  /** The connection goes to another server, if there is one that has not refused it. */
+  /**
+   * Handles a refused connection by retrying the request on another API server. The request fails once all servers have
+   * refused it.
+   */
   #refused(id: RequestId): void {
     const waiting = mapGet(this.#state.waiting, id);
     if (waiting === undefined) return;
@@ -237,7 +243,7 @@ class ClientsTurn {
     else this.#try(id, { ...waiting, refusals, server: this.#serverOf(waiting.connection) });
   }
 
-  /** All connections to a server break. */
+  /** Breaks all connections to an API server, and fails their pending requests. */
   #lose(server: ProcessId): void {
     for (const [connection, to] of mapEntries(this.#state.connections))
       if (to === server) this.#state = { ...this.#state, connections: mapDelete(this.#state.connections, connection) };

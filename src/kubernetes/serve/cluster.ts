@@ -34,36 +34,48 @@ import { applyServedEvent, type ServedEvent, type ServedScenario } from "./suite
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 import { ClientWatches } from "./watches.ts";
 
-/** An event without its time, which is that of the moment at which it happens. */
+/** A recorded event without its time, which is filled in when the event is applied. */
 type UntimedEvent = ServedEvent extends infer Event ? (Event extends unknown ? Omit<Event, "atMs"> : never) : never;
 
-/** The header in which the server says on which connection a request came. */
+/** The header in which the HTTP server records the connection on which a request arrived. */
 export const CONNECTION_HEADER = "x-seatrial-connection";
 
-/** The sender of all requests. One that another client has made names that client too (`onBehalfOf`). */
+/** The user that sends all requests. A request from another client also names that client, in `onBehalfOf`. */
 const USER = "kubernetes-admin";
 
-/** After how many events a recording has another hash, so that a replay that differs says where. */
+/**
+ * The number of events between two checkpoints of a recording. Each checkpoint stores a hash, so that a replay that
+ * diverges can say where.
+ */
 const CHECKPOINT_EVENTS = 1000;
 const CHECKPOINT_US = 250_000;
 
-/** How long an answer usually takes; until then, nothing else comes between. */
+/**
+ * The virtual time within which a request usually gets its answer. No other input is processed until the answer arrives
+ * or this time has passed.
+ */
 const ANSWER_US = 50_000;
 const ANSWER_STEP_US = 500;
-/** Well below the number of requests that an API server handles at a time. */
+/**
+ * The most client requests that are queued before they are sent. It is well below the number that an API server handles
+ * at a time.
+ */
 const QUEUED_MAX = 64;
-/** How long it takes until all API servers, and those who watch, know of a change. */
+/** The virtual time that it takes for a change to reach all API servers and their watchers. */
 const KNOWN_US = 5000;
-/** A watch ends by the client's clock, and not by that of the cluster. */
+/**
+ * The timeout that watches get inside the cluster. It is effectively infinite, because a watch times out by the
+ * client's clock, not the cluster's.
+ */
 const WATCH_SECONDS = 10_000_000;
 const WATCH_SECONDS_DEFAULT = 3600;
 
-/** Calls an admission webhook. It never fails, but tells how the call has ended. */
+/** Calls an admission webhook. The promise never rejects: a failed call is reported in the outcome. */
 export type WebhookCaller = (call: ReviewCall, review: Json) => Promise<ReviewOutcome>;
 
-/** A fault in the requests or watches of clients. */
+/** An injected fault that intercepts the requests or watches of clients. */
 export interface Interceptor {
-  /** The number of requests that it has affected. */
+  /** The number of requests that the fault has affected. */
   readonly times: number;
   readonly isOver: boolean;
   before(request: ApiRequest, proceed: () => void): void;
@@ -75,79 +87,79 @@ export interface Interceptor {
 
 /** Keeps the time of a cluster in step with that of its clients. */
 interface Pacing {
-  /** Something is about to come from a client, so the cluster has to be at the clients' time. */
+  /** Advances the cluster to the clients' current time. Called before input from a client is applied. */
   catchUp(): void;
-  /** A client is about to make this request. */
+  /** Called just before a client's request is sent. */
   asked(request: ApiRequest): void;
-  /** Time is about to pass, so that a request gets its answer. */
+  /** Called just before virtual time is advanced so that a request gets its answer. */
   answering(): void;
-  /** The caches of an API server have changed. */
+  /** Called when the watch caches of an API server have changed. */
   changed(before: ApiServerState, after: ApiServerState): void;
 }
 
 /**
- * The outside clients of a simulated cluster. Their requests arrive at the cluster's present time, and are recorded, so
- * that a run of the recording does the same.
+ * Connects outside clients to a simulated cluster. Their requests arrive at the cluster's current virtual time, and are
+ * recorded so that a replay does the same.
  */
 export class ServedCluster implements ApiBackend {
   readonly driver: Cluster;
   readonly world: World<ServedTypes>;
-  /** When anything of interest has last changed, in virtual time. */
+  /** The virtual time of the last change that matters to clients. */
   changedAt: Micros = 0;
-  /** When a client has last changed anything. */
+  /** The virtual time of the last write by a client, not counting status updates. */
   causedAt: Micros = 0;
-  /** Whether there are Events about what happens. */
+  /** Whether Kubernetes Event objects are generated for what happens in the cluster. */
   hasEvents = false;
   /** How many requests clients have made. */
   requests = 0;
-  /** When a client was last at work, by its own clock. */
+  /** The time at which a client was last active, by the clients' own clock. */
   busyAtUs: Micros = 0;
-  /** The active faults in the requests of clients. */
+  /** Returns the active faults that intercept the requests of clients. */
   meddlings: () => readonly Interceptor[] = () => [];
   /** Called when the kubectl of the simulation has an answer. */
   readonly whenCommanded: Cluster["onAnswer"];
-  /** Called when a client has changed a Fault or a Clock, before it gets its answer. */
+  /** Called when a client has changed a Fault or Clock object, before the client gets its answer. */
   whenControlled: () => void = () => {};
   /** Called before a client hears that its write is done. */
   whenWritten: () => void = () => {};
   /**
-   * If it is set, requests are only queued, and it has to see to a call of {@link answerQueued}. Requests that arrive
-   * together then pass each stage together, and share their writes to the log and to the recording.
+   * If set, requests are only queued, and this callback must arrange for {@link answerQueued} to be called. Requests
+   * that arrive together then pass through each stage together, and share their writes to the log and to the recording.
    */
   whenQueued: (() => void) | null = null;
-  /** Null: nobody compares the cluster's time with another. */
+  /** Keeps the cluster's time in step with the clients' time. Null if the two are not synchronized. */
   pacing: Pacing | null = null;
   isCalendarHeld = false;
   readonly #record: (event: ServedEvent) => void;
   /** The monotonic clock of the clients. */
   readonly clockUs: () => Micros;
   readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
-  /** The requests of clients that faults may affect, while they have no answer. */
+  /** The unanswered client requests that faults may intercept. */
   readonly #intercepted = new Map<RequestId, () => void>();
   #queued: (() => RequestId)[] = [];
   readonly #watches = new ClientWatches();
   readonly #lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
-  /** How many admission webhooks are being called. */
+  /** The number of admission webhook calls in progress. */
   reviewing = 0;
-  /** Calls admission webhooks. Left out: all calls fail. */
+  /** The function that calls admission webhooks. By default, every call fails. */
   reviewer: WebhookCaller = async () => ({ kind: "failed", message: "nobody calls webhooks" });
-  /** The calendar time of the clients. Left out: they have the cluster's. */
+  /** Returns the wall-clock time of the clients. Defaults to the cluster's wall-clock time. */
   clientsWallUs = (): Micros => this.wallUs();
   readonly #writer = new EventWriter();
-  /** Events that are not in the cluster yet. */
+  /** The generated Kubernetes Events that have not been written to the cluster yet. */
   readonly #written: Event[] = [];
   readonly #replies: { readonly id: RequestId; readonly response: ClientResponse }[] = [];
   #events = 0;
-  /** The number of events and the virtual time at the last checkpoint, and the time of the clients. */
+  /** The number of recorded events, the virtual time, and the clients' time at the last checkpoint. */
   #checked = { events: 0, atUs: 0, ownUs: Number.NEGATIVE_INFINITY };
-  /** The definitions of custom resources, and what they define. */
+  /** The CustomResourceDefinitions, and the resources that they define. */
   #custom: { readonly definitions: readonly KubeObject[]; readonly resources: readonly ServedResource[] } = {
     definitions: [],
     resources: [],
   };
 
   /**
-   * @param record gets everything that comes from outside
+   * @param record called with every event that comes from outside the simulation
    * @param clockUs the monotonic clock of the clients
    */
   constructor(scenario: ServedScenario, record: (event: ServedEvent) => void, clockUs: () => Micros) {
@@ -207,14 +219,20 @@ export class ServedCluster implements ApiBackend {
     return this.#calls.size > 0 || this.#watches.isAnySilent;
   }
 
-  /** Lets time pass. False: there was too much to do on the way, and it has not got there yet. */
+  /**
+   * Advances virtual time to `untilUs`, and delivers the answers to clients. Returns false if it stopped early because
+   * it reached `eventsMax` events.
+   */
   pass(untilUs: Micros, eventsMax = Number.POSITIVE_INFINITY): boolean {
     this.driver.runTo(untilUs, eventsMax);
     this.#tell();
     return this.world.now >= untilUs;
   }
 
-  /** Something comes from outside. */
+  /**
+   * Applies an event from outside the simulation at the current virtual time, and records it. Returns the ID of the
+   * request that it causes.
+   */
   happen(event: UntimedEvent): RequestId {
     const index = this.#events++;
     const timed = Object.assign({ kind: event.kind, atMs: 0 }, event);
@@ -229,20 +247,23 @@ export class ServedCluster implements ApiBackend {
     return this.world.process(CLIENTS).clock.read(this.world.now).wall;
   }
 
-  /** Holds the calendar clocks, so that virtual time passes without them, or releases them. */
+  /**
+   * Freezes or releases the wall clocks of all hosts. While they are frozen, virtual time passes without advancing
+   * them.
+   */
   holdCalendar(held: boolean): void {
     if (held === this.isCalendarHeld) return;
     this.isCalendarHeld = held;
     this.happen({ kind: "calendar", held });
   }
 
-  /** Lets a moment pass for the sake of a request. */
+  /** Advances virtual time by `us`, so that a request can make progress. */
   hurry(us: Micros): void {
     this.pacing?.answering();
     this.pass(this.world.now + us);
   }
 
-  /** Notes the hash of everything that has happened. */
+  /** Records a checkpoint with the hash of everything that has happened so far. */
   checkpoint(): void {
     const index = this.#events++;
     let hash = "";
@@ -254,7 +275,10 @@ export class ServedCluster implements ApiBackend {
     this.#checked = { events: this.#events, atUs, ownUs: this.clockUs() };
   }
 
-  /** Notes the hash soon after anything has changed, so that a recording that breaks off has that, and is verified. */
+  /**
+   * Records a checkpoint soon after any change, so that even a recording that is cut off has a recent hash to verify
+   * against.
+   */
   checkpointIfDue(): void {
     const { events, atUs, ownUs } = this.#checked;
     if ((this.#events > events || this.changedAt > atUs) && this.clockUs() >= ownUs + CHECKPOINT_US) this.checkpoint();
@@ -273,7 +297,10 @@ export class ServedCluster implements ApiBackend {
     }
   }
 
-  /** Makes a request, and does not wait longer than usual for its answer. */
+  /**
+   * Makes a request, and advances time until it is answered, but only for as long as an answer usually takes. `answer`
+   * is called whenever the response arrives.
+   */
   note(request: ApiRequest, answer: (response: ApiResponse | null) => void = () => {}): void {
     this.#await([this.#send("own", request, answer)]);
   }
@@ -333,13 +360,13 @@ export class ServedCluster implements ApiBackend {
       this.#intercepted.set(id, () => {
         for (const interceptor of interceptors) interceptor.during(id, request);
       });
-    // What a controller says in a status is the end of something, not the beginning.
+    // A status update reports the result of earlier work, so it does not count as causing new work.
     const isCause = isWrite && !("subresource" in request && request.subresource === "status");
     if (isCause) this.causedAt = this.world.now;
     return id;
   }
 
-  /** Lets time pass until requests have their answers, need webhooks, or take longer than usual. */
+  /** Advances time until each request has its answer, is waiting for a webhook, or has taken longer than usual. */
   #await(ids: readonly RequestId[]): void {
     const { reviewing, world } = this;
     const until = world.now + ANSWER_US;
@@ -373,7 +400,7 @@ export class ServedCluster implements ApiBackend {
     return () => this.#stop(id);
   }
 
-  /** Ends the watches whose time is over, and tells those that lag what is due. */
+  /** Delivers the delayed events that are now due to lagging watches, and ends the watches that have timed out. */
   endWatches(): void {
     this.#watches.tellLate(this.clockUs(), this.#lagUs);
     for (const [id, watcher] of this.#watches.over(this.clockUs())) {
@@ -396,7 +423,10 @@ export class ServedCluster implements ApiBackend {
     return isSame ? resources : this.#custom.resources;
   }
 
-  /** A cluster in the state of this one, to see what comes next. `tell` hears of it. */
+  /**
+   * Returns a copy of the cluster that can be run ahead to see what happens next. `tell` is called with the API
+   * activity in the copy.
+   */
   forecast(tell: (activity: ApiActivity) => void): World<ServedTypes> {
     const copy = this.driver.world.copy();
     copy.observe([activityObserver(tell)]);
@@ -424,7 +454,7 @@ export class ServedCluster implements ApiBackend {
     }
   }
 
-  /** Gives the clients what the cluster has answered. */
+  /** Delivers the cluster's pending responses to the clients. */
   #tell(): void {
     if (this.#written.length > 0) this.#writeEvents();
     if (this.#replies.length === 0) return;

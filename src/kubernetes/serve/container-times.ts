@@ -2,12 +2,12 @@ import type { Machine, Micros } from "../../../models/kernel/index.ts";
 import { behaviourOf, ownEnd } from "../../../models/runtime/behaviours.ts";
 import type { RuntimeContainer, RuntimeState, RuntimeTypes } from "../../../models/runtime/index.ts";
 
-/** While the calendar is held, a runtime looks at it no more often than this. */
+/** The minimum interval at which a container runtime rechecks the wall clock while that clock is frozen. */
 const LOOK_US = 50_000;
 
 /**
- * A runtime whose containers run for their time by the calendar. Otherwise, `sleep 300` would end as soon as the
- * cluster has skipped five minutes for an eviction.
+ * Wraps a container runtime so that containers run for their duration by the wall clock rather than by virtual time.
+ * Otherwise, `sleep 300` would end as soon as the cluster had skipped five minutes for an eviction.
  */
 export function withCalendarTimes(runtime: Machine<RuntimeTypes>): Machine<RuntimeTypes> {
   return {
@@ -24,7 +24,7 @@ export function withCalendarTimes(runtime: Machine<RuntimeTypes>): Machine<Runti
   };
 }
 
-/** How much longer a container has to run. 0 if it is being stopped. */
+/** Returns the wall-clock time that a container still has to run, or 0 if it is being stopped. */
 function timeLeft({ config, operations }: RuntimeState, container: RuntimeContainer, wall: Micros): Micros {
   const isStopped = operations.some(
     ({ request }) => request.kind === "stopContainer" && request.containerId === container.id,

@@ -8,7 +8,7 @@ import { LruCache } from "../../engine/simulator/lru-cache.ts";
 import { isNodeReady } from "../cluster/driver/nodes.ts";
 import { changesAfter } from "./changes.ts";
 
-/** The user of the controllers. */
+/** The user name under which the controllers make their requests. */
 export const MANAGER = "system:kube-controller-manager";
 
 /** A report of a component about an object. */
@@ -20,7 +20,7 @@ interface Report {
   readonly isWarning?: boolean;
 }
 
-/** The resources about whose objects there are Events. */
+/** For each resource that has Events, the function that derives them from a change to an object. */
 const REPORTERS: Readonly<Record<string, (now: KubeObject, before: KubeObject | null) => readonly Report[]>> = {
   pods: (now, before) => [...ofOwner(now, before), ...ofPod(now as Pod, before as Pod | null)],
   replicasets: (now, before) => ofReplicaSet(now as ReplicaSet, before as ReplicaSet | null),
@@ -33,14 +33,17 @@ const REPORTERS: Readonly<Record<string, (now: KubeObject, before: KubeObject | 
  * them out, because nothing depends on them.
  */
 export class EventWriter {
-  /** Several API servers tell of the same changes. */
+  /**
+   * The last revision that has been processed. It avoids duplicates, because several API servers report the same
+   * changes.
+   */
   #revision = 0;
   #events = 0;
   /** The pods that controllers are creating, by the id of the request. */
   readonly #creations = new Map<string, { readonly namespace: string; readonly pod: KubeObject }>();
   readonly #refusals = new LruCache<true>(1000);
 
-  /** The Events about what a step of an API server shows. */
+  /** Returns the Events for the changes that one step of an API server reveals. */
   about(before: ApiServerState, after: ApiServerState, time: Time): readonly Event[] {
     const from = Math.max(this.#revision, before.reflector.revision);
     if (after.reflector.revision <= from) return [];
@@ -56,7 +59,10 @@ export class EventWriter {
     return events;
   }
 
-  /** The Event about a message, if it tells a controller that its pod is refused. Each reason is reported once. */
+  /**
+   * Returns an Event if a message tells a controller that its pod was rejected, and otherwise null. Each reason is
+   * reported only once.
+   */
   aboutMessage(message: ApiMessage, time: () => Time): Event | null {
     if (message.kind === "apiCall") {
       const { id, user, request } = message;
@@ -74,7 +80,7 @@ export class EventWriter {
     // A pod that exists already, or a namespace that is being deleted, is no news (controller_utils.go, createPods).
     if (isAlreadyExists(response) || isNamespaceTerminating(response)) return null;
     const text = response.status.message;
-    // Each try has another generated name.
+    // Remove the pod's name from the key, because each attempt has a different generated name.
     const key = `${owner.uid} ${text.replace(/"[^"]*"/, "")}`;
     if (this.#refusals.get(key) === true) return null;
     this.#refusals.set(key, true);
@@ -109,7 +115,7 @@ function referenceTo({ apiVersion, kind, metadata }: KubeObject, fieldPath?: str
   return { apiVersion, kind, ...place, name, uid, ...(fieldPath === undefined ? {} : { fieldPath }) };
 }
 
-/** The names of the controllers that make pods, by the kind of the owner. */
+/** The names of the controllers that create pods, by the kind of the pod's owner. */
 const MAKERS: Readonly<Record<string, string>> = {
   ReplicaSet: "replicaset-controller",
   ReplicationController: "replication-controller",

@@ -3,23 +3,29 @@ import type { ServedCluster } from "./cluster.ts";
 import { FaultController } from "./control/control.ts";
 import { SkippableWaits } from "./waits.ts";
 
-/** How time passes: as that of the clients, but without waits for pods; or as a multiple of their speed. */
+/**
+ * The speed of the cluster's time. `ahead` follows the clients' time but skips waits for pods. A number is a multiple
+ * of the clients' speed.
+ */
 export type Speed = "ahead" | number;
 
 const SECOND_US = 1_000_000;
-/** The calendar is held when requests have taken it this far ahead of the clients' clock. */
+/** The cluster's wall clock is frozen once handling requests has taken it this far ahead of the clients' clock. */
 const AHEAD_US = 3000;
-/** While the cluster skips ahead, its calendar catches up when it is this far behind. */
+/** While the cluster skips ahead, its wall clock catches up once it is this far behind the clients' clock. */
 const BEHIND_US = 20_000;
-/** A calendar that is further off is set: the machine has slept, or cannot keep up with the cluster. */
+/**
+ * If the cluster's wall clock is further behind than this, it is set forward instead of catching up. This happens when
+ * the machine has slept, or cannot keep up with the cluster.
+ */
 const OFF_US = 5 * SECOND_US;
-/** How long clients have to see a state and react to it, by their clock. */
+/** The time that clients get to see a state and react to it before the cluster skips ahead, by their own clock. */
 const REACTION_US = 100_000;
-/** The longest that clients can put off a skip by being busy with other objects than pods, nodes and namespaces. */
+/** The longest time for which clients can delay a skip by working on objects other than pods, nodes and namespaces. */
 const REACTION_US_MAX = 500_000;
-/** How many events are handled at a time, so that requests need not wait. */
+/** The number of simulator events handled in one batch. It is small so that client requests need not wait. */
 const EVENTS = 100;
-/** How long it takes until those who watch know of a write. */
+/** The virtual time that it takes for a write to reach its watchers. */
 const WATCHED_US = 2000;
 /** The longest time between two steps, in milliseconds. */
 const STEP_MS_MAX = 50;
@@ -27,8 +33,9 @@ const STEP_MS_MAX = 50;
 /**
  * Decides how the time of a cluster passes while clients use it.
  *
- * Hosts have two clocks. Their calendars follow the clock of the clients, and so do all timestamps and the deadlines
- * that count from them. Their monotonic clocks show virtual time, which skips some waits while the calendars are held.
+ * Hosts have two clocks. Their wall clocks (calendars) follow the clock of the clients, and so do all timestamps and
+ * the deadlines computed from them. Their monotonic clocks show virtual time, which skips some waits while the wall
+ * clocks are frozen.
  */
 export class ClockPacer {
   readonly #cluster: ServedCluster;
@@ -36,19 +43,28 @@ export class ClockPacer {
   readonly control: FaultController;
   readonly #waits: SkippableWaits;
   readonly #speedGiven: Speed;
-  /** How fast the calendar goes at present. Null: a Clock lets time pass at once. */
+  /**
+   * The current rate of the cluster's wall clock, relative to the clients' clock. Null while a Clock object makes time
+   * jump ahead.
+   */
   #rate: number | null;
-  /** A moment at which the clocks were compared. */
+  /**
+   * The reference point for keeping the clocks in step: the clients' time and the cluster's wall-clock time at one
+   * moment.
+   */
   #from: { readonly ownUs: Micros; readonly calendarUs: Micros };
-  /** How far the calendar of the clients was ahead of their monotonic clock. It grows when their machine sleeps. */
+  /**
+   * The offset of the clients' wall clock from their monotonic clock at the last step. It grows when their machine
+   * sleeps.
+   */
   #clientsOffsetUs: Micros;
   #isSkipping = false;
   /** How many requests clients had made at the last step. */
   #requests = 0;
 
   /**
-   * @param speed where no Clock says anything else
-   * @param ownUs the clock of the clients
+   * @param speed the speed that applies unless a Clock object overrides it
+   * @param ownUs the current time by the clients' clock
    */
   constructor(cluster: ServedCluster, speed: Speed, ownUs: Micros) {
     this.#cluster = cluster;
@@ -69,7 +85,7 @@ export class ClockPacer {
     };
   }
 
-  /** Lets some time pass, and returns after how many milliseconds it wants to be called again. */
+  /** Advances the cluster's time, and returns the number of milliseconds after which to call it again. */
   step(ownUs: Micros): number {
     const cluster = this.#cluster;
     const { world } = cluster;
@@ -104,7 +120,10 @@ export class ClockPacer {
     return Math.min(STEP_MS_MAX, Math.max(1, Math.ceil(dueUs / 1000 / (this.#rate || Number.MIN_VALUE))));
   }
 
-  /** What a Clock has done to the calendar stays: a pause is not made up for, and an hour that has passed is not undone. */
+  /**
+   * Sets the rate of the cluster's wall clock. Wall time is not resynchronized after a Clock object has paused or
+   * advanced it: a pause is not made up for, and a skipped hour is not undone.
+   */
   #setRate(ownUs: Micros, rate: number | null): void {
     const cluster = this.#cluster;
     const offsetUs = cluster.clientsWallUs() - ownUs;
@@ -124,7 +143,10 @@ export class ClockPacer {
     return calendarUs + Math.floor((ownUs - since) * this.#rate) - this.#cluster.calendarUs;
   }
 
-  /** Lets the time pass that has passed for the clients. False: it has not got there yet. */
+  /**
+   * Advances the cluster by the time that has passed for the clients, unless it is at most `toleratedUs` behind.
+   * Returns false if it has not caught up yet.
+   */
   #catchUp(ownUs: Micros, toleratedUs: Micros): boolean {
     const cluster = this.#cluster;
     const behindUs = this.#behindUs(ownUs);
@@ -163,7 +185,7 @@ export class ClockPacer {
     cluster.pass(cluster.world.now);
   }
 
-  /** Lets time pass, but not beyond the end of a fault. False: it has not got there yet. */
+  /** Advances time to `untilUs`, but not past the end of a fault. Returns false if it has not reached `untilUs` yet. */
   #advance(untilUs: Micros): boolean {
     const { world } = this.#cluster;
     const until = Math.max(world.now, Math.min(untilUs, this.control.dueUs));

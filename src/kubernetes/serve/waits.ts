@@ -64,7 +64,10 @@ export class SkippableWaits {
   #deletions: readonly { readonly namespace: string; readonly name: string; readonly atUs: Micros }[] = [];
   /** The pods that clients have deleted, and whose containers still run. */
   readonly #deleted = new Map<string, Pod>();
-  /** Several API servers tell of the same changes. */
+  /**
+   * The last revision that has been processed. It avoids duplicates, because several API servers report the same
+   * changes.
+   */
   #revision = 0;
 
   constructor(cluster: ServedCluster) {

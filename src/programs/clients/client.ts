@@ -1,35 +1,41 @@
-/** What users write: async functions that act as clients of a program. */
+/** The API for client functions: async functions that users write to act as clients of a program. */
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Arbitrary } from "../../engine/harness/fast-check.ts";
 import type { HttpRequest, HttpResponse } from "../sandbox/node/http.ts";
 
 /** Where a request goes, and how long its client waits. */
 export interface SendOptions {
-  /** Left out: {@link Client.host}. */
+  /** The host to send the request to. Defaults to {@link Client.host}. */
   readonly host?: ProcessId;
-  /** Headers beside those of the request and of {@link Client.headers}. */
+  /** Extra headers, in addition to those of the request and of {@link Client.headers}. */
   readonly headers?: Readonly<Record<string, string>>;
   /** How long to wait for the response, in milliseconds of virtual time [10,000]. */
   readonly timeoutMs?: number;
 }
 
-/** One client of a program, with its own cookies. Its function may wait only for the promises of these methods. */
+/**
+ * A simulated client of a program, with its own cookies. A client function may await only the promises that these
+ * methods return.
+ */
 export interface Client {
-  /** Its number in the run, from 0. */
+  /** The number of this client in the run, starting at 0. */
   readonly n: number;
-  /** The host that it asks unless a request names another. */
+  /** The default host for this client's requests. */
   readonly host: ProcessId;
-  /** All hosts that clients ask. */
+  /** All hosts that clients send requests to. */
   readonly hosts: readonly ProcessId[];
-  /** Headers for all its later requests: `client.headers.authorization = token`. */
+  /** Headers that are added to all later requests of this client: `client.headers.authorization = token`. */
   readonly headers: Record<string, string>;
-  /** An object for all clients of one run. A variable of the module would last into the next run. */
+  /**
+   * An object shared by all clients of one run. Use it instead of a module variable, which would keep its value in the
+   * next run.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: its fields are the user's own
   readonly shared: Record<string, any>;
   /**
-   * Sends a request, and gives the response, whatever its status.
+   * Sends a request and returns the response, whatever its status.
    *
-   * @throws NoAnswerError if there is none. Unless the client catches that, it ends there, which is no violation
+   * @throws NoAnswerError if there is no response. If the client does not catch the error, it ends without a violation
    */
   send(request: HttpRequest, options?: SendOptions): Promise<HttpResponse>;
   /**
@@ -55,7 +61,7 @@ export interface Client {
   operation<Output>(name: string, input: unknown, perform: () => Promise<Output>): Promise<Output>;
 }
 
-/** A request got no response: its host was down, did not listen, ended, or took too long. */
+/** Thrown when a request gets no response: its host was down, was not listening, exited, or took too long. */
 export class NoAnswerError extends Error {
   override readonly name = "NoAnswerError";
   /** `failed`: the request had no effect. `unknown`: it may have had one, or may still have one. */
@@ -67,23 +73,24 @@ export class NoAnswerError extends Error {
   }
 }
 
-/** A client function with a generated input. {@link withInput} and `commands` make one. */
+/** A client function with a generated input. Create one with {@link withInput} or `commands`. */
 export interface GeneratedClient<Input = unknown> {
   readonly input: Arbitrary<Input>;
   run(client: Client, input: Input): Promise<unknown>;
 }
 
-/** What each client of a run does. A failed `expect` or `assert` is a violation. */
+/** The function that each client of a run executes. A failed `expect` or `assert` in it is a violation. */
 export type ClientBehaviour = ((client: Client) => Promise<unknown>) | GeneratedClient;
 
 /**
- * A client with an input that is generated and shrunk with the faults, like the arguments of `fc.asyncProperty`.
+ * Creates a client whose input is generated and shrunk together with the faults, like the arguments of
+ * `fc.asyncProperty`.
  *
  *     client: withInput(fc.array(fc.nat(100)), async (client, amounts) => {
  *       for (const amount of amounts) await client.post("/deposits", { amount });
  *     })
  *
- * @param input gives plain data, because failure files store it as JSON
+ * @param input must generate plain data, because failure files store it as JSON
  */
 export function withInput<Input>(
   input: Arbitrary<Input>,

@@ -2,11 +2,11 @@ import { isArbitrary } from "../../api/clients/generated.ts";
 import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
 import { type Client, type GeneratedClient, withInput } from "./client.ts";
 
-/** One kind of step of a client, like an `AsyncCommand` of fast-check. Its generated part is plain data. */
+/** A kind of step that a client can take, like fast-check's `AsyncCommand`. Its generated input must be plain data. */
 export interface Command<Model, Input> {
-  /** Left out: it has none. */
+  /** Generates the command's input. Omit it if the command takes no input. */
   readonly input?: Arbitrary<Input>;
-  /** Whether the command may run now. If not, it is skipped. Left out: always. */
+  /** Whether the command may run now. If not, it is skipped. By default, a command may always run. */
   check?(model: Readonly<Model>, input: Input): boolean;
   /** Sends requests, asserts what the model predicts, and updates the model. */
   run(model: Model, client: Client, input: Input): Promise<unknown>;
@@ -19,7 +19,7 @@ export interface CommandStep {
 }
 
 /**
- * A client that runs a generated list of commands against a model of its own, like `fc.commands` with
+ * Creates a client that runs a generated list of commands against its own model, like `fc.commands` with
  * `fc.asyncModelRun`. Shrinking removes commands and simplifies their inputs.
  *
  *     client: commands(() => ({ total: 0 }), {
@@ -32,8 +32,8 @@ export interface CommandStep {
  *       },
  *     })
  *
- * @param setup gives the first model of a client; it may log in first
- * @param options.maxCommands the most commands of one client [10]
+ * @param setup returns a client's initial model; it may log in first
+ * @param options.maxCommands the maximum number of commands per client [10]
  */
 export function commands<Model, Inputs extends Record<string, unknown>>(
   setup: (client: Client) => Model | Promise<Model>,

@@ -10,13 +10,13 @@ import { requestFlawOf } from "./request-check.ts";
 
 type Call = ClientCall<ProgramTypes>;
 
-/** What a client needs from its run. */
+/** The data and functions that a client needs from its run. */
 export interface ClientPort extends Pick<Client, "n" | "host" | "hosts" | "shared"> {
   readonly name: string;
-  /** Those that a request may name. */
+  /** The processes that a request may be sent to. */
   readonly processes: readonly ProcessId[];
   readonly ledger: Ledger<ProgramTypes>;
-  /** The client's calls that have ended, in that order. */
+  /** The client's finished calls, in the order in which they ended. */
   readonly ended: readonly Call[];
   call(host: ProcessId, request: HttpRequest, timeoutMs: number): Promise<Call>;
   sleep(ms: number): Promise<void>;
@@ -31,7 +31,9 @@ const TIMEOUT_MS = 10_000;
 const TRIES_MAX = 40;
 const RETRY_MS = 500;
 
-/** The argument of a client function. Its methods need no `this`, so users can take them apart. */
+/**
+ * Creates the `Client` that is passed to a client function. Its methods do not use `this`, so users can destructure it.
+ */
 export function createClient(port: ClientPort): Client {
   const { n, host, hosts, shared, ledger, ended } = port;
   const headers: Record<string, string> = {};
@@ -52,10 +54,11 @@ export function createClient(port: ClientPort): Client {
       ...options.headers,
     });
     const merged = Object.fromEntries(all.map(([name, value]) => [name.toLowerCase(), value]));
-    // A copy, because the client may change the body later.
+    // Copy the request, because the client may change the body later.
     const sent: HttpRequest = JSON.parse(JSON.stringify({ ...request, ...(all.length > 0 && { headers: merged }) }));
     const response = port.call(to, sent, timeoutMs).then((call) => responseOf(call, path));
-    // Of several requests in progress, a client may never await those after the first that fails.
+    // Avoid an unhandled rejection: with several requests in progress, a client may never await the rest once one
+    // fails.
     response.catch(() => {});
     return response;
   }
@@ -64,7 +67,7 @@ export function createClient(port: ClientPort): Client {
     const { answer, outcome } = call;
     if (answer === undefined) throw new NoAnswerError(describeCall(call), outcome === "failed" ? outcome : "unknown");
     cookies.take(answer.headers, path);
-    // The history must not change with the client's copy.
+    // Return a copy, so that the client cannot change the history.
     return structuredClone(answer);
   }
 

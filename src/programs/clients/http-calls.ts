@@ -16,7 +16,7 @@ const NOT_LISTENING = "the program listens on no port";
 const SAMPLE_ANSWERS = 3;
 const BODY_LENGTH_MAX = 200;
 
-/** The calls of a program's clients. It also keeps what a report needs if none succeeds. */
+/** Tracks the HTTP calls of a program's clients. It also keeps the details that a report shows if no call succeeds. */
 export class HttpCallTracker extends CallTracker<ProgramTypes> {
   readonly #output = new OutputLog();
   readonly #probes: Record<string, number> = {};
@@ -53,9 +53,11 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
   }
 
   /**
+   * Counts the results of the run's calls, probes and clients. Returns undefined if there is nothing to count.
+   *
    * @param planned whether the simulation has requests or clients
-   * @param clients how the client functions ended, if it has one
-   * @param faultsMs the time of each fault, on the clock of the history
+   * @param clients how the client functions ended, if the simulation has a client function
+   * @param faultsMs the time of each fault, on the same clock as the history
    */
   tally(planned: boolean, clients: ClientTally["clients"], faultsMs: readonly number[]): ClientTally | undefined {
     const answers: Record<string, number> = {};
@@ -86,7 +88,7 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
     return { ...tally, sample: { faults, detail, lines: [...this.#failedCalls(), ...probe, ...this.#output.lines()] } };
   }
 
-  /** The last call with each result. */
+  /** Describes a few unsuccessful calls: the last one for each distinct status or error. */
   #failedCalls(): readonly string[] {
     const failed = this.ledger.history.calls.filter(({ outcome }) => outcome !== "ok");
     const distinct = new Map(failed.map((call) => [labelOf(call), call]));
@@ -105,7 +107,10 @@ function labelOf({ answer, error }: Result): string {
   return error === HOST_DOWN ? "process down" : "no answer";
 }
 
-/** `GET /v1/orders/*` for `/v1/orders/17?full=1`. */
+/**
+ * Returns the route of a request, with ids replaced and the query removed: `GET /v1/orders/*` for
+ * `/v1/orders/17?full=1`.
+ */
 function routeOf({ method = "GET", path = "/" }: HttpRequest): string {
   const general = path.replace(/\?.*/s, "").replace(/(?<=\/)(?!v\d+(\/|$))[^/\d]*\d[^/]*/g, "*");
   return printable(truncate(`${method.toUpperCase()} ${general}`, BODY_LENGTH_MAX));

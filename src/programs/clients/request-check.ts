@@ -3,7 +3,10 @@ import { quoteValue } from "../../engine/narration/text.ts";
 
 const FIELDS = ["method", "path", "headers", "body"];
 
-/** Why a value cannot be sent as an HTTP request; null if it can. It would otherwise count as one without an answer. */
+/**
+ * Returns the reason why a value is not a valid HTTP request, or null if it is valid. Without this check, an invalid
+ * request would count as an unanswered one.
+ */
 export function requestFlawOf(request: unknown): string | null {
   if (!isObject(request) || typeof request["then"] === "function")
     return `expected a request such as { method: "POST", path: "/orders" }, not ${quoteValue(request)}`;

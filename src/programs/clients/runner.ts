@@ -1,6 +1,6 @@
 /**
- * Runs client functions in virtual time. A run is a synchronous loop, so each event that wakes a client also settles
- * all promises before it ends. V8 does that only outside a promise job: see `Suite.hasAsyncClients`.
+ * Runs client functions in virtual time. A run is a synchronous loop, so each event that wakes a client must also run
+ * all pending promise callbacks before it ends. V8 does that only outside a promise job: see `Suite.hasAsyncClients`.
  */
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import { type ClientCall, type HistoryContext, historyOf } from "../../api/clients/history.ts";
@@ -20,31 +20,37 @@ import { describeCall, type HttpCallTracker } from "./http-calls.ts";
 
 type Call = ClientCall<ProgramTypes>;
 
-/** One call of the user's function. */
+/** The state of one invocation of the user's client function. */
 interface Running {
   readonly name: string;
-  /** The place of its operation in the workload. */
+  /** The position in the workload of the operation that started this client. */
   readonly index: number;
   readonly key: StreamKey;
   readonly ended: Call[];
-  /** Requests and sleeps so far. */
+  /** The number of requests and sleeps so far. */
   waits: number;
   requests: number;
   draws: number;
   state: "running" | "finished" | "gave up" | "stopped" | "failed";
 }
 
-/** The way of a request to its host, and that of its response. */
+/** The range of the one-way latency, both for a request to its host and for the response. */
 const LATENCY_US = { min: 50, max: 1000 };
-/** The requests and sleeps of one client. An endless loop would otherwise make every run as slow as it can be. */
+/**
+ * The maximum number of requests and sleeps per client. Without a limit, an endless loop would make every run as slow
+ * as possible.
+ */
 const WAITS_MAX = 1000;
-/** The calls of a client that the story of its failed assertion shows. */
+/** The number of a client's calls that are shown in the explanation of its failed assertion. */
 const CALLS_CITED = 6;
 
 const runners = new WeakMap<object, ClientRunner>();
 
 export class ClientRunner {
-  /** Receives what a client throws. Without it, as in the run that only observes, such a client just ends. */
+  /**
+   * Called with the error that a client throws. If it is null, as in the run that only observes the system, such a
+   * client just ends.
+   */
   onFailure: ((name: string, error: unknown, calls: readonly Call[]) => void) | null = null;
   readonly #world: World<ProgramTypes>;
   readonly #calls: HttpCallTracker;
@@ -53,9 +59,12 @@ export class ClientRunner {
   readonly #clients: Running[] = [];
   readonly #shared = {};
   readonly #failures: (readonly [Running, unknown])[] = [];
-  /** Clients get half of the time to settle, so that the system can converge after them. */
+  /**
+   * The time at which clients are stopped. They get half of the settle phase, so that the system can converge
+   * afterwards.
+   */
   #deadlineUs: Micros | null = null;
-  /** The requests and sleeps of all clients that have not ended. */
+  /** The number of unfinished requests and sleeps, over all clients. */
   #waiting = 0;
   #isSettling = false;
 
@@ -117,7 +126,8 @@ export class ClientRunner {
         const call = await this.#wait<Call>(client, (resume) => {
           const id = requestId(client.index, client.requests++);
           const backUs = latencyUs(1);
-          // Two runs differ if a client's requests do, even before the program shows it.
+          // Hash the request, so that two runs count as different as soon as a client's requests differ, even before
+          // the program behaves differently.
           world.hash.add(hashData(request));
           world.schedule(world.now + latencyUs(0), () => {
             const timeOut = () => this.#calls.end(id, { outcome: "unknown", error: `no answer in ${timeoutMs} ms` });
@@ -131,11 +141,11 @@ export class ClientRunner {
     };
   }
 
-  /** A promise that an event of the run fulfils. That of a client which has to stop stays pending. */
+  /** Returns a promise that an event of the run resolves. If the client has to stop, the promise stays pending. */
   #wait<Value>(client: Running, begin: (resume: (afterUs: Micros, value: Value) => void) => void): Promise<Value> {
     const world = this.#world;
     return new Promise((resolve) => {
-      // Something real has woken the client, long after its run has reported that.
+      // Something outside the simulation has woken the client, long after its run reported this mistake.
       if (!this.#isSettling) return;
       this.#waiting++;
       if (++client.waits > WAITS_MAX) {
@@ -152,7 +162,7 @@ export class ClientRunner {
     });
   }
 
-  /** Runs the clients until all of them wait again. */
+  /** Calls `wake` to resume a client, then runs promise callbacks until all clients are waiting again. */
   #wake(client: Running, wake: () => void): void {
     const world = this.#world;
     const random = () => randomUniform(client.key, client.draws++, 2);
@@ -190,7 +200,10 @@ function isGivingUp(error: unknown): error is Error {
   return error instanceof NoAnswerError || error instanceof GiveUp;
 }
 
-/** Reports the failed assertions of client functions. Any other error is a mistake of the simulation. */
+/**
+ * The property that reports failed assertions of client functions. Any other error that they throw is treated as a
+ * mistake in the user's simulation.
+ */
 export const clientAssertions: Property<ProgramTypes> = {
   id: "client assertions",
   kind: "always",

@@ -17,7 +17,7 @@ import { HttpCallTracker } from "./http-calls.ts";
 import { requestFlawOf } from "./request-check.ts";
 import { ClientRunner } from "./runner.ts";
 
-/** The requests and the client functions of a program. */
+/** Creates the workload of a program: its HTTP requests and its client functions. */
 export function programWorkload(
   targets: Targets,
   request: Requests<HttpRequest> | undefined,

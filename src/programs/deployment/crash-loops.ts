@@ -7,15 +7,21 @@ import { describePanic, findPanic } from "../sandbox/go/output/index.ts";
 import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import { hasEndedByItself } from "./ending.ts";
 
-/** After the heal, a process may still learn of a broken connection or two. */
+/**
+ * The number of exits after the faults have healed that counts as a crash loop. One or two are allowed, because a
+ * process may still run into connections that the faults broke.
+ */
 const EXITS_IN_A_LOOP = 3;
-/** A process has recovered when it has outlived its last start by the margin, or has run for the maximum. */
+/**
+ * The uptime after which a restarted process counts as recovered: `marginUs` longer than it ran before its last exit,
+ * but at most `maxUs`.
+ */
 const PROOF = { marginUs: 1_000_000, maxUs: 10_000_000 };
 
 interface Restarts {
   readonly process: ProcessView<ProgramTypes>;
   readonly bootUs: Micros;
-  /** How long it has to stay up to count as recovered; 0 if it has not exited. */
+  /** How long the process has to stay up to count as recovered; 0 if it has not exited. */
   proofUs: Micros;
   exitsSinceHeal: number;
   exitMessage: string;
@@ -23,7 +29,8 @@ interface Restarts {
 }
 
 /**
- * A supervisor must not hide that a program never works. Uncaught errors are named beside the verdict.
+ * The liveness property that a program does not keep exiting and restarting, so that a supervisor cannot hide a program
+ * that never works. Uncaught errors are listed as remarks on the verdict.
  *
  * @param isRestarted whether the supervisor restarts a process that ends with this exit code
  */
@@ -35,7 +42,10 @@ export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Propert
     monitor({ now }) {
       const all = new Map<ProcessId, Restarts>();
       const uncaught = new Set<string>();
-      /** Liveness properties are only polled after the heal. */
+      /**
+       * Whether the faults have healed. Set at the first poll, because liveness properties are only polled after the
+       * heal.
+       */
       let isHealed = false;
       const watch = ({ id, state }: ProcessView<ProgramTypes>) => {
         const own = all.get(id)!;
@@ -66,7 +76,7 @@ export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Propert
           const looping = unproven().find(({ exitsSinceHeal }) => exitsSinceHeal >= EXITS_IN_A_LOOP);
           return looping === undefined ? null : `${looping.process.id} keeps ending, last with ${looping.lastExit}`;
         },
-        // Without numbers, so that the runs with one error add up.
+        // Replace numbers, so that runs with the same error are counted together.
         remarks: () =>
           [...uncaught].map(
             (line) => `mayExit allows that a program ended with "${truncateMiddle(line.replace(/\d+/g, "N"), 160)}"`,

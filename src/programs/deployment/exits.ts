@@ -8,13 +8,16 @@ import { hasEndedByItself } from "./ending.ts";
 
 const EXIT_MESSAGE_MAX = 500;
 
-/** A program that exits by itself is a violation. The explanation has the error that it printed. */
+/**
+ * The safety property that no program exits by itself. The explanation of a violation includes the error that the
+ * program printed.
+ */
 export const staysUp: Property<ProgramTypes> = {
   id: "no process ends by itself",
   kind: "always",
   source: "an uncaught error or a panic ends a process",
   monitor({ violate }) {
-    /** A program may print its error in one step, and exit in a later one. */
+    /** The last lines that each process printed. A program may print its error in one step and exit in a later one. */
     const lastPrinted = new Map<ProcessId, readonly string[]>();
     let hasHadFault = false;
     const check = ({ id, state }: ProcessView<ProgramTypes>) => {

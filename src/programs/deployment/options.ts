@@ -1,10 +1,10 @@
 /** A program that runs to its end before the tested one starts, such as a migration. */
 export interface SetupProgram {
-  /** Its main file: a path or a URL. */
+  /** The program's main file, as a path or a URL. */
   readonly program: string | URL;
-  /** Its command line, after the main file. */
+  /** The command-line arguments after the main file. */
   readonly args?: readonly string[];
-  /** Variables beside those of the host `n1`. */
+  /** Environment variables, in addition to those of the host `n1`. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -16,8 +16,8 @@ export interface DeploymentOptions {
    */
   readonly setup?: readonly (string | URL | SetupProgram)[];
   /**
-   * When a supervisor restarts a program that has ended by itself [on-failure: unless its exit code is 0]. It implies
-   * `mayExit`.
+   * When a supervisor restarts a program that has exited by itself. The default, `on-failure`, restarts it unless its
+   * exit code is 0. Setting this option implies `mayExit`.
    */
   readonly restart?: "on-failure" | "always" | "never";
   /** The time from SIGTERM to SIGKILL, in milliseconds [10,000]. */

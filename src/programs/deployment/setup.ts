@@ -6,13 +6,13 @@ import { firstUnsupportedCallOrStall, type ProgramTypes } from "../sandbox/node/
 import type { SetupProgram } from "./options.ts";
 
 const LIMIT_MS = 120_000;
-/** The lines of output that are kept for the reason of a failure. */
+/** The maximum number of output lines that are kept to explain a failed setup. */
 const LINES_MAX = 12;
 
 /**
- * The setup of one run.
+ * Creates the setup phase of one run.
  *
- * @param jobs the programs, by the names of their hosts
+ * @param jobs the setup programs, by the names of their hosts
  */
 export function setupOf(
   services: readonly ProcessId[],

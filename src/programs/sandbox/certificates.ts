@@ -4,7 +4,7 @@
  */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
 
-/** Everything is in PEM. */
+/** A server's private key, its certificate, and the certificate of the authority that signed it, all in PEM format. */
 export interface SimulatedCertificate {
   readonly key: string;
   readonly certificate: string;
@@ -23,7 +23,7 @@ const hex = (digits: string) => Buffer.from(digits, "hex");
 const sequence = (...parts: readonly Buffer[]) => der(0x30, ...parts);
 const identifier = (digits: string) => der(0x06, hex(digits));
 
-/** RFC 8410 and RFC 5280. */
+/** The ASN.1 constants for Ed25519 (RFC 8410) and for X.509 certificates (RFC 5280). */
 const ED25519 = sequence(identifier("2b6570"));
 const COMMON_NAME = identifier("550403");
 const SUBJECT_ALT_NAME = identifier("551d11");
@@ -54,7 +54,10 @@ function certify(subject: string, extension: Buffer, content: Buffer): string {
   return `-----BEGIN CERTIFICATE-----\n${lines.join("\n")}\n-----END CERTIFICATE-----\n`;
 }
 
-/** A server's certificate for some DNS names, valid from 2025 to 2049. All have the same authority. */
+/**
+ * Creates a server certificate for the given DNS names, valid from 2025 to 2049. The same authority signs all
+ * certificates.
+ */
 export function simulatedCertificate(names: readonly string[]): SimulatedCertificate {
   return {
     key: keyOf("server").export({ format: "pem", type: "pkcs8" }) as string,

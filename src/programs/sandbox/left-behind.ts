@@ -5,10 +5,10 @@ import { isHidden, isWithin } from "./node/modules/project.ts";
 import type { WithheldList } from "./node/modules/withheld.ts";
 
 /**
- * The names of what programs find on this machine, and a bundle lacks.
+ * Lists the paths and packages that programs can find on this machine, but that a bundle does not contain.
  *
- * @param packed its files and links
- * @param tops the folders of its projects and packages
+ * @param packed the bundle's files and links
+ * @param tops the root folders of the bundle's projects and packages
  * @param results files and folders that change with each run
  */
 export function listLeftBehind(
@@ -27,7 +27,7 @@ export function listLeftBehind(
   const paths = [...folders]
     .filter((folder) => tops.some((top) => isWithin(top, folder)))
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
-    // The copy always has that folder, with seatrial in it.
+    // The unpacked bundle always has a node_modules folder, with seatrial in it.
     .filter((path) => isLeft(path) && path !== join(base, "node_modules"));
   const packages = [...folders]
     .map((folder) => join(folder, "node_modules"))

@@ -3,7 +3,7 @@ import { GoProcess } from "./go/process.ts";
 import { nodeProgram, type ProgramTypes } from "./node/machine.ts";
 import { runsGo } from "./node/program-config.ts";
 
-/** A program in Go or for Node as a machine of the simulator. The two differ only in how a process starts. */
+/** The simulator machine that runs a Go or Node program. The two kinds differ only in how a process starts. */
 export const programMachine: Machine<ProgramTypes> = {
   ...nodeProgram,
   boot(records, config, reading) {

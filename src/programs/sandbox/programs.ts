@@ -7,12 +7,14 @@ import { bundleProgram, type ProgramBundle } from "./node/bundle.ts";
 export type PreparedProgram = ProgramBundle | GoProgram;
 
 /**
- * Builds a Go program, or compiles one for Node.
+ * Builds a Go program, or compiles a Node program.
  *
- * @param entry a folder with a Go main package or one of its files, a built module, or a main file for Node
- * @param go applies to a Go package only
- * @param within the directory that a Node program sees as `/app`. Left out: that of its installation
- * @throws Error that says why it cannot run
+ * @param entry a folder with a Go main package or one of its files, a prebuilt WebAssembly module, or the main file of
+ *   a Node program
+ * @param go the build options, which apply only to a Go package
+ * @param within the directory that a Node program sees as `/app`. Defaults to the project directory in which it is
+ *   installed
+ * @throws Error that says why the program cannot run
  */
 export function prepareProgram(entry: string | URL, go?: GoOptions, within?: string): PreparedProgram {
   const path = pathOf(entry);
@@ -22,7 +24,7 @@ export function prepareProgram(entry: string | URL, go?: GoOptions, within?: str
   return bundle;
 }
 
-/** Needs no build. */
+/** Returns the language of the program at `entry`, without building it. */
 export function languageOf(entry: string | URL): "go" | "node" {
   return isGoProgram(pathOf(entry)) ? "go" : "node";
 }

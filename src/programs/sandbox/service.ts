@@ -1,28 +1,35 @@
 import type { Resident } from "./node/resident.ts";
 
-/** Describes a message that a service receives or sends. */
+/** A function that formats a message to or from a service for people to read. */
 export type MessageFormatter = (bytes: string, isAnswer: boolean) => string;
-/** A program that the tested one needs, such as a database. It fails like any other process. */
+/** A program that the program under test depends on, such as a database. Faults affect it like any other process. */
 export interface Service {
-  /** Its main file: a path or a URL. */
+  /** The service's main file, as a path or a URL. */
   readonly program: string | URL;
   readonly env?: Readonly<Record<string, string>>;
-  /** Whether faults affect its process and host [true]. The network between it and others fails in any case. */
+  /**
+   * Whether faults are injected into the service's process and host. Defaults to true. Network faults between the
+   * service and other processes occur either way.
+   */
   readonly mayFail?: boolean;
-  /** The port on which it listens. The option `localhost` of `simulate` needs it. */
+  /** The port on which the service listens. The `localhost` option of `simulate` needs it. */
   readonly port?: number;
-  /** The implementation that runs it, if there are several. Scenarios and results record it. */
+  /** The implementation that runs the service, if there are several. Scenarios and results record it. */
   readonly engine?: string;
-  /** A limit of all its runs. It is shown beside the verdict, after its name. */
+  /**
+   * A note about a limitation that applies to all runs with this service. It is shown next to the verdict, after the
+   * service's name.
+   */
   readonly remark?: string;
-  /** A limit of its runs in scenarios that name no engine. It takes the place of `remark`. */
+  /** The note about a limitation that is shown instead of `remark` for scenarios that name no engine. */
   readonly remarkWithoutEngine?: string;
-  /** Formats a message to or from it, for `replay`. Left out: it talks http. */
+  /** Formats a message to or from the service, for `replay`. If omitted, the service is assumed to speak HTTP. */
   readonly wording?: MessageFormatter;
   /**
-   * A part that takes long to start and stays in a worker. The program finds its exports as `$resident`.
+   * Returns a part of the service that is slow to start, and so stays alive in a worker between runs. The service's
+   * program accesses its exports as `$resident`.
    *
-   * @param engine the one that the scenario names, if any
+   * @param engine the engine that the scenario names, if any
    */
   readonly resident?: (engine?: string) => Resident;
 }

@@ -17,7 +17,10 @@ export function frameText(opcode: number, payload: string): string {
   return head.toString("latin1") + payload;
 }
 
-/** The first frame of a client, which masks its payload. Null: the rest of it is still to come. */
+/**
+ * Parses and unmasks the first frame in the bytes that a client has sent. Returns null if the frame is still
+ * incomplete.
+ */
 export function parseFrame(text: string): { opcode: number; payload: string; rest: string } | null {
   const bytes = Buffer.from(text, "latin1");
   const short = (bytes[1] ?? 0) & 0x7f;

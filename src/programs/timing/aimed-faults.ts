@@ -10,10 +10,13 @@ export interface Actions {
   readonly faults: readonly Fault[];
 }
 
-/** Faults that leave a process with work half done come more often. Other kinds have the weight 1. */
+/**
+ * The probability weight of each kind of fault. Faults that leave a process with half-done work are more frequent;
+ * unlisted kinds have weight 1.
+ */
 const WEIGHTS: Partial<Record<Fault["kind"], number>> = { pause: 4, kill: 4, partition: 3, crash: 2, terminate: 3 };
 
-/** Adds a fault that hits while a request, or the work that it has caused, is in progress. */
+/** Adds a fault that is injected while a request, or the work that it has caused, is in progress. */
 export function withAimedFault(
   actions: Actions,
   scope: FaultScope,
@@ -27,8 +30,8 @@ export function withAimedFault(
 }
 
 /**
- * Adds such a fault, and postpones everything behind it by `gapMs`. The fault lasts through the gap and beyond it, so
- * later requests find that a lock has expired while its holder is still away.
+ * Adds a long fault during a request, and postpones all later requests and faults by `gapMs`. The fault lasts through
+ * the gap and beyond it, so later requests find that a lock has expired while its holder is still unavailable.
  *
  * @param windowMs the length of the fault phase without the gap
  */
@@ -40,7 +43,7 @@ export function withLongFault(
   gapMs: number,
 ): Arbitrary<Actions> {
   const { workload } = actions;
-  // Something has to follow the gap.
+  // Do not aim at the last burst of requests, because some request has to follow the gap.
   const anchors = workload.filter(({ atMs }) => atMs + BURST_MS < workload.at(-1)!.atMs);
   return fc
     .record({
@@ -50,9 +53,9 @@ export function withLongFault(
           : aimedFault(anchors.length > 0 ? anchors : workload, scope, requests, windowMs),
       anyMs: fc.integer({ min: 0, max: windowMs }),
       cutAfterMs: fc.oneof({ weight: 3, arbitrary: fc.constant(BURST_MS) }, { weight: 1, arbitrary: fc.nat(1500) }),
-      // The share of the time behind the gap for which the fault goes on.
+      // The percentage of the time after the gap for which the fault continues.
       percent: fc.oneof(fc.constant(100), fc.nat(100)),
-      // What a dead process has left behind stays for as long, even if it starts again at once.
+      // A killed process need not stay down: the locks that it left behind last just as long if it restarts at once.
       staysDown: weighted([1, true], [2, false]),
       isAlone: fc.boolean(),
     })
@@ -70,7 +73,7 @@ export function withLongFault(
     });
 }
 
-/** Requests that follow each other within this time stay together. */
+/** Requests within this time of each other form a burst, which a gap does not split. */
 const BURST_MS = 50;
 
 function aimedFault(
@@ -80,7 +83,7 @@ function aimedFault(
   chaosMs: number,
 ): Arbitrary<Fault> {
   const { ids, kinds, deployed = ids, habits } = scope;
-  // A burst counts once, or nearly all faults would hit it.
+  // Count each burst as one target, or nearly all faults would be aimed at it.
   const starts = workload.filter(({ atMs }, i) => i === 0 || atMs - workload[i - 1]!.atMs > 5);
   const anchor: Arbitrary<Pick<ClientOperation, "atMs" | "to">> =
     starts.length > 0 ? fc.constantFrom(...starts) : fc.record({ atMs: fc.integer({ min: 0, max: chaosMs }) });
@@ -91,7 +94,7 @@ function aimedFault(
       kind: weighted(...kinds.map((kind) => [WEIGHTS[kind] ?? 1, kind] as const)),
       timerMs: fc.constantFrom(...habits.timersMs),
       anyHost: fc.constantFrom(...deployed),
-      // Sometimes the fault hits what the host waits for.
+      // Sometimes target any process, such as a service that the host is waiting for.
       other: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: fc.constantFrom(...ids) }),
     })
     .chain(({ anchor: { atMs, to }, span, kind, timerMs, anyHost, other }) => {
@@ -105,7 +108,7 @@ function aimedFault(
       const when = fc.oneof(
         { weight: 3, arbitrary: atWrite },
         { weight: 2, arbitrary: after(span.ms) },
-        // A job that the request has put into a queue.
+        // A longer delay, to hit a job that the request has put into a queue.
         { weight: 2, arbitrary: fc.constantFrom(30, 200, 1000).chain(after) },
       );
       return fc

@@ -5,10 +5,10 @@ import { parseCommands } from "../sandbox/redis/reply.ts";
 import { Deadlines } from "./deadlines.ts";
 import { durationsInSql } from "./sql-durations.ts";
 
-/** Finds durations in what programs send to Postgres and Redis. */
+/** Finds durations, such as timeouts and leases, in the traffic that programs send to Postgres and Redis. */
 export class DatabaseTraffic {
   readonly #deadlines = new Deadlines();
-  /** By connection and name. */
+  /** The SQL of prepared statements, by connection and statement name. */
   readonly #prepared = new Map<string, string>();
 
   get deadlines(): readonly Duration[] {
@@ -16,10 +16,11 @@ export class DatabaseTraffic {
   }
 
   /**
-   * Reads one write to a connection, and returns the durations that it states. Clients write whole messages.
+   * Reads one write to a connection, and returns the durations that it contains. Assumes that clients write whole
+   * messages.
    *
-   * @param text its bytes as Latin-1
-   * @param nowMs the writer's calendar
+   * @param text the written bytes as Latin-1
+   * @param nowMs the writer's wall-clock time
    */
   read(connection: string, text: string, nowMs: number): readonly Duration[] {
     if (/^\*\d+\r\n\$/.test(text)) {
@@ -27,7 +28,8 @@ export class DatabaseTraffic {
         for (const [i, value] of command.entries()) this.#deadlines.note(`${placeOf(command)} ${i}`, value, nowMs);
       return [];
     }
-    // The high byte of a length. Other writes may still be the first message of a connection, with its settings.
+    // A Postgres message starts with a type letter and the zero high byte of its length. Any other write may be the
+    // startup message of a connection, which has its settings.
     if (!/^[A-Z]\0/.test(text)) return durationsInSql(text);
     const { messages } = parseMessages(Buffer.from(text, "latin1"), false);
     return messages.flatMap((message) => this.#readMessage(connection, message, nowMs));
@@ -49,7 +51,10 @@ export class DatabaseTraffic {
   }
 }
 
-/** Scripts differ in their second argument, and other commands have a key there. */
+/**
+ * Returns a key for Redis commands of the same purpose: the script of an EVAL, or else the command name and the prefix
+ * of its key.
+ */
 function placeOf([name = "", second = ""]: readonly string[]): string {
   return /^eval/i.test(name) ? second.slice(0, 200) : `${name} ${second.replace(/:.*|\d.*/s, "")}`;
 }

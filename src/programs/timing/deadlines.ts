@@ -2,17 +2,25 @@ import * as DateTime from "effect/DateTime";
 import { CALENDAR_START_MS } from "../sandbox/calendar.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 
-/** A date and a time as ISO 8601, pg and the ORMs write them. Without a zone it is UTC, as on every simulated host. */
+/**
+ * Matches a timestamp as ISO 8601, pg and the ORMs write it. Without a time zone it is UTC, as on every simulated host.
+ */
 const TIMESTAMP = /\b(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d+)?) ?(Z|[+-]\d\d:?\d\d)?/g;
 const NUMBER = /(?<![\w.$-])-?\d{1,13}(?:\.\d+)?(?![\w.-])/g;
 
-/** A time that is closer to the present is the present, which was read some steps earlier. */
+/**
+ * The minimum distance of a deadline from the current time. A closer value is just the current time, read a few steps
+ * earlier.
+ */
 const SHORTEST_MS = 500;
-/** A time that is further away is more likely a fixed date. */
+/** The maximum distance of a deadline from the current time. A value further away is more likely a fixed date. */
 const LONGEST_MS = 86_400_000;
-/** How long before it is sent a program may have computed a deadline. */
+/** The maximum delay between a program computing a deadline and sending it. */
 const JITTER_MS = 20;
-/** Numbers count as deadlines if this many different ones follow the clock, over at least this time. */
+/**
+ * The evidence needed to treat numbers as deadlines: this many distinct values must advance with the clock, over at
+ * least this time.
+ */
 const EVIDENCE = { values: 3, ms: 1000 };
 
 interface Sample {
@@ -21,15 +29,19 @@ interface Sample {
 }
 
 /**
- * Finds durations in the times that programs send to databases: `now + lease`, and `now - lease` in a comparison. A
- * number counts as a time if it follows the clock.
+ * Finds durations in the timestamps that programs send to databases: `now + lease`, and `now - lease` in a comparison.
+ * A number counts as a timestamp if it advances with the clock.
  */
 export class Deadlines {
   readonly #dates: Sample[] = [];
-  /** By the place in a command or statement. */
+  /** The numbers seen so far, by their position in a command or statement. */
   readonly #numbers = new Map<string, Sample[]>();
 
-  /** @param place the same for all values that have one meaning */
+  /**
+   * Records the timestamps and numbers in a text that a program has sent.
+   *
+   * @param place a key that is the same for all values with the same meaning
+   */
   note(place: string, text: string, nowMs: number): void {
     const rest = text.replace(TIMESTAMP, (_, date: string, time: string, zone = "Z") => {
       const parsed = DateTime.make(`${date}T${time}${zone}`);
@@ -52,7 +64,10 @@ export class Deadlines {
   }
 }
 
-/** A date within the run may be one that was stored earlier, such as `created_at`. It must show twice at its distance. */
+/**
+ * Returns the offsets of dates from the clock at the time they were sent. A past date within the run may just be a
+ * stored one, such as `created_at`, so it counts only if a different date has the same offset.
+ */
 function offsetsOfDates(dates: readonly Sample[]): readonly number[] {
   const offsetOf = ({ value, nowMs }: Sample) => value - nowMs;
   const hasTwin = (one: Sample) =>
@@ -64,7 +79,10 @@ function offsetsOfDates(dates: readonly Sample[]): readonly number[] {
   return dates.filter((one) => isOutsideRun(one) || hasTwin(one)).map(offsetOf);
 }
 
-/** The distances from the clock that most of the numbers in one place keep, as milliseconds or as seconds. */
+/**
+ * Returns the offsets from the clock that most of the sampled numbers share, when they are read as timestamps in
+ * milliseconds or in seconds.
+ */
 function steadyOffsets(samples: readonly Sample[]): readonly number[] {
   const agreeing = (unitMs: number, toleranceMs: number) => {
     const offsetOf = ({ value, nowMs }: Sample) => value * unitMs - nowMs;
@@ -76,7 +94,7 @@ function steadyOffsets(samples: readonly Sample[]): readonly number[] {
       near.at(-1)!.nowMs - near[0]!.nowMs >= EVIDENCE.ms;
     return isSteady ? [median] : [];
   };
-  // The present in whole seconds is up to a second off.
+  // The current time in whole seconds is up to a second off, so only a larger offset is a lease.
   const isLease = (ms: number) => Math.abs(ms) > 1000 + JITTER_MS;
   return [...agreeing(1, JITTER_MS), ...agreeing(1000, 1000).filter(isLease)];
 }

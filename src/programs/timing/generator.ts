@@ -9,18 +9,19 @@ import { type Actions, withAimedFault, withLongFault } from "./aimed-faults.ts";
 import { TimingObserver } from "./observer.ts";
 import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
 
-/** Weights are integers. */
+/** The scale that turns shares into weights, which must be integers. */
 const PARTS = 100_000;
 
-/** The durations that a run without faults does not show. */
+/** The remark about durations that the fault-free run cannot reveal. */
 const UNSEEN =
   "faults were not fitted to deadlines in memory or files, or to timers that start after a fault; set chaosMs for long ones";
 
 /**
- * Generates runs that fit the timing of programs. Most are as short as those of a machine. The others have one fault
- * that outlasts a long duration, and go on until the timers of that length have had their effect.
+ * Creates a generator of runs that are adapted to the timing of the programs. Most runs are as short as those of a
+ * state machine. The others have one fault that outlasts a long duration, such as a lease, and continue until timers of
+ * that length have had their effect.
  *
- * @param jobs the processes of the setup
+ * @param jobs the processes that run the setup programs
  */
 export function programRuns(
   given: GivenPhases,

@@ -7,26 +7,26 @@ import { DatabaseTraffic } from "./database-traffic.ts";
 /** The work of a host from a request to its answer. */
 export interface RequestSpan {
   readonly ms: number;
-  /** How often it wrote to a connection. */
+  /** The number of times the host wrote to a connection. */
   readonly writes: number;
 }
 
-/** What a run without faults shows about the timing of programs. */
+/** The timing of the programs, as observed in a fault-free run. */
 export interface Timing {
-  /** From the shortest to the longest. */
+  /** The observed durations of timers and deadlines, from the shortest to the longest. */
   readonly durations: readonly Duration[];
   readonly requests: readonly RequestSpan[];
-  /** The cost of the whole run, and that of a second in which clients do nothing, in steps. */
+  /** The cost in steps of the whole run (`runCost`), and of one second in which clients do nothing (`idleCost`). */
   readonly runCost: number;
   readonly idleCost: number;
 }
 
-/** The start of a process takes about as long as this number of steps. */
+/** The cost of starting a process, as the number of steps that take about as long. */
 const START_COST = 300;
-/** The time before the heal from which the cost of idle time is taken. */
+/** The length of the window before the heal in which the cost of idle time is measured. */
 const IDLE_US = 1_000_000;
 
-/** Reads the trace of a run without faults. */
+/** Measures the timing of the programs from the trace of a fault-free run. */
 export class TimingObserver {
   readonly #jobs: readonly ProcessId[];
   readonly #durations = new Map<string, Duration>();
@@ -34,7 +34,7 @@ export class TimingObserver {
   readonly #requests: RequestSpan[] = [];
   readonly #stepsUs: number[] = [];
   readonly #traffic = new DatabaseTraffic();
-  /** How far the calendar of each process is ahead. */
+  /** How far each process's wall clock is ahead of virtual time. */
   readonly #skewsUs = new Map<ProcessId, number>();
   #starts = 0;
   #idleSteps = 0;
@@ -72,7 +72,8 @@ export class TimingObserver {
     if (effect.kind === "send" && effect.message.kind === "data") {
       for (const request of this.#open.values()) if (request.host === process.id) request.writes++;
       const { connection, text: bytes = "" } = effect.message;
-      // `side` is the receiver's. A database's answers only repeat what it was told.
+      // Read only what is sent to a server (`side` is the receiver's side). A database's answers only repeat what it
+      // was told.
       if (effect.message.side === "server")
         this.#add(
           this.#traffic.read(

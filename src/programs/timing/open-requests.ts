@@ -4,10 +4,10 @@ import { combineMonitors } from "../../engine/checkers/shared-monitor.ts";
 import type { Observer } from "../../engine/simulator/system.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 
-/** A request that is older than this, such as one for a stream of events, keeps no run going. */
+/** The age after which an open request, such as one for an event stream, no longer keeps a run from ending. */
 const PATIENCE_US = 10_000_000;
 
-/** The same workload, whose clients also count as busy while a program works on a request. */
+/** Wraps a workload so that its clients also count as busy while a program is working on a request. */
 export function waitingForAnswers(workload: Workload<ProgramTypes>): Workload<ProgramTypes> {
   return {
     ...workload,

@@ -2,44 +2,60 @@ import { formatMicros, joinNames } from "../../engine/narration/text.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import type { Timing } from "./observer.ts";
 
-/** The lengths of the phases, as far as the simulation sets them. */
+/** The phase lengths that the simulation sets explicitly. */
 export interface GivenPhases {
   readonly chaosMs?: number | undefined;
   readonly settleMs?: number | undefined;
 }
 
-/** The runs that are made for one long duration. */
+/** The plan for the long runs that cover one long duration, such as a lease. */
 export interface LongRun {
-  /** Their share of all runs. */
+  /** The fraction of all runs that are long runs for this duration. */
   readonly share: number;
-  /** A time in which the duration is over on every clock; 0 if the fault phase has no room for it. */
+  /**
+   * The length of the gap in the workload, long enough for the duration to expire on every clock; 0 if the fault phase
+   * has no room for it.
+   */
   readonly gapMs: number;
   readonly observeMs: number;
 }
 
-/** How the runs of a simulation fit the durations of its programs. */
+/** The plan that adapts the length of runs and faults to the durations that the programs use. */
 export interface TimePlan {
   /** Durations that the faults of an ordinary run outlast. */
   readonly shortMs: readonly number[];
   readonly longRuns: readonly LongRun[];
   readonly settleMs: number;
-  /** Sentences about the durations that no run covers. */
+  /** Remarks about the durations that no run covers. */
   readonly remarks: readonly string[];
 }
 
 const SETTLE_MS = 30_000;
-/** Beyond this, a duration is more likely the life of a session or a cache than that of a lock. */
+/**
+ * The longest duration that gets long runs by default. A longer one is more likely the lifetime of a session or a cache
+ * than that of a lock.
+ */
 const LONGEST_MS = 300_000;
-/** The share of long runs, where they cost no more than twice as much as others. */
+/** The fraction of runs that are long runs, provided that they cost no more than twice as much as ordinary ones. */
 const LONG_SHARE = 0.4;
-/** No long run costs more than this number of ordinary ones, or of steps. */
+/** The cost limits for a long run: as a multiple of an ordinary run, and in steps. */
 const COST_MAX = { runs: 100, steps: 500_000 };
-/** What a program hands to a service is more often a lock or a lease than its own timers are. */
+/**
+ * The weight of a duration that a program sends to a service, relative to its own timers. Such a duration is more often
+ * a lock or a lease.
+ */
 const SERVICE_WEIGHT = 4;
-/** A sweep may just miss an expiry, mark it the next time, and act the time after. */
+/**
+ * The number of periods of a long duration to observe after the faults. A periodic sweep may just miss an expiry, mark
+ * it the next time, and act the time after.
+ */
 const PERIODS_OBSERVED = 3;
 
-/** @param windowMs the length of the fault phase in an ordinary run */
+/**
+ * Plans the long runs and the settle time from the durations that the fault-free run has shown.
+ *
+ * @param windowMs the length of the fault phase in an ordinary run
+ */
 export function planTime({ durations, runCost, idleCost }: Timing, windowMs: number, given: GivenPhases): TimePlan {
   const isShort = ({ ms }: Duration) => ms <= windowMs / 4;
   const missed = new Map<string, Duration[]>();
@@ -52,7 +68,7 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
     const observeMs = Math.min(PERIODS_OBSERVED * neededMs, given.settleMs ?? Number.POSITIVE_INFINITY);
     const extraCost = (idleCost * ((given.chaosMs === undefined ? gapMs : 0) + observeMs)) / 1000;
     const isTooLong = ms > LONGEST_MS || extraCost > Math.min(COST_MAX.runs * runCost, COST_MAX.steps);
-    // Whoever sets a long fault phase pays for it in every run anyway.
+    // An explicit `chaosMs` already lengthens every run, so ignore the cost limit.
     if (isTooLong && (given.chaosMs === undefined || gapMs === 0)) {
       miss("no fault outlasts %. A longer chaosMs makes room for that", duration);
       return [];
@@ -75,7 +91,9 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
   };
 }
 
-/** Of durations of one kind that lie close together, as those with jitter do, the longest. */
+/**
+ * Removes near-duplicates: among durations of one kind that lie close together, as with jitter, keeps only the longest.
+ */
 function distinct(ascending: readonly Duration[]): readonly Duration[] {
   const kept: Duration[] = [];
   const covers = (long: Duration, short: Duration) =>

@@ -9,15 +9,21 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^(d|days?)$/, 86_400_000],
 ];
 
-/** `interval '30 s'`, `interval '30' second` and `'30 s'::interval`. Not `$1 * interval '1 s'`, which is only a unit. */
+/**
+ * Matches the SQL intervals `interval '30 s'`, `interval '30' second` and `'30 s'::interval`, but not `$1 * interval '1
+ * s'`, where the interval is only a unit.
+ */
 const INTERVAL =
   /(?<!\*\s*)\binterval\s*'([^']*)'(?!\s*\*)(?:\s+(second|minute|hour|day)\b)?|(?<!\*\s*)'([^']*)'\s*::\s*interval\b(?!\s*\*)/g;
 
-/** A number, which is quoted if it was a parameter, and may have a cast. */
+/** The pattern for a number in SQL, which is quoted if it was a parameter, and may have a cast. */
 const COUNT = String.raw`\(?'?(?<![$\w])(\d+(?:\.\d+)?)'?(?:::\w+)?\)?`;
 const UNIT = String.raw`(?:interval\s*'([^']*)'|'([^']*)'::interval)`;
 
-/** Intervals that are computed from a number. Each has a function from its groups to milliseconds. */
+/**
+ * Patterns for intervals that are computed from a number, each with a function that converts its capture groups to
+ * milliseconds.
+ */
 const COMPUTED: readonly (readonly [RegExp, (parts: readonly (string | undefined)[]) => number])[] = [
   [new RegExp(String.raw`${COUNT}\s*\*\s*${UNIT}`, "g"), ([count, a, b]) => Number(count) * intervalMs(a ?? b!)],
   [new RegExp(String.raw`${UNIT}\s*\*\s*${COUNT}`, "g"), ([a, b, count]) => Number(count) * intervalMs(a ?? b!)],
@@ -33,11 +39,17 @@ const COMPUTED: readonly (readonly [RegExp, (parts: readonly (string | undefined
   [/(?:now\(\)|current_timestamp)\s*[+-]\s*'(\d[^':]*[a-z])'(?!\s*::)/g, ([text]) => intervalMs(text!)],
 ];
 
-/** In SET, in set_config(), and among the parameters of a new connection, where a zero byte follows each name. */
+/**
+ * Matches a Postgres timeout setting in SET, in set_config(), or among the parameters of a new connection, where a zero
+ * byte follows each name.
+ */
 const TIMEOUT =
   /\b((?:statement|lock|transaction|idle_in_transaction_session|idle_session)_timeout)(?:\0|\s*=|\s+to|',)\s*'?(\d+) ?([a-z]*)/g;
 
-/** The intervals and timeouts in a message to Postgres, whose parameters are filled in as strings. */
+/**
+ * Returns the intervals and timeouts in a message to Postgres. The message's parameters must already be filled in as
+ * strings.
+ */
 export function durationsInSql(message: string): readonly Duration[] {
   if (!/interval|_timeout|now\(|current_timestamp/i.test(message)) return [];
   const text = message.toLowerCase();
@@ -55,7 +67,7 @@ export function durationsInSql(message: string): readonly Duration[] {
   return [...intervals, ...computed, ...timeouts].filter(({ ms }) => ms > 0);
 }
 
-/** 0 for an interval with another unit, such as months. */
+/** Parses a Postgres interval into milliseconds. Returns 0 if it has an unsupported unit, such as months. */
 function intervalMs(text: string): number {
   const [, hours, minutes, seconds = 0] = /^(\d+):(\d+)(?::([\d.]+))?\s*$/.exec(text) ?? [];
   if (hours !== undefined) return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;

@@ -2,8 +2,8 @@ import { lastIndex, lastTerm } from "../../../models/raft/log.ts";
 import type { RaftState } from "../../../models/raft/types.ts";
 
 /**
- * The members of a Raft cluster without their names and numbers: each one's role, and whether its term, log and commit
- * index are behind those of the others.
+ * Returns a string that abstracts the state of a Raft cluster from member names and concrete numbers. It holds each
+ * member's role, and whether its term, log and commit index are behind those of the others.
  *
  * @param states null for a member that is down
  */

@@ -1,7 +1,10 @@
 import type { ConnectionMessage } from "../../../models/kernel/index.ts";
 import type { StoreMessage } from "../../../models/store/types.ts";
 
-/** The answer to a client if the store member is down. Members get none, and notice by their own timeouts. */
+/**
+ * Returns the `connectionRefused` message that a client gets for a message to a store member that is down. Returns null
+ * for messages from other members, which notice the failure through their own timeouts.
+ */
 export function storeRefusal(message: StoreMessage): ConnectionMessage | null {
   switch (message.kind) {
     case "call":

@@ -12,9 +12,9 @@ const SERVED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether a store member handles a message while its fsync hangs. Its server still answers clients, and other members
- * about leases, from the state that it has applied. Raft stops: it neither ticks nor sends nor commits, because one
- * loop does all of this and saves, too (etcd, raftNode.start).
+ * Whether a store member handles this message even while its fsync hangs. The server still answers clients, and other
+ * members' lease calls, from its applied state. Raft stops ticking, sending and committing, because a single loop does
+ * all of that and also writes to disk (etcd, raftNode.start).
  */
 export function bypassesDisk({ kind }: { readonly kind: string }): boolean {
   return SERVED.has(kind);

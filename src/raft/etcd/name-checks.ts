@@ -13,7 +13,11 @@ export class NameValidator {
     this.#known = new Set(known);
   }
 
-  /** @param self whether `self` is valid, too: it names the process at whose effect the action happens */
+  /**
+   * Returns an error if `name` is neither a process nor a role, and null otherwise.
+   *
+   * @param self whether the name `self` is also valid; it refers to the process whose effect triggers the action
+   */
   unknown(path: ScenarioError["path"], name: string | undefined, self = false): ScenarioError | null {
     if (name === undefined || this.#known.has(name) || (self && name === "self")) return null;
     return { path, message: `Expected one of ${[...this.#known, ...(self ? ["self"] : [])].join(", ")}, not ${name}` };
@@ -32,7 +36,9 @@ export class NameValidator {
     return this.unknownInPoint(["workload", index], operation.on);
   }
 
-  /** The first unknown name in the point of the fault or operation at this path. */
+  /**
+   * Returns an error for the first unknown name in the fault point (`on`) of the fault or operation at `path`, or null.
+   */
   unknownInPoint(path: readonly (string | number)[], on: FaultPointSpec | undefined): ScenarioError | null {
     return this.unknown([...path, "on", "process"], on?.process) ?? this.unknown([...path, "on", "except"], on?.except);
   }

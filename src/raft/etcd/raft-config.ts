@@ -32,7 +32,10 @@ export function msToUs(ms: number): Micros {
   return Math.round(ms * 1000);
 }
 
-/** Names every field, so that all configurations have one shape: members read theirs at every step. */
+/**
+ * Builds a member's RaftConfig from the scenario's settings. Every field is listed explicitly, so that all
+ * configurations have the same object shape, because members read theirs at every step.
+ */
 export function raftConfigOf(spec: RaftConfigSpec, id: MemberId, initialConfiguration: Configuration): RaftConfig {
   const { heartbeatIntervalMs, electionTimeoutMs, electionTimeoutMaxMs } = spec;
   return {
@@ -58,7 +61,7 @@ export function raftConfigOf(spec: RaftConfigSpec, id: MemberId, initialConfigur
   };
 }
 
-/** The first contradiction between Raft's fields in `system.config`. */
+/** Returns an error for the first inconsistency between the Raft fields in `system.config`, or null. */
 export function raftConfigError(config: RaftConfigSpec): ScenarioError | null {
   if (config.electionTimeoutMaxMs < config.electionTimeoutMs)
     return { path: ["system", "config", "electionTimeoutMaxMs"], message: "Expected at least electionTimeoutMs" };

@@ -8,7 +8,7 @@ export interface RaftMember {
   readonly id: ProcessId;
   readonly status: ProcessView<never>["status"];
   readonly apart?: boolean;
-  /** null before the first boot. */
+  /** The member's Raft state. Null before its first boot. */
   readonly state: RaftState<unknown> | null;
 }
 
@@ -33,8 +33,8 @@ export function resolveRole(role: string, members: readonly RaftMember[]): Proce
 }
 
 /**
- * The voters of a configuration that have no quorum without the lost members; null if all configurations still have
- * one. Checks every configuration that any of the members knows, and both halves of a joint one.
+ * Returns a set of voters that has no quorum without the lost members, or null if every configuration still has a
+ * quorum. Checks every configuration that any of the members knows, and both halves of a joint one.
  */
 export function quorumLost(
   lost: ReadonlySet<ProcessId>,
@@ -77,7 +77,11 @@ const KIND_DIGESTS = {
   readIndexReply: 0x4a8d3e47,
 } as const satisfies Record<RaftMessage<unknown>["kind"], number>;
 
-/** @param digestOf 32 bits of the content of an application's state */
+/**
+ * Returns a 32-bit hash of a Raft message.
+ *
+ * @param digestOf returns a 32-bit hash of an application's state
+ */
 export function digestRaftMessage<App>(message: RaftMessage<App>, digestOf: (application: App) => number): number {
   // Nearly all messages are of these two kinds. V8 reads a field faster when only one kind of message gets there.
   const { kind } = message;
@@ -136,7 +140,11 @@ function digestRole(role: RaftState<unknown>["role"]): number {
   }
 }
 
-/** @param digestOf 32 bits of the content of an application's state */
+/**
+ * Returns a 32-bit hash of a member's Raft state.
+ *
+ * @param digestOf returns a 32-bit hash of an application's state
+ */
 export function digestRaftState<App>(state: RaftState<App>, digestOf: (application: App) => number): number {
   return (
     hashPair(state.currentTerm, state.commitIndex) ^
@@ -160,7 +168,10 @@ export const RAFT_FIELDS = [
 
 const BIT = fieldBits(RAFT_FIELDS);
 
-/** The bits of the {@link RAFT_FIELDS} that differ. They are valid for systems whose list begins with these fields. */
+/**
+ * Returns a bit mask of the {@link RAFT_FIELDS} that differ between two states. The mask is valid for any system whose
+ * list of fields begins with these.
+ */
 export function changedRaftFields(before: RaftState<unknown>, after: RaftState<unknown>): number {
   if (before === after) return 0;
   return (

@@ -12,7 +12,7 @@ import type {
 import { type NarratedLine, WEIGHT, type Weight } from "../../engine/narration/narrator.ts";
 import { joinNames, quoteValue } from "../../engine/narration/text.ts";
 
-/** A line about a message, without sender and receiver. */
+/** A line of the narrated trace that describes a message, without its sender and receiver. */
 export interface MessageText {
   readonly what: string;
   readonly weight: Weight;
@@ -21,7 +21,7 @@ export interface MessageText {
   readonly facts?: readonly string[];
 }
 
-/** `entries 5 to 7`, `entry 5`. */
+/** Formats a range of log indexes as `entries 5 to 7`, or as `entry 5`. */
 function entries(first: number, last: number): string {
   return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
 }
@@ -187,9 +187,9 @@ function droppedFrom({ log: before }: RaftState<unknown>, { log: after }: RaftSt
 }
 
 /**
- * A line about a record that a member writes to its disk.
+ * Returns the trace line for a record that a member writes to its disk.
  *
- * @param durable what its disk has before
+ * @param durable the content of the disk before the write
  */
 export function recordText(
   { record, sync }: { readonly record: RaftRecord<unknown>; readonly sync: boolean },
@@ -244,7 +244,10 @@ export function narrateRaftEffect(
   return effect.kind === "persist" ? [{ who: id, ...recordText(effect, durable) }] : [];
 }
 
-/** A line about the state that a member loses when it ends; none if its disk has everything. */
+/**
+ * Returns a trace line that describes the unsaved state that a member loses when its process ends. Returns no line if
+ * everything is on disk.
+ */
 export function narrateMemberExit(
   id: string,
   { currentTerm, votedFor, log }: RaftState<unknown>,

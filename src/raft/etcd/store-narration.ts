@@ -20,7 +20,7 @@ import { formatMicros, joinNames, quoteValue } from "../../engine/narration/text
 import { isRaftKind } from "./raft-members.ts";
 import { describeRaftMessage, type MessageText, narrateRaftStep } from "./raft-narration.ts";
 
-/** `k`, `["a", "c")`, `all keys`. */
+/** Formats a key range for a trace: `k`, `keys a to c`, `all keys from a` or `all keys`. */
 export function rangeText({ key, rangeEnd }: KeyRange): string {
   if (rangeEnd === "") return keyText(key);
   if (rangeEnd === "\0") return key === "\0" || key === "" ? "all keys" : `all keys from ${keyText(key)}`;
@@ -82,7 +82,7 @@ export function requestText(request: StoreRequest): string {
   }
 }
 
-/** A command in the log of the store. */
+/** Describes a command in the store's log, given its JSON text. */
 function commandText(text: string): string {
   const { op } = JSON.parse(text) as Command;
   return op.kind === "leaseCheckpoint" ? "a lease checkpoint" : requestText(op);
@@ -147,7 +147,7 @@ export function responseText(response: StoreResponse): string {
   }
 }
 
-/** `leaseNotFound` → `lease not found`. */
+/** Turns an error code into words: `leaseNotFound` becomes `lease not found`. */
 function errorText(code: string): string {
   return code.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
@@ -174,20 +174,26 @@ export function raftInputOf<T extends MachineTypes>(input: Input<T>): Input<Raft
   return isRaftMessage(message) ? { ...input, message } : null;
 }
 
-/** In a store, Raft's lines matter less than in Raft's own suite. Only new leaders keep their weight. */
+/**
+ * Lowers the weight of a Raft trace line for use in a store's trace, where Raft matters less than in its own suite.
+ * Only lines about new leaders keep their weight.
+ */
 export function weightedForStore<P extends { readonly weight: Weight }>(line: P): P {
   if (line.weight === WEIGHT.turn || line.weight === WEIGHT.plumbing) return line;
   return { ...line, weight: line.weight === WEIGHT.change ? WEIGHT.detail : WEIGHT.plumbing };
 }
 
-/** In a Kubernetes cluster, only new leaders of the store matter. */
+/**
+ * Gives a store's trace line the lowest weight for use in a Kubernetes cluster's trace, unless the line is about a new
+ * leader.
+ */
 export function weightedForCluster<P extends { readonly weight: Weight; readonly about: readonly string[] }>(
   line: P,
 ): P {
   return line.weight === WEIGHT.turn ? line : { ...line, weight: WEIGHT.plumbing, about: [], facts: [] };
 }
 
-/** How explanations cite an answer. */
+/** The words with which an explanation may refer to a response, as in "acknowledged at revision 5". */
 const ANSWERED = ["answer", "answered", "acknowledged"];
 
 /** A call without an answer yet. */
@@ -201,7 +207,7 @@ export class StoreCallNarrator {
   readonly #calls = new Map<string, Call>();
   readonly #watches = new Map<string, WatchCreate>();
   readonly #endedLeases = new Set<string>();
-  /** The highest revision that has a line. */
+  /** The highest revision for which a trace line has been written. */
   #revision = 1;
   /** The highest revision up to which a member has compacted. */
   #compacted = 0;
@@ -336,7 +342,10 @@ export class StoreCallNarrator {
     };
   }
 
-  /** A command that a member forwards to the leader. Clients' calls already have a line; its own proposals do not. */
+  /**
+   * Returns the trace line for a command that a member forwards to the leader. A client's call gets the lowest weight,
+   * because it already has a line; the member's own proposals do not.
+   */
   #forwarded(id: string, command: string): MessageText {
     const { op } = JSON.parse(command) as Command;
     if (op.kind === "leaseCheckpoint")

@@ -12,11 +12,14 @@ const CounterexamplesSchema = Schema.Struct({
   scenarios: Schema.Record(Schema.String, Schema.String),
 });
 
-/** Scenarios by the id of their bug, encoded as for `replay --inline`. Unlike a run's number, they outlive a generator. */
+/**
+ * Counterexample scenarios by bug id, encoded as for `replay --inline`. Unlike a run number, a scenario stays valid
+ * when the generator changes.
+ */
 export class Counterexamples {
   readonly #encoded = new Map<string, string>();
 
-  /** Throws UsageError if the file exists and is invalid. */
+  /** Loads the counterexamples from a file, if it exists. Throws UsageError if it is invalid. */
   constructor(file: string) {
     if (!existsSync(file)) return;
     const document = readDocument(file);
@@ -30,7 +33,9 @@ export class Counterexamples {
     }
   }
 
-  /** Null if the bug has no scenario, or one that no longer fits the suite. */
+  /**
+   * Returns the stored scenario for a bug. Returns null if there is none, or if it is no longer valid for the suite.
+   */
   get(id: string, suite: AnySuite): Scenario | null {
     const word = this.#encoded.get(id);
     const checked = word === undefined ? null : validateScenario(suite, decodeInline(word));

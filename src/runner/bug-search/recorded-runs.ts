@@ -4,13 +4,13 @@ import { integer } from "../../engine/harness/schema.ts";
 import { RUNS_UNBOUNDED } from "../campaign/batches.ts";
 import { readDocument } from "../loader/document.ts";
 
-/** The options that decide which scenario a run's number stands for. */
+/** The options that determine which scenario a run number stands for. */
 interface Search {
   readonly seed: number;
   readonly profile: string;
 }
 
-/** By the id of the bug. */
+/** The number of the run that found each bug, by bug id. */
 export type RecordedRuns = ReadonlyMap<string, number>;
 
 const RecordedRunsSchema = Schema.Struct({
@@ -20,7 +20,7 @@ const RecordedRunsSchema = Schema.Struct({
   runs: Schema.Record(Schema.String, integer(0, RUNS_UNBOUNDED - 1)),
 });
 
-/** Throws UsageError when the file is invalid, or was recorded with another seed or profile. */
+/** Reads a file of recorded runs. Throws UsageError if it is invalid, or was recorded with another seed or profile. */
 export function readRecordedRuns(file: string, search: Search): RecordedRuns {
   const document = readDocument(file);
   const content = document.decode(RecordedRunsSchema);

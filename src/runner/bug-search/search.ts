@@ -1,4 +1,7 @@
-/** Searches for seeded bugs: one campaign for each, up to the first violation that needs the bug. */
+/**
+ * Searches for seeded bugs. Each bug gets one campaign, which stops at the first violation that occurs only with the
+ * bug.
+ */
 
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -38,7 +41,7 @@ export interface BugSearchOptions {
   readonly runs?: number;
   readonly seed: number;
   readonly profile: string;
-  /** False: ignore each bug's `focus`, `properties` and `profile`. */
+  /** If false, each bug's `focus`, `properties` and `profile` are ignored. */
   readonly hints?: boolean;
   readonly guided?: boolean;
   readonly shrink: boolean;
@@ -67,7 +70,10 @@ interface SearchContext extends Session {
   readonly onResult: (result: BugSearchResult) => void;
 }
 
-/** Plans all searches first, so that the user sees an edit that does not apply at once. Without ids: all bugs. */
+/**
+ * Plans the searches for the bugs with these ids, or for all bugs if `ids` is empty. All are planned first, so that an
+ * edit that does not apply is reported at once.
+ */
 export async function planSearches(ids: readonly string[], options: BugSearchOptions): Promise<readonly BugSearch[]> {
   const catalogue = loadCatalogue();
   const picked = ids.length === 0 ? catalogue : [...new Set(ids.map((id) => bugNamed(catalogue, id)))];
@@ -98,7 +104,8 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
     ...(bug.focus === undefined ? {} : { focus: bug.focus }),
   };
   const checked = validateScenario(suite, scenarioOf(suite, plan, 0));
-  // A generated fault may name a node that the focus has removed. It then finds no target, which is no error of the file.
+  // A generated fault may name a node that the focus has removed. The fault then finds no target, which is not an error
+  // in the bug's file.
   const errors = checked.kind === "flawed" ? checked.flaws.filter(({ path }) => !isGenerated(path, bug.focus)) : [];
   if (errors.length > 0) document.reject(errors, ["focus"]);
   for (const [i, id] of (bug.properties ?? []).entries())
@@ -107,7 +114,7 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
   return { bug, suite, plan, patched: patchedBug(entry) };
 }
 
-/** Whether a path leads into a list of a scenario that the focus leaves to the generator. */
+/** Whether a path points into a list of the scenario that is generated, rather than set by the bug's `focus`. */
 function isGenerated(path: readonly PropertyKey[], focus: unknown): boolean {
   if (focus === undefined) return true;
   const list = path.findIndex((key) => typeof key === "number");
@@ -118,10 +125,16 @@ function isGenerated(path: readonly PropertyKey[], focus: unknown): boolean {
   );
 }
 
-/** Enough to see what a bug needs. With hundreds of bugs, shrinking one may only take a few seconds. */
+/**
+ * The shrinking budget for a seeded bug: enough to show what triggers it. With hundreds of bugs, shrinking one must
+ * take only a few seconds.
+ */
 export const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 300, eventsMax: 100_000 };
 
-/** Node.js never unloads a module. To free the memory of edited models, each pool ends after this many bugs. */
+/**
+ * The number of bugs after which a worker pool is replaced. That frees the memory of the edited models, because Node.js
+ * never unloads a module.
+ */
 const BUGS_PER_POOL = 100;
 
 /** Looks for several bugs at a time, each with one worker, or with more if there are fewer bugs than workers. */
@@ -192,7 +205,7 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
   return { row, run: first?.run };
 }
 
-/** The plan of the one run that has shown the bug before; null if there is none. */
+/** Returns a plan with only the run that has found the bug before, or null if none is known. */
 function firstTryOf(
   { bug, suite, plan }: BugSearch,
   { recorded, counterexamples }: SearchContext,
@@ -200,7 +213,7 @@ function firstTryOf(
   const scenario = counterexamples?.get(bug.id, suite) ?? null;
   if (scenario !== null) return { ...plan, runs: 1, parents: new Map([[0, { scenario, atMs: null }]]) };
   const run = recorded.get(bug.id);
-  // This shard has only the recorded run.
+  // Choose the shard so that it contains only the recorded run.
   return run === undefined ? null : { ...plan, runs: run + 1, shard: { index: run, of: run + 1 } };
 }
 
@@ -244,7 +257,10 @@ function suitesOf(searches: readonly BugSearch[]): readonly AnySuite[] {
   return [...new Set(searches.map(({ suite }) => suite))];
 }
 
-/** The properties that neither a bug nor a known finding has violated, so that nothing shows that they can fail. */
+/**
+ * Returns the ids of the properties that neither a seeded bug nor a known finding has violated, so there is no evidence
+ * that they can fail.
+ */
 export function unbrokenProperties(searches: readonly BugSearch[], rows: readonly BugResult[]): readonly string[] {
   const suites = suitesOf(searches);
   const broken = new Set([...rows.map(({ property }) => property), ...propertiesBroken(loadFindings(suites))]);

@@ -16,7 +16,9 @@ import type { PatchedBug } from "../tasks/judge.ts";
 /** A seeded bug and the file that describes it. */
 export interface CataloguedBug {
   readonly bug: Bug;
-  /** The directory from which its edits name files. They may also name seatrial's models. */
+  /**
+   * The directory that the file paths in the bug's edits are relative to. The edits may also name seatrial's models.
+   */
   readonly root: string;
   readonly document: SourceDocument;
 }
@@ -32,7 +34,7 @@ export function loadCatalogue(): readonly CataloguedBug[] {
   return [...byId.values()].sort((a, b) => a.bug.id.localeCompare(b.bug.id, "en", { numeric: true }));
 }
 
-/** A message lists at most this many ids. */
+/** The maximum number of ids that an error message lists. */
 const IDS_SHOWN_MAX = 20;
 
 /** The bug of that id. Throws UsageError when there is none. */
@@ -49,11 +51,14 @@ export function bugNamed(catalogue: readonly CataloguedBug[], id: string): Catal
   throw new UsageError(`no seeded bug ${JSON.stringify(id)}${didYouMean(id, ids)}: ${known}`);
 }
 
-/** The bug of a failure file: the one in a file beside it, as `mutate` writes it, or else that of the catalogue. */
+/**
+ * Returns the seeded bug that a failure file refers to: from a file next to it, as `mutate` writes one, or else from
+ * the catalogue.
+ */
 export function bugOfFailure(file: string, id: string): CataloguedBug {
   const beside = join(dirname(file), `${id}.yaml`);
   const isBeside = dirname(beside) === join(dirname(file)) && existsSync(beside);
-  // `replay --save` may have put a scenario of that name there.
+  // Check that the file has edits, because `replay --save` may have put a scenario with that name there.
   const isBug = isBeside && Object.hasOwn(Object(readDocument(beside).value), "edits");
   return isBug ? loadBug(process.cwd(), beside) : bugNamed(loadCatalogue(), id);
 }
@@ -69,18 +74,18 @@ export function loadBug(root: string, file: string): CataloguedBug {
   return { bug, root, document };
 }
 
-/** A bug in the form that workers need. Throws UsageError when an edit does not apply. */
+/** Converts a bug into the patch that workers need. Throws UsageError when an edit does not apply. */
 export function patchedBug({ bug, root, document }: CataloguedBug): PatchedBug {
   const patch = patchOf(`bug ${bug.id}`, bug.edits, [...new Set([root, PROJECT_ROOT])], document);
   return { patch, properties: bug.properties ?? null };
 }
 
 /**
- * Edits with the URLs of their files.
+ * Creates a patch from edits, resolving their file paths to URLs.
  *
- * @param name names the edits in messages
- * @param roots the directories to look for their files in
- * @param document the file that has the edits, at the path `under`
+ * @param name the name of the patch in messages
+ * @param roots the directories in which to look for the edited files
+ * @param document the file that contains the edits, at the path `under`
  * @throws UsageError when a file does not exist, or an edit does not apply
  */
 export function patchOf(

@@ -44,7 +44,11 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
   return [...byId.values()].sort((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
 }
 
-/** @param isNamed whether the user named the file, and so wants it to apply to this run */
+/**
+ * Reads the findings in one file.
+ *
+ * @param isNamed whether the user named the file explicitly, and so expects it to apply to this run
+ */
 function findingsIn(file: string, suites: readonly AnySuite[], isNamed: boolean): readonly KnownFinding[] {
   const document = readDocument(displayPath(file));
   const paths = Array.isArray(document.value) ? document.value.map((_, i) => [i]) : [[]];
@@ -56,7 +60,8 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
   const loaded = suites.filter(({ name }) => finding.suites.includes(name));
   const names = suites.map(({ name }) => name);
   const missing = finding.suites.findIndex((name) => !names.includes(name));
-  // A file in scenarios/findings may be about a suite that this run does not load. A file that the user named may not.
+  // A file in scenarios/findings may refer to a suite that this run does not load. In a file that the user named, that
+  // is an error.
   if (missing >= 0 && isNamed) {
     const name = finding.suites[missing]!;
     const message = `expected one of ${names.join(", ")}, not ${name}${didYouMean(name, names)}`;
@@ -95,7 +100,7 @@ export function findingsForWorkers(findings: readonly KnownFinding[]): readonly 
 /** How often the runs of a suite have shown a finding. `example` is the failure file of one such run. */
 export type FindingCounts = Pick<KnownFindingRow, "properties" | "runs" | "files" | "example">;
 
-/** The row of a result for a finding that runs have shown. */
+/** Creates the row of the campaign result for a known finding that occurred in some runs. */
 export function findingRow(
   { finding }: KnownFinding,
   seen: FindingCounts,

@@ -9,23 +9,26 @@ import { WorkerDeath } from "../workers/pool.ts";
 export interface BatchRunner {
   /** How many batches run at once. It may grow during a campaign. */
   readonly places: number;
-  /** The number of runs in each batch; null: as many as take a moment. */
+  /** The number of runs in each batch, or null to adapt it so that a batch takes a fraction of a second. */
   readonly batchRuns: number | null;
-  /** The most runs in a batch, if {@link batchRuns} is null. */
+  /** The maximum number of runs in a batch, if {@link batchRuns} is null. */
   readonly batchRunsMax?: number;
-  /** Executes some runs, which are in ascending order. Returns null if `giveUp` comes first. */
+  /** Executes the runs with these numbers, given in ascending order. Returns null if `giveUp` is aborted first. */
   make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null>;
 }
 
 export interface BatchOptions {
-  /** Stop at the first violation. Only the runs up to the lowest one with a violation then count. */
+  /**
+   * Whether to stop at the first violation. The result then includes only the runs up to the lowest-numbered one with a
+   * violation.
+   */
   readonly bail: boolean;
   readonly selfCheck: boolean;
-  /** Count which lines and branches run. */
+  /** Whether to measure which lines and branches are executed. */
   readonly coverage?: boolean;
-  /** The seeded bug to look for. Only violations that need it count and stop the campaign. */
+  /** The seeded bug to look for. Only violations that occur solely with this bug count and stop the campaign. */
   readonly bug?: PatchedBug;
-  /** A run that takes longer is stopped, together with its worker. */
+  /** The time limit for one run, in seconds. A run that takes longer is stopped, together with its worker. */
   readonly runSecondsMax: number;
 }
 
@@ -46,7 +49,7 @@ export class LocalBatchRunner implements BatchRunner {
     return this.#pool.workers;
   }
 
-  /** If a run kills its worker, the others are repeated. */
+  /** Executes a batch of runs in a worker. If one run kills the worker, the other runs of the batch are repeated. */
   async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
     if (runs.length === 0) return joinBatches([]);
     const { bail, selfCheck, bug, runSecondsMax } = this.#options;
@@ -91,7 +94,7 @@ function watchRuns(current: Int32Array, runSecondsMax: number, giveUp: AbortSign
   return { signal: controller.signal, stop };
 }
 
-/** The result of a run that could not be executed. */
+/** Returns the batch result for a run that could not be executed because of an internal error. */
 export function internalErrorResult(run: number, message: string): BatchResult {
   return { ...joinBatches([]), faults: [{ run, message }] };
 }

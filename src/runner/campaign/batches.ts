@@ -17,11 +17,11 @@ export type StopReason = "interrupt" | "time" | "bail";
 
 /** Options that stop a campaign or check its runs, but never change what a run does. */
 export interface CampaignOptions extends BatchOptions {
-  /** After this time, no further runs start. */
+  /** The campaign's time limit in seconds, after which no further runs start. */
   readonly secondsMax: number;
   /** Turns on guided search. Only the local backend supports it. */
   readonly guide?: Guide | undefined;
-  /** Aborted by an interrupt. */
+  /** The signal that is aborted when the user interrupts the command. */
   readonly signal: AbortSignal;
   /** Called for each batch when it is done. */
   readonly onBatch?: (batch: BatchResult, tally: BatchCollector) => void;
@@ -32,9 +32,9 @@ export interface CampaignOutcome {
   readonly stoppedBy: StopReason | null;
 }
 
-/** The place for generated runs and for shrinking: this process, or a queue. */
+/** The backend that executes generated runs and shrinking: this process, or a queue. */
 export interface CampaignBackend {
-  /** The most threads that have worked at once, if these are not the threads of this process. */
+  /** The peak number of threads that have worked at once. Set only if they are not threads of this process. */
   readonly threads?: number;
   campaign(plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome>;
   /** Shrinks a violation, and computes what its failure file needs. */
@@ -51,7 +51,7 @@ export function localBackend(pool: TaskRunner): CampaignBackend {
   };
 }
 
-/** The number of runs of a campaign that only time limits. */
+/** The run count used for a campaign that is limited only by time. */
 export const RUNS_UNBOUNDED = 1_000_000_000;
 
 /** How long a batch should take: short enough to show progress, and to stop soon after an interrupt. */
@@ -70,16 +70,16 @@ export async function runCampaign(
   const count = runCount(plan);
   const started = performance.now();
   const tally = new BatchCollector({ causesOnly: true });
-  /** Kept only with `bail`, which may have to remove the runs after a violation. */
+  /** The results of all batches. Kept only with `bail`, which may have to discard the runs after a violation. */
   const batches: BatchResult[] = [];
   let stoppedBy = null as StopReason | null;
-  /** How many batches are under way. */
+  /** The number of lanes, each of which executes one batch at a time. */
   let lanes = runner.places;
   let next = 0;
   let batchRuns = 1;
 
   const giveUp = new AbortController();
-  // Each batch under way adds a listener, and Node.js would warn from the eleventh on.
+  // Lift the listener limit: each running batch adds a listener, and Node.js warns above ten.
   setMaxListeners(0, giveUp.signal);
   const onInterrupt = () => {
     stoppedBy = "interrupt";
@@ -94,7 +94,7 @@ export async function runCampaign(
     return runNumbersOf(plan, first, next - first);
   }
 
-  /** Executes one batch after the other, and starts another lane when the runner has grown. */
+  /** Executes batches one after the other, and starts another lane when the runner gains capacity. */
   async function runLane(): Promise<void> {
     const more: Promise<void>[] = [];
     for (let runs = takeRuns(); runs.length > 0; runs = takeRuns()) {
@@ -110,7 +110,7 @@ export async function runCampaign(
       if (lanes >= runner.places) continue;
       lanes++;
       const lane = runLane();
-      // Its error is thrown below.
+      // Avoid an unhandled rejection. The lane's error is rethrown below.
       lane.catch(() => {});
       more.push(lane);
     }

@@ -15,7 +15,11 @@ import type { WorkerPool } from "../workers/pool.ts";
 
 export type CoverageMeter = ReturnType<typeof createCoverageMeter>;
 
-/** @param takeRemote returns what workers on other machines have executed. The corpus always runs in the pool. */
+/**
+ * Creates the object that collects and resets the code coverage of each suite.
+ *
+ * @param takeRemote returns the coverage from workers on other machines. The corpus always runs in the local pool.
+ */
 export function createCoverageMeter(
   pool: WorkerPool,
   modules: readonly string[],
@@ -33,11 +37,11 @@ export function createCoverageMeter(
 }
 
 /**
- * The code that the runs in a pool have executed since the last call, in the files that a suite tests: the models that
- * a built-in suite imports, or the files of the project that a user's suite imports or has loaded. Only the corpus and
- * batches count, not shrinking, nor runs with seeded bugs or fixes of known findings.
+ * Returns the coverage of the pool's runs since the last call, for the files that a suite tests: the models that a
+ * built-in suite imports, or the project files that a user's suite imports or has loaded. Only the corpus and the
+ * batches count, not shrinking, nor runs with seeded bugs or with fixes of known findings.
  *
- * @param modules the user's own modules of suites
+ * @param modules the user's modules that define suites
  * @throws SourceMismatchError when a file was edited during the runs, and workers have loaded both versions
  */
 export function collectCoverage(
@@ -48,12 +52,12 @@ export function collectCoverage(
   return coverageOfSuite(toCoverage(pool.takeHits()), suite, modules);
 }
 
-/** Forgets what has run since the last call of {@link collectCoverage}. */
+/** Discards the coverage recorded since the last call of {@link collectCoverage}. */
 export function discardCoverage(pool: WorkerPool): void {
   pool.takeHits();
 }
 
-/** Of all files that were hit, those that a suite tests. Adds the files that it imports, but has not hit. */
+/** Filters the coverage to the files that a suite tests, and adds the files that it imports but has not executed. */
 export async function coverageOfSuite(
   hit: readonly FileCoverage[],
   suite: AnySuite,
@@ -71,7 +75,10 @@ export async function coverageOfSuite(
   return mergeCodeCoverage([own, uncovered(selectProjectFiles(imports ?? []), own)]);
 }
 
-/** Workers load all modules of a campaign. These are the files that only the other ones import. */
+/**
+ * Returns the files that only the campaign's other suite modules import. They have hits too, because workers load all
+ * modules of a campaign.
+ */
 async function listForeignFiles(
   suite: AnySuite,
   imports: readonly string[],
@@ -92,11 +99,12 @@ function selectProjectFiles(
 }
 
 /**
- * Entries without hits for the code that a campaign has not measured. If a built-in suite ran: all other models. If a
- * user's suite ran: the files of its programs that were never loaded, and with c8's `all`, the rest of the project.
+ * Returns zero-hit coverage entries for the code that a campaign has not measured. If a built-in suite ran, these are
+ * all other models. If a user's suite ran, these are the files of its programs that were never loaded and, with c8's
+ * `all`, the rest of the project.
  *
- * @param suites those that ran
- * @param measured the coverage of all of them
+ * @param suites the suites that ran
+ * @param measured the coverage of all these suites
  */
 export async function unusedCode(
   suites: readonly AnySuite[],
@@ -121,12 +129,12 @@ function programFilesOrNone(suite: AnySuite): readonly string[] {
   try {
     return listProgramFiles(suite);
   } catch {
-    // The runs of the suite have reported the same error.
+    // Ignore the error, because the suite's runs have already reported it.
     return [];
   }
 }
 
-/** Entries without hits for those of some files that have executable code, and were not measured. */
+/** Returns zero-hit coverage entries for the files that have executable code but were not measured. */
 function uncovered(files: readonly SourceFile[], measured: readonly FileCoverage[]): readonly FileCoverage[] {
   const known = new Set(measured.map(({ origin, path }) => `${origin}:${path}`));
   return files

@@ -4,28 +4,31 @@ import { ScenarioPool } from "../../engine/harness/guided/pool.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { BatchRunner } from "./batch-runner.ts";
 
-/** Runs come in rounds of this size. Changing it changes the runs of every guided campaign. */
+/** The number of runs in one round of guided search. Changing it changes the runs of every guided campaign. */
 const ROUND_RUNS = 32;
 
 /**
- * Guides one campaign. The parents of a round's runs depend on all rounds before the previous one, and on nothing else.
- * So the number of workers changes no run, and up to two rounds can be under way at once.
+ * Guides one campaign by choosing a parent scenario for each run to derive from. The parents in a round depend only on
+ * the rounds before the previous one. So the runs do not depend on the number of workers, and up to two rounds can be
+ * in progress at once.
  */
 export class Guide {
   readonly #plan: CampaignPlan;
   readonly #pool: ScenarioPool;
   readonly #kept: readonly Scenario[];
-  /** The parents of runs that have not ended, or whose scenario a report may ask for. */
+  /** The parent scenarios by run number, for runs that have not ended, or whose scenario a report may ask for. */
   readonly #parents = new Map<number, Parent>();
-  /** Runs that have ended, until their whole round has. Null: with an error. */
+  /**
+   * The results of finished runs, held until their whole round has finished. Null for a run that ended with an error.
+   */
   readonly #ended = new Map<number, ObservedRun | null>();
-  /** The runs below this one have their parents. */
+  /** The number of runs whose parents have been chosen. */
   #planned = 0;
-  /** With `bail`, no run after this one counts. */
+  /** The number of the last run that counts. With `bail`, later runs are discarded. */
   #lastRun = Number.POSITIVE_INFINITY;
   readonly #waiting: (() => void)[] = [];
 
-  /** @param kept scenarios of an earlier campaign. Every other run repeats one of them, as long as there are any */
+  /** @param kept scenarios from an earlier campaign. Every second run repeats one of them, until none are left */
   constructor(plan: CampaignPlan, kept: readonly Scenario[] = []) {
     this.#plan = plan;
     this.#pool = new ScenarioPool(plan.seed);
@@ -34,7 +37,10 @@ export class Guide {
     this.#planRound();
   }
 
-  /** Learns from the last runs. Returns the scenarios to keep, including kept ones that the campaign did not get to. */
+  /**
+   * Adds the results of the last runs to the pool. Returns the scenarios to keep for the next campaign, including
+   * earlier ones that this campaign did not get to.
+   */
   finish(): readonly Scenario[] {
     const learned = this.#planned - 2 * ROUND_RUNS;
     const rest = [...this.#ended].sort(([one], [other]) => one - other);
@@ -43,13 +49,16 @@ export class Guide {
     return [...this.#pool.scenarios, ...this.#kept.slice(Math.floor((learned + rest.length) / 2))];
   }
 
-  /** The plan by which a worker gets the scenarios of these runs. */
+  /** Returns the plan with the parents that a worker needs to generate the scenarios of these runs. */
   planOf(runs: readonly number[]): CampaignPlan {
     const parents = runs.flatMap((run) => (this.#parents.has(run) ? [[run, this.#parents.get(run)!] as const] : []));
     return { ...this.#plan, parents: new Map(parents) };
   }
 
-  /** Executes batches through the runners that `runnerOf` makes for each plan. */
+  /**
+   * Returns a batch runner for the guided campaign, which delegates to the runners that `runnerOf` creates for each
+   * plan.
+   */
   runner(runnerOf: (plan: CampaignPlan) => BatchRunner, bail: boolean): BatchRunner {
     const make = async (runs: readonly number[], giveUp: AbortSignal) => {
       const parts: BatchResult[] = [];

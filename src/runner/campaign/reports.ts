@@ -1,4 +1,4 @@
-/** The reports of a campaign, which `run` and `report` make in the same way. */
+/** The reports of a campaign, which the commands `run` and `report` create in the same way. */
 import { dirname, join, relative, sep } from "node:path";
 import process from "node:process";
 import type { CampaignResult } from "../../engine/harness/result.ts";
@@ -18,7 +18,9 @@ import { isReplaceable, writeAtomically } from "../loader/writing.ts";
 import { renderCampaignPage } from "../web/campaign/index.ts";
 import { hasCodeCoverage, readResult } from "./results.ts";
 
-/** The options that `run` and `report` share. In `run`, each file format has an option that takes the file. */
+/**
+ * The options that `run` and `report` share. In `run`, each report format has an option whose value is the output file.
+ */
 export interface ReportingOptions extends Readonly<Partial<Record<FileFormat, string>>> {
   readonly reports: string;
   readonly minCoverage?: string;
@@ -26,7 +28,7 @@ export interface ReportingOptions extends Readonly<Partial<Record<FileFormat, st
   readonly verbose?: boolean;
 }
 
-/** Judges the coverage of a campaign, and renders its result. */
+/** Checks the coverage of a campaign against the thresholds and the baseline, and renders its result. */
 export class CampaignReports {
   readonly #options: ReportingOptions;
   readonly #thresholds: Thresholds | undefined;
@@ -39,22 +41,22 @@ export class CampaignReports {
     this.#baseline = options.baseline === undefined ? undefined : readResult(options.baseline);
   }
 
-  /** Whether coverage can keep the campaign from passing. */
+  /** Whether a coverage threshold or baseline is set, so that low coverage can keep the campaign from passing. */
   get hasGate(): boolean {
     return this.#thresholds !== undefined || this.#baseline !== undefined;
   }
 
-  /** Whether a threshold is about code, which only `--coverage` measures. */
+  /** Whether a threshold is about code coverage (lines, branches or functions), which only `--coverage` measures. */
   get needsCode(): boolean {
     return (["lines", "branches", "functions"] as const).some((measure) => this.#thresholds?.[measure] !== undefined);
   }
 
-  /** The result files that options name. */
+  /** The paths of the result files that the options ask for. */
   get paths(): readonly string[] {
     return REPORTERS.flatMap(({ name }) => this.#options[name] ?? []);
   }
 
-  /** The result with its final verdict. */
+  /** Returns the result with its final verdict, taking the coverage thresholds and baseline into account. */
   judge(result: CampaignResult): CampaignResult {
     const decided = decideVerdict(result);
     if (!this.hasGate) return decided;
@@ -62,7 +64,11 @@ export class CampaignReports {
     return decideVerdict({ ...decided, coverageFailures: coverageFailures(decided, gate) });
   }
 
-  /** @param shown the part of the result whose coverage is shown; null for none */
+  /**
+   * Renders the result as text for the terminal.
+   *
+   * @param shown the part of the result whose coverage is shown; null to show none
+   */
   text(result: CampaignResult, shown: CampaignResult | null, paint: text.Colors, page?: string): string {
     const width = process.stdout.columns || undefined;
     const layout = { paint, width: Math.min(width ?? 100, 100), baseline: this.#baseline };
@@ -77,13 +83,20 @@ export class CampaignReports {
     return markdown.renderMarkdown(result, { coverage });
   }
 
-  /** @param file where the page goes; its links start there */
+  /**
+   * Renders the result as an HTML page.
+   *
+   * @param file the path that the page will be written to; its links are relative to that
+   */
   page(result: CampaignResult, file: string): string {
     const linkTo = (path: string) => relative(dirname(file), path).split(sep).map(encodeURIComponent).join("/");
     return renderCampaignPage(result, { baseline: this.#baseline, sourceOf: readSource, linkTo });
   }
 
-  /** Writes an undecided result first: if the process is killed, an earlier result must not stand for this one. */
+  /**
+   * Writes a preliminary, undecided result, so that an earlier result is not mistaken for this one if the process is
+   * killed.
+   */
   writeUnfinished(result: CampaignResult, output: OutputFiles): void {
     for (const [format, file] of this.#files())
       output.attempt(file, () => isReplaceable(file) && writeAtomically(file, this.file(format, result)));

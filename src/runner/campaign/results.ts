@@ -1,4 +1,4 @@
-/** Result files that `run` has written. */
+/** Reads and merges the result files that `run` has written. */
 import { SourceMismatchError } from "../../engine/harness/code-coverage.ts";
 import { type CampaignResult, CampaignResultSchema } from "../../engine/harness/result.ts";
 import { mergeShards } from "../../engine/harness/shards.ts";
@@ -14,7 +14,7 @@ export function hasCodeCoverage({ suites }: CampaignResult): boolean {
   return suites.some(({ code }) => code !== undefined);
 }
 
-/** The result of a campaign whose parts are in several files. Throws UsageError if they do not belong together. */
+/** Merges the results of a campaign's shards. Throws UsageError if the files do not belong to the same campaign. */
 export function mergeResults(
   parts: readonly { readonly file: string; readonly result: CampaignResult }[],
 ): CampaignResult {
@@ -42,7 +42,7 @@ export function mergeResults(
   }
 }
 
-/** The settings that all parts of a campaign share. A part that ended early knows fewer of them. */
+/** Returns the settings that must be equal in all shards of a campaign. A shard that ended early has fewer of them. */
 function identityOf(result: CampaignResult): Readonly<Record<string, string>> {
   const { seatrial, profile, seed, shard, suites, plannedSuites, schedule = "none", manifests = "none" } = result;
   const runs = suites.flatMap(({ suite, plannedRuns }) =>

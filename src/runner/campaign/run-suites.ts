@@ -1,4 +1,4 @@
-/** The one runner: `seatrial run` and the tests of `seatrial/vitest` get their result and verdict here. */
+/** The shared runner: both `seatrial run` and the tests of `seatrial/vitest` get their result and verdict here. */
 import type { CampaignPlan } from "../../engine/harness/campaign.ts";
 import type { CampaignResult } from "../../engine/harness/result.ts";
 import { totalsOf } from "../../engine/harness/shards.ts";
@@ -10,23 +10,24 @@ import type { CorpusEntry } from "../loader/corpus.ts";
 import { RESULT_HEADER } from "../loader/project.ts";
 import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
 
-/** One suite with its corpus and its generated runs. */
+/** The plan for one suite: its corpus and its generated runs. */
 export interface SuitePlan {
   readonly suite: AnySuite;
   readonly plan: CampaignPlan;
   readonly corpus: readonly CorpusEntry[];
-  /** Why some failure files cannot be used. They leave the suite undecided. */
+  /** A message for each failure file that cannot be used. Any such file leaves the suite undecided. */
   readonly unreadable: readonly string[];
 }
 
-/** Runs suites one after the other, in the places that `context.pool` and `context.work` stand for. */
+/** Runs suites one after the other: their corpus on `context.pool`, and their generated runs on `context.work`. */
 export async function runSuites(plans: readonly SuitePlan[], context: RunContext): Promise<CampaignResult> {
   const { pool, work, signal, coverage, replay } = context;
   const outcomes: SuiteOutcome[] = [];
   for (const { suite, plan, corpus, unreadable } of plans) {
     if (signal.aborted || outcomes.at(-1)?.stoppedBy === "bail") break;
     context.progress.begin(`${suite.name}: starting`);
-    // A terminal's interrupt also ends the compilers that a load has started, and so makes the load fail.
+    // Ctrl-C in a terminal also kills the compilers that loading has started, so ignore a load that fails after an
+    // interrupt.
     await unlessAborted(pool.load(suite.name), signal);
     if (!signal.aborted) outcomes.push(await runSuite(context, suite, plan, corpus, unreadable));
   }
@@ -50,7 +51,7 @@ export function campaignResultOf(
   return decideVerdict({
     ...RESULT_HEADER,
     ...totalsOf(suites),
-    // A placeholder until it is decided.
+    // A placeholder until the verdict is decided.
     verdict: "unknown",
     profile: profile.name,
     seed,

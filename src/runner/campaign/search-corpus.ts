@@ -15,7 +15,7 @@ import { warn } from "../loader/writing.ts";
 
 const SearchCorpusSchema = Schema.Struct({ format: Schema.Literal(1), scenarios: Schema.Array(Schema.Unknown) });
 
-/** The most scenarios in a file, and about its largest size. */
+/** The maximum number of scenarios in a search corpus file, and its approximate maximum size. */
 const SCENARIOS_MAX = 256;
 const BYTES_MAX = 4 * 2 ** 20;
 
@@ -23,7 +23,10 @@ function fileOf(directory: string, { name }: AnySuite): string {
   return join(directory, `${encodeURIComponent(name)}.json`);
 }
 
-/** Leaves out scenarios that no longer fit the suite. Throws UsageError if the file is not a search corpus. */
+/**
+ * Reads the search corpus of a suite, skipping scenarios that are no longer valid for it. Throws UsageError if the file
+ * is not a search corpus.
+ */
 export function readSearchCorpus(directory: string, suite: AnySuite): readonly Scenario[] {
   const file = fileOf(directory, suite);
   if (!existsSync(file)) return [];
@@ -36,7 +39,10 @@ export function readSearchCorpus(directory: string, suite: AnySuite): readonly S
   return fitting;
 }
 
-/** Writes the first scenarios, one to a line. Those with values of Secrets stay out: CI may cache the file. */
+/**
+ * Writes the kept scenarios up to the size limits, one per line. Scenarios with values of Secrets are omitted, because
+ * CI may cache the file.
+ */
 export function writeSearchCorpus(
   directory: string,
   suite: AnySuite,

@@ -42,14 +42,14 @@ export interface RunContext extends Session {
   readonly reports: string;
   /** The directory for failure files. */
   readonly failures: string;
-  /** The user's own modules of suites. */
+  /** The user's modules that define suites. */
   readonly modules: readonly string[];
-  /** Known findings: a violation that they explain does not count as one. */
+  /** The known findings. A violation that they explain is not reported as a violation. */
   readonly findings: readonly KnownFinding[];
   readonly bail: boolean;
   readonly shrink: boolean;
   readonly selfCheck: boolean;
-  /** Write a page beside each failure file. */
+  /** Whether to write an HTML page next to each failure file. */
   readonly html: boolean;
   readonly secondsMax: number;
   readonly runSecondsMax: number;
@@ -60,7 +60,7 @@ export interface RunContext extends Session {
   readonly guided?: { readonly corpus?: string | undefined } | undefined;
 }
 
-/** How many undecided runs and errors of a suite get a replay command. */
+/** The maximum number of undecided runs and errors per suite that get a replay command. */
 const COMMANDS_MAX = 5;
 
 type FaultRow = CampaignResult["faults"][number];
@@ -99,7 +99,7 @@ export async function runSuite(
     faults.push({ suite: suite.name, run: number, seed: runSeedOf(plan.seed, number) >>> 0, message, replay });
   }
   const wallSeconds = secondsSince(started);
-  // Before shrinking, whose runs are no part of the campaign.
+  // Take the coverage before shrinking, whose runs are not part of the campaign.
   const code = await coverage?.take(suite);
   let violations = await collector.finish(tally.causes(), (found) => foundRunOf(run, found));
   if (context.html && violations.length > 0)
@@ -134,7 +134,7 @@ interface SuiteRun extends RunContext {
   readonly guide: Guide | undefined;
 }
 
-/** A corpus file whose violation known findings explain. */
+/** A corpus file whose violation is explained by known findings. */
 interface KnownFile {
   readonly findings: readonly string[];
   readonly property: string;
@@ -193,7 +193,7 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   let errors = 0;
   const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
     for (const found of batch.violations) run.collector.saveEarly(foundRunOf(run, found), found.run);
-    // One mistake can end every run with an error.
+    // Print only the first few errors, because a single mistake can make every run end with one.
     for (const { run: number, message } of batch.faults)
       if (errors++ < COMMANDS_MAX)
         progress.say(
@@ -206,7 +206,10 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   return work.campaign(plan, { bail, selfCheck, secondsMax, runSecondsMax, signal, coverage, onBatch, guide });
 }
 
-/** The command that replays a generated run. A task generates its scenario, because that may be what fails. */
+/**
+ * Returns the command that replays a generated run. The scenario is generated in a worker task, because generating it
+ * may be what fails.
+ */
 async function replayCommandOf(
   { pool, plan, commands, runSecondsMax, signal, guide }: SuiteRun,
   run: number,
@@ -218,7 +221,10 @@ async function replayCommandOf(
   return commands.forRun({ seed: plan.seed, profile: plan.profile.name, run }, scenario && { scenario });
 }
 
-/** The row of a known finding; null if no run has shown it. Saves the first generated run that has. */
+/**
+ * Returns the result row for a known finding, or null if no run has shown it. Also saves the first generated run that
+ * has shown it.
+ */
 function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollector, files: readonly KnownFile[]) {
   const inRuns = tally.known.get(finding.id);
   const inFiles = files.filter(({ findings }) => findings.includes(finding.id)).map(({ property }) => property);
@@ -226,7 +232,7 @@ function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollecto
   const counts = { properties, runs: inRuns?.runs ?? 0, files: inFiles.length, example: null };
   if (inRuns === undefined) return inFiles.length === 0 ? null : findingRow(finding, counts, run.modules);
   const found = foundRunOf(run, inRuns.first);
-  // Later campaigns would take a file in `failures` for a failure.
+  // Do not save it in `failures`, where later campaigns would treat it as a failure.
   const file = join(run.reports, "findings", `${run.plan.suite}-${finding.id}.json`);
   const isSaved = run.output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, run.modules)));
   const row = findingRow(finding, { ...counts, example: isSaved ? displayPath(file) : null }, run.modules);

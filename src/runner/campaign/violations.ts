@@ -24,7 +24,7 @@ interface FailingFile {
   occurrences: number;
 }
 
-/** A row of the result, with what distinguishes it from others. */
+/** A finished violation: its result row, and the keys by which duplicates are merged. */
 interface Finished {
   readonly row: ViolationRow;
   readonly cause: string;
@@ -39,14 +39,14 @@ export class ViolationCollector {
   readonly #suite: string;
   readonly #binaries: AnySuite["binaries"];
   readonly #commands: ReplayCommands | undefined;
-  /** The lowest run of each cause so far, and its failure file. */
+  /** For each cause, the lowest-numbered run found so far, and its preliminary failure file. */
   readonly #early = new Map<string, { readonly property: string; readonly run: number; readonly file: string }>();
   /** The failure files of the final result. */
   readonly #written = new Set<string>();
-  /** By cause. */
+  /** The corpus files whose run was not as expected, by cause. */
   readonly #files = new Map<string, FailingFile>();
 
-  /** @param commands without it, rows name the failure file in their command */
+  /** @param commands builds the replay commands; without it, each row's command names its failure file */
   constructor(context: RunContext, suite: Pick<AnySuite, "name" | "binaries">, commands?: ReplayCommands) {
     this.#context = context;
     this.#suite = suite.name;
@@ -54,7 +54,7 @@ export class ViolationCollector {
     this.#commands = commands;
   }
 
-  /** Whether a corpus file has a violation. */
+  /** Whether the run of any corpus file was not as expected. */
   get isAnyOfFile(): boolean {
     return this.#files.size > 0;
   }
@@ -67,7 +67,10 @@ export class ViolationCollector {
     else same.occurrences++;
   }
 
-  /** Saves a generated run at once, if it is the lowest with its cause so far. */
+  /**
+   * Saves a generated run's failure file at once, before shrinking, if it is the lowest-numbered run with its cause so
+   * far.
+   */
   saveEarly(found: FoundRun, run: number): void {
     const { output, progress, modules } = this.#context;
     const { property, explanation } = found.violation;
@@ -179,7 +182,8 @@ export class ViolationCollector {
 }
 
 /**
- * Waits for the shrunk counterexample, and writes its failure file. After an interrupt or an error, writes it as found.
+ * Waits for the shrunk counterexample, and writes its failure file. After an interrupt or an error, writes the unshrunk
+ * counterexample.
  *
  * @returns in `saved`, the path that reports show; null if the file cannot be written
  */
@@ -218,7 +222,7 @@ function figuresOf(
   };
 }
 
-/** The cause of a violation, with the kinds of faults and operations that it needs. */
+/** Returns a key made of a violation's cause and the kinds of faults and operations in its scenario. */
 function shapeOf({ faults, workload }: Scenario, violation: Violation): string {
   const kinds = [...faults, ...workload].map(({ kind }) => kind).sort();
   return [causeKeyOf(violation), ...kinds].join("\n");

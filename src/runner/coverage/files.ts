@@ -11,7 +11,10 @@ import { suitesIn } from "../loader/suites.ts";
 import { selectModel } from "./selection.ts";
 import type { SourceFile } from "./sources.ts";
 
-/** Which files belong to a suite. That is read from the sources, so it does not depend on what a worker has loaded. */
+/**
+ * Determines which files belong to a suite. This is derived from the sources, so it does not depend on what a worker
+ * has loaded.
+ */
 
 /** The user's module that defines a suite; null if it is built in. */
 export async function findModule(suite: AnySuite, modules: readonly string[]): Promise<string | null> {
@@ -23,7 +26,7 @@ export async function findModule(suite: AnySuite, modules: readonly string[]): P
 
 /** The models that a built-in suite imports. */
 export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceFile[]> {
-  // A package has no tsconfig.json, and has to find the same files as a checkout.
+  // Ignore tsconfig.json: the published package has none, and must find the same files as a checkout.
   const files = await listImports([locateBuiltIn(name)!.file], { tsconfigRaw: {} });
   return files.flatMap((file) => selectModel(file) ?? []);
 }
@@ -35,7 +38,10 @@ export async function listImports(modules: readonly string[], options: BuildOpti
   return Object.keys(inputs).map((path) => resolve(PROJECT_ROOT, path));
 }
 
-/** The absolute paths of the own files that a suite's programs import. A Go program has only its folder. */
+/**
+ * Returns the absolute paths of the project files that a suite's programs import. For a Go program, returns only its
+ * folder.
+ */
 export function listProgramFiles(suite: AnySuite): readonly string[] {
   const [profile] = Object.values(suite.profiles);
   const { processes } = suite.system(scenarioOf(suite, { seed: 1, profile: profile! }, 0));

@@ -31,7 +31,7 @@ export function writeCoverageFiles(files: readonly FileCoverage[], directory: st
   });
 }
 
-/** The tracefile format of geninfo(1). */
+/** Renders coverage as LCOV, the tracefile format of geninfo(1). */
 export function renderLcov(files: readonly FileCoverage[]): string {
   const records = files.flatMap((file) => {
     const functions = withUniqueNames(file);
@@ -59,7 +59,7 @@ export function renderLcov(files: readonly FileCoverage[]): string {
   return records.map((record) => `${record}\n`).join("");
 }
 
-/** Cobertura's coverage-04.dtd: a package for each folder, and a class for each file. */
+/** Renders coverage as Cobertura XML (coverage-04.dtd), with a package for each folder and a class for each file. */
 export function renderCobertura(files: readonly FileCoverage[], root: string, timestampMs: number): string {
   const { lines, branches } = totalsOf(files);
   const folders = [...new Set(files.map(({ path }) => posix.dirname(path)))];
@@ -113,14 +113,17 @@ function classElement(file: FileCoverage): readonly string[] {
 }
 
 /**
- * Both formats attach branches to executable lines, and a decision may be on a later line of its statement. This is the
- * nearest executable line above it, or the first of the file.
+ * Returns the nearest executable line at or above `line`, or else the first one in the file. LCOV and Cobertura attach
+ * branches to executable lines, but a decision may be on a later line of its statement.
  */
 function statementLineOf({ lines }: FileCoverage, line: number): number {
   return (lines.findLast(([start]) => start <= line) ?? lines[0])?.[0] ?? line;
 }
 
-/** Both formats identify a function by its name. */
+/**
+ * Returns the file's functions with duplicate names made unique, because LCOV and Cobertura identify a function by its
+ * name.
+ */
 function withUniqueNames({ functions }: FileCoverage): FileCoverage["functions"] {
   const seen = new Map<string, number>();
   return functions.map(([line, given, calls]) => {
@@ -152,7 +155,7 @@ function ratesOf(files: readonly FileCoverage[]): string {
   const { lines, branches } = totalsOf(files);
   const rateOf = ({ covered, total }: Ratio, ofNone: number) =>
     total === 0 ? ofNone : Math.floor((10_000 * covered) / total) / 10_000;
-  // Code without branches has covered all of them only if it ran.
+  // Code without branches gets a branch rate of 1 only if it ran.
   return `line-rate="${rateOf(lines, 0)}" branch-rate="${rateOf(branches, lines.covered > 0 ? 1 : 0)}" complexity="0"`;
 }
 

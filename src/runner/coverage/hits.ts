@@ -1,7 +1,7 @@
 import { type FileCoverage, mergeCodeCoverage, withBlockHits } from "../../engine/harness/code-coverage.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 
-/** A sum of hits. Its size depends on the files, and not on the number of runs. */
+/** Accumulates coverage hits. Its size depends on the number of files, not on the number of runs. */
 export class HitSum {
   readonly #counts = new Map<string, Float64Array>();
 
@@ -18,24 +18,28 @@ export class HitSum {
   }
 }
 
-/** The runs of a batch in a campaign that stops at its first violation. */
+/** A batch of runs in a campaign that stops at its first violation (`--bail`). */
 export interface BailingBatch {
   readonly firstRun: number;
-  /** Whether one of its runs has violated a property. Known when it has ended. */
+  /** Whether one of the batch's runs has violated a property. Known only after the batch has ended. */
   isViolated: boolean;
 }
 
 /**
- * Adds up the hits of tasks. With `--bail`, the runs after the first violation are no part of the result, so a batch is
- * only added when all earlier ones have ended without one.
+ * Adds up the coverage hits of tasks. With `--bail`, the runs after the first violation are not part of the result, so
+ * a batch is added only once all earlier batches have ended without a violation.
  */
 export class HitLedger {
   #sum = new HitSum();
-  /** Batches that are under way have no hits yet. */
+  /** The batches that have not been added to the sum yet. `hits` is null while a batch is still running. */
   #open: { readonly batch: BailingBatch; hits: readonly FileHits[] | null }[] = [];
   #lastRun = Number.POSITIVE_INFINITY;
 
-  /** @returns takes the hits of the task when it has ended. It has to be called even if the task fails */
+  /**
+   * Registers the start of a task.
+   *
+   * @returns a function to call with the task's hits when it has ended, even if it failed
+   */
   begin(batch: BailingBatch | null = null): (hits: readonly FileHits[]) => void {
     if (batch === null) {
       const sum = this.#sum;
@@ -67,12 +71,16 @@ export class HitLedger {
   }
 }
 
-/** @throws SourceMismatchError when a file was measured in two versions */
+/**
+ * Converts raw counter hits into the coverage of each file.
+ *
+ * @throws SourceMismatchError when a file was measured in two versions
+ */
 export function toCoverage(hits: readonly FileHits[]): readonly FileCoverage[] {
   return mergeCodeCoverage([hits.map(({ layout, counts }) => fillLayout(JSON.parse(layout) as FileCoverage, counts))]);
 }
 
-/** Replaces the index of each counter by its value. Without counts, all hits are zero. */
+/** Replaces each counter index in a layout by the counter's value. Without `counts`, all hits are zero. */
 export function fillLayout(layout: FileCoverage, counts: ArrayLike<number> = []): FileCoverage {
   const hitsOf = (counter: number) => counts[counter] ?? 0;
   return {

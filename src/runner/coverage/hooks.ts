@@ -25,10 +25,11 @@ export const load: LoadHook = async (url, context, nextLoad) => {
   const file = selection.select(fileURLToPath(sourceOfModule(url)));
   if (file === null) return nextLoad(url, context);
   const instrumented = () => instrumentForCoverage(file, readFileSync(file.file, "utf8"));
-  // A package measures the sources of its models, as a checkout does, and not what is in `dist`.
+  // The published package measures the sources of its models, as a checkout does, rather than the compiled files in
+  // `dist`.
   if (file.origin === "seatrial")
     return { format: "module", source: await compileForPackage(instrumented()), shortCircuit: true };
   const loaded = await nextLoad(url, context);
-  // Without a source, Node's loader of CommonJS reads the file: see meter.ts.
+  // If there is no source, Node's CommonJS loader reads the file itself, and meter.ts instruments it.
   return loaded.source === null || loaded.source === undefined ? loaded : { ...loaded, source: instrumented() };
 };

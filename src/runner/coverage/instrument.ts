@@ -10,9 +10,9 @@ import { hashSource, type SourceFile } from "./sources.ts";
 const GETTER = "$seatrialHits";
 
 /**
- * A source that counts what runs in it. It is in the same language, and has every token on the same line.
+ * Returns the source with coverage counters inserted. It stays in the same language, and every token stays on its line.
  *
- * Coverage is not taken from V8: while V8 counts, it keeps every realm that has run, and its ranges differ between
+ * V8's own coverage is not used: while V8 counts, it retains every realm that has run, and its ranges differ between
  * versions of Node, and between a checkout and a package.
  *
  * @throws SyntaxError that names the file
@@ -25,16 +25,16 @@ export function instrumentForCoverage(file: SourceFile, source: string): string 
   const counters = `${GETTER}Array ??= ${COUNTERS_GLOBAL}(${layout}, ${probes.counters + 1})`;
   const getter = `\n;var ${GETTER}Array; function ${GETTER}() { return ${counters}; }\n`;
   if (file.origin === "seatrial") return applyInsertions(source, probes.insertions).code + getter;
-  // The last counter says that the file was loaded: it has to be reported even if none of its functions is called.
+  // The last counter records that the file was loaded, so that it is reported even if none of its functions is called.
   const loaded = `${GETTER}()[${probes.counters}]++;\n`;
-  // A program's output is a part of the trace hash, and so are the columns of its stack traces.
+  // Add a source map to preserve the columns in stack traces, because a program's output is part of the trace hash.
   const original = sourceMapOf(file.file, source);
   const { code, mappings } = applyInsertions(source, probes.insertions, original.mappings);
   return `${code}${getter}${loaded}${sourceMapComment({ ...original.map, mappings })}\n`;
 }
 
 /**
- * The coverage of a file with the index of a counter in the place of each number of hits.
+ * Returns the layout of a file: its coverage record, with a counter index in place of each hit count.
  *
  * @throws SyntaxError that names the file
  */
@@ -47,14 +47,14 @@ function probesOf(file: SourceFile, source: string): Probes {
 }
 
 /**
- * The syntax tree of a measured file, its probes, and the lines that do not count.
+ * Parses a measured file. Returns its syntax tree, its probes, and the lines that are excluded from coverage.
  *
  * @throws SyntaxError that names the file
  */
 export function analyzeSource({ origin, path }: SourceFile, source: string) {
   const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
   if (/\.[cm]?tsx?$/.test(path)) plugins.push("typescript");
-  // In other TypeScript, `<T>value` is a type assertion.
+  // Do not enable JSX in .ts files, where `<T>value` is a type assertion.
   if (!/\.[cm]?ts$/.test(path)) plugins.push("jsx");
   try {
     const tree = parseSyntax(source, { sourceType: "unambiguous", plugins, allowReturnOutsideFunction: true });

@@ -11,11 +11,14 @@ import { instrumentForCoverage } from "./instrument.ts";
 import { FileSelection } from "./selection.ts";
 import type { CoverageSettings } from "./settings.ts";
 
-/** Measures the tasks of a worker thread. It has to be created before the thread loads a model or a user's module. */
+/**
+ * Measures the code coverage of a worker thread's tasks. It must be created before the thread loads a model or a user's
+ * module.
+ */
 export class ThreadCoverage {
-  /** The hits of loading the user's modules. */
+  /** The hits recorded while the user's modules were loading. */
   readonly #loading = new HitSum();
-  /** The hits of loading any module, seatrial's models included. */
+  /** The hits recorded while any module was loading, including seatrial's models. */
   readonly #allLoading = new HitSum();
   readonly #selection: FileSelection;
   #hasBegun = false;
@@ -34,7 +37,10 @@ export class ThreadCoverage {
     instrumentCommonJs(instrumentFile);
   }
 
-  /** Starts a task, and forgets the one before. Calls a function that loads the suite, unless it is loaded. */
+  /**
+   * Starts measuring a task, and discards the hits of the previous one. Calls `load`, which loads the suite if
+   * necessary, and records its hits separately.
+   */
   async begin(load: () => Promise<unknown>): Promise<void> {
     const before = this.#take();
     if (!this.#hasBegun) this.#allLoading.add(before);
@@ -47,14 +53,17 @@ export class ThreadCoverage {
     this.#loading.add(hits.filter(({ layout }) => (JSON.parse(layout) as FileCoverage).origin === "project"));
   }
 
-  /** The code that has run while this thread loaded modules. Every run may depend on what it computed. */
+  /**
+   * The hits recorded while this thread was loading modules. Every run may depend on the values that this code
+   * computed.
+   */
   get loadingHits(): readonly FileHits[] {
     return this.#allLoading.hits;
   }
 
-  /** The same suite, whose runs the meter notices. */
+  /** Wraps a suite so that the meter counts its runs, and ignores the code that runs while scenarios are generated. */
   watch(suite: AnySuite): AnySuite {
-    // A simulation runs without faults in these methods, in each worker.
+    // Do not count these methods: they execute fault-free runs in each worker.
     const uncounted = <T>(work: () => T): T => {
       this.#sum.add(this.#take());
       const result = work();
@@ -67,14 +76,14 @@ export class ThreadCoverage {
       ...(suite.planFaults && { planFaults: (...given) => uncounted(() => suite.planFaults!(...given)) }),
       system: (scenario) => {
         this.#runs++;
-        // Otherwise a run would have fewer hits after some runs than after others.
+        // Clear the caches, or a run's hits would depend on the runs before it.
         clearAllCaches();
         return suite.system(scenario);
       },
     };
   }
 
-  /** Does work that does not count. */
+  /** Runs `work` without counting its hits. */
   async skip<T>(work: () => Promise<T>): Promise<T> {
     this.#sum.add(this.#take());
     try {
@@ -85,8 +94,8 @@ export class ThreadCoverage {
   }
 
   /**
-   * The hits of the task. Each worker loads the user's modules once. That counts once for each run instead, so that
-   * hits do not depend on the number of workers.
+   * Ends the task and returns its hits. The hits from loading the user's modules are counted once per run rather than
+   * once per worker, so that they do not depend on the number of workers.
    */
   end(): readonly FileHits[] {
     this.#sum.add(this.#take());
@@ -99,13 +108,13 @@ export class ThreadCoverage {
   }
 }
 
-/** `require` does not ask the hooks of ES modules. */
+/** Patches Node's CommonJS loader to instrument files, because `require` bypasses the ES module hooks. */
 function instrumentCommonJs(instrumentFile: (path: string) => string | null): void {
   type Compile = (this: Module, source: string, path: string, ...rest: readonly unknown[]) => unknown;
   const prototype = Module.prototype as unknown as { _compile: Compile };
   const compile = prototype._compile;
   prototype._compile = function (source, path, ...rest) {
-    // A source that differs from the file has passed through the hooks.
+    // A source that differs from the file on disk has already passed through the ES module hooks.
     const isAsWritten = () => readFileSync(path, "utf8").endsWith(source);
     const instrumented = instrumentFile(path);
     return compile.call(this, instrumented !== null && isAsWritten() ? instrumented : source, path, ...rest);

@@ -2,7 +2,7 @@ import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
 import type { Insertion } from "../../instrumentation/insertions.ts";
 import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 
-/** The counted parts of a file. Each number of hits is the index of a counter. */
+/** The counted lines, branches and functions of a file, with a counter index in place of each hit count. */
 export type Layout = Pick<FileCoverage, "lines" | "branches" | "functions">;
 
 /** A part of a source, from the offset `start` up to but not including `end`. */
@@ -14,34 +14,37 @@ export interface Span {
 export interface Probes {
   readonly layout: Layout;
   readonly counters: number;
-  /** At one offset, what was opened last is closed first. */
+  /** The texts to insert into the source. At the same offset, the construct that was opened last is closed first. */
   readonly insertions: readonly Insertion[];
-  /** Code runs only if the counter of the smallest region around it has been incremented. */
+  /**
+   * The source regions and their counters. Code runs only after the counter of the smallest region around it has been
+   * incremented.
+   */
   readonly regions: readonly (Span & { readonly counter: number })[];
   /** The condition of each `if` and `?:`, with the counters of its two branches. */
   readonly conditions: readonly (Span & { readonly counters: readonly number[] })[];
 }
 
 export interface ProbeOptions {
-  /** The expression that gives the array of counters. */
+  /** The source text of the expression that evaluates to the counter array. */
   readonly counters: string;
-  /** Whether code outside functions counts. */
+  /** Whether code outside functions is counted. */
   readonly countsModuleLevel: boolean;
-  /** Nothing that starts on these lines counts. */
+  /** The lines that are excluded from coverage. Nothing that starts on them is counted. */
   readonly ignoredLines: ReadonlySet<number>;
 }
 
 /**
- * Decides where a program increments counters.
+ * Decides where to insert coverage counters into a program.
  *
- * A line has the hits of the first statement that starts on it. Istanbul takes the maximum of all of them, but maxima
- * of shards do not add up.
+ * A line gets the hits of the first statement that starts on it. Istanbul takes the maximum over all its statements,
+ * but the maxima of shards cannot be added up.
  */
 export function placeProbes(program: SyntaxNode, options: ProbeOptions): Probes {
   return new ProbePlacer(options).place(program);
 }
 
-/** Methods of arrays that have called their callback when they return. */
+/** The array methods that call their callback synchronously, before they return. */
 const ITERATORS = new Set("every filter find flatMap forEach from map reduce some sort toSorted".split(" "));
 
 class ProbePlacer {
@@ -104,7 +107,7 @@ class ProbePlacer {
   #visitFunction(node: SyntaxNode, parent: SyntaxNode): void {
     for (const child of childrenOf(node)) if (child !== node.body) this.#visit(child, node);
     const wasCounting = this.#isCounting;
-    // The callback of `TABLE.map(…)` belongs to the code around it.
+    // A callback that is called at once, as in `TABLE.map(…)`, is counted only if the code around it is.
     this.#isCounting ||= !isCalledAtOnce(node, parent);
     const counter = this.#isCounted(node) ? this.#counters++ : null;
     if (counter !== null) this.#functions.push([lineOf(node), nameOf(node, parent), counter]);
@@ -149,7 +152,7 @@ class ProbePlacer {
     return counters;
   }
 
-  /** A statement where there is room for only one. It becomes a block. */
+  /** Instruments a body that is a single statement without braces, by wrapping it in a block. */
   #visitBody(body: SyntaxNode, parent: SyntaxNode, counter: number | null): void {
     const line = isExecutable(body) ? this.#countLine(body) : null;
     this.#covers(body, counter ?? line);
@@ -165,14 +168,17 @@ class ProbePlacer {
     if (counter !== null) this.#insert(node.end, ")");
   }
 
-  /** The counter of the line on which a node starts; null if the line has one, or does not count. */
+  /**
+   * Allocates a counter for the line on which a node starts. Returns null if the line already has one, or is not
+   * counted.
+   */
   #countLine(node: SyntaxNode): number | null {
     if (!this.#isNewLine(node)) return null;
     this.#lines.set(lineOf(node), this.#counters);
     return this.#counters++;
   }
 
-  /** A counter for each arm; none if the decision does not count. */
+  /** Allocates a counter for each arm of a decision. Returns an empty list if the decision is not counted. */
   #countDecision(node: SyntaxNode, arms: number): readonly number[] {
     if (!this.#isCounted(node) || arms === 0) return [];
     const counters = Array.from({ length: arms }, () => this.#counters++);
@@ -186,7 +192,7 @@ class ProbePlacer {
     return counter;
   }
 
-  /** Records the condition that chooses between some counters, and returns them. */
+  /** Records the condition that chooses between the branches with these counters, and returns the counters. */
   #decides({ start, end }: Span, counters: readonly number[]): readonly number[] {
     if (counters.length > 0) this.#conditions.push({ start, end, counters });
     return counters;
@@ -222,17 +228,23 @@ function isExecutable(node: SyntaxNode): boolean {
   return node.type.endsWith("Statement") && node.type !== "BlockStatement" && node.type !== "EmptyStatement";
 }
 
-/** `a`, `b` and `c` of `a && (b || c)`. */
+/** Flattens a logical expression into its operands: `a`, `b` and `c` for `a && (b || c)`. */
 function operandsOf(node: SyntaxNode): readonly SyntaxNode[] {
   return node.type === "LogicalExpression" ? [...operandsOf(node.left), ...operandsOf(node.right)] : [node];
 }
 
-/** The bundler has to recognize the arguments of `require` and `import`. */
+/**
+ * Whether a node is a call of `require` or `import`. Its arguments are not instrumented, because the bundler has to
+ * recognize them.
+ */
 function isModuleRequest({ type, callee }: SyntaxNode): boolean {
   return type === "CallExpression" && (callee.type === "Import" || callee.name === "require");
 }
 
-/** Such a value takes the name of its variable, but not if it is inside another expression. */
+/**
+ * Whether a node is an anonymous function or class. Such a value takes the name of its variable, and would lose it if
+ * it were wrapped in another expression.
+ */
 function isAnonymous(node: SyntaxNode): boolean {
   if (/^TS(As|Satisfies|NonNull)Expression$/.test(node.type)) return isAnonymous(node.expression);
   return /^(ArrowFunction|Function|Class)Expression$/.test(node.type) && node.id == null;

@@ -15,9 +15,12 @@ const TestExclude: new (options: object) => Matcher = createRequire(import.meta.
 
 const CODE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/;
 const TEST_SUPPORT = /(?:\.test\.ts|\/testing\.ts)$|\/(?:testing|testdata)\//;
-/** These fill tables that last as long as a thread. Their hits would depend on the workers, not on the runs. */
+/**
+ * The files that are not measured because they fill tables that live as long as a thread. Their hits would depend on
+ * the workers, not on the runs.
+ */
 const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/machinery/types/index.ts"];
-/** seatrial's own code. */
+/** Matches the paths of seatrial's own code. */
 const OWN = /^(?:dist|models|properties|src)\//;
 
 /** Decides which files are measured: seatrial's models, and the files of the project. */
@@ -28,7 +31,7 @@ export class FileSelection {
 
   constructor(settings: CoverageSettings) {
     const { root, include, exclude, extension = [] } = settings;
-    // c8's default lacks these two.
+    // c8's default extensions lack these two.
     const more = extension.includes(".ts") ? [".mts", ".cts"] : [];
     const options = { cwd: root, include, exclude, extension: [...extension, ...more] };
     this.#settings = settings;
@@ -36,7 +39,7 @@ export class FileSelection {
     this.#outside = new TestExclude({ ...options, relativePath: false });
   }
 
-  /** @returns null if the file at this absolute path is not measured */
+  /** Returns the source file at an absolute path, or null if it is not measured. */
   select(file: string): SourceFile | null {
     if (!CODE.test(file)) return null;
     if (OWN.test(pathFrom(PROJECT_ROOT, file))) return selectModel(file);
@@ -51,14 +54,14 @@ export class FileSelection {
     return isMeasured ? { origin: "project", path, file } : null;
   }
 
-  /** The path that reports give a file of this machine: from the directory of the command. */
+  /** Returns the path under which reports show a local file: relative to the directory in which the command runs. */
   pathOf(file: string): string {
     const { root, copies = [] } = this.#settings;
     const copy = copies.find(({ here }) => file.startsWith(here + sep));
     return pathFrom(root, copy === undefined ? file : join(copy.there, relative(copy.here, file)));
   }
 
-  /** With c8's setting `all`: the absolute paths of all files that match. Otherwise none. */
+  /** Returns the absolute paths of all matching files if c8's setting `all` is on, and otherwise an empty list. */
   listAll(): readonly string[] {
     const { root, all, src = ["."] } = this.#settings;
     const directories = all ? src.map((path) => resolve(root, path)) : [];
@@ -66,7 +69,7 @@ export class FileSelection {
   }
 }
 
-/** @returns null if the file is not one of seatrial's models */
+/** Returns the source file at an absolute path, or null if it is not one of seatrial's measured models. */
 export function selectModel(file: string): SourceFile | null {
   const path = pathFrom(PROJECT_ROOT, file);
   const isModel =

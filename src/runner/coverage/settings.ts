@@ -5,20 +5,26 @@ import process from "node:process";
 import { printable } from "../../engine/narration/text.ts";
 import { UsageError } from "../loader/usage-error.ts";
 
-/** The measured files of a project. All fields but `root` and `copies` are c8's settings, with its defaults. */
+/**
+ * The settings that decide which files of a project are measured. All fields but `root` and `copies` are c8's settings,
+ * with its defaults.
+ */
 export interface CoverageSettings {
-  /** The directory of the command. Patterns and reported paths start there. */
+  /** The directory in which the command runs. Patterns and reported paths are relative to it. */
   readonly root: string;
   readonly include?: readonly string[];
   readonly exclude?: readonly string[];
   readonly extension?: readonly string[];
-  /** Whether files outside `root` count. */
+  /** Whether files outside `root` are measured. */
   readonly allowExternal: boolean;
   /** Whether files that no simulation imports count as not covered. */
   readonly all: boolean;
   /** The directories in which `all` looks. */
   readonly src?: readonly string[];
-  /** On a worker of a queue: folders of this machine, and where the command has the same files. */
+  /**
+   * On a queue worker: pairs of a local folder (`here`) and the folder with the same files on the command's machine
+   * (`there`).
+   */
   readonly copies?: readonly { readonly here: string; readonly there: string }[];
 }
 
@@ -27,7 +33,8 @@ type C8Settings = Pick<CoverageSettings, "allowExternal" | "all"> &
   Partial<Record<"include" | "exclude" | "extension" | "src", string | readonly string[]>>;
 
 /**
- * The settings of the project in the current directory. c8 reads them, so that they mean the same for both.
+ * Reads the coverage settings of the project in the current directory. c8 itself parses them, so that they mean the
+ * same to both tools.
  *
  * @throws UsageError when there are settings, but c8 is missing or cannot read them
  */
@@ -41,12 +48,12 @@ export function readCoverageSettings(): CoverageSettings {
   try {
     parser = join(dirname(require.resolve("c8/package.json")), "lib", "parse-args.js");
   } catch {
-    // c8 also reads the file of nyc, but a project without c8 means it for nyc alone.
+    // c8 also reads nyc's config file, but in a project without c8 that file is meant only for nyc.
     if (/\.nycrc(\.json)?$/.test(file)) return defaults;
     throw new UsageError(`${printable(file)}: --coverage needs c8 to read these settings: npm install --save-dev c8`);
   }
   try {
-    // yargs would not say what is wrong with the file.
+    // Parse the JSON first, because yargs would not say what is wrong with the file.
     JSON.parse(readFileSync(file, "utf8"));
     const found: C8Settings = require(parser).buildYargs().fail(false).parse(["report"]);
     const lists = (["include", "exclude", "extension", "src"] as const).flatMap((name) =>
@@ -58,7 +65,7 @@ export function readCoverageSettings(): CoverageSettings {
   }
 }
 
-/** The nearest file upwards that has settings for c8. */
+/** Returns the nearest file with c8 settings in this directory or its parents, or null. */
 function findSettings(directory: string): string | null {
   const file = [".c8rc", ".c8rc.json", ".nycrc", ".nycrc.json"].map((name) => join(directory, name)).find(existsSync);
   if (file !== undefined) return file;

@@ -5,9 +5,9 @@ import process from "node:process";
 import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 
-/** A file that is measured. */
+/** A file whose coverage is measured. */
 export interface SourceFile extends Pick<FileCoverage, "origin" | "path"> {
-  /** Its absolute path on this machine. */
+  /** The file's absolute path on this machine. */
   readonly file: string;
 }
 

@@ -11,13 +11,15 @@ interface Report {
   readonly "source-map-cache"?: Readonly<Record<string, CachedMap>>;
 }
 
-/** How a script was made of a file that does not run as it is. */
+/** An entry in the source map cache of Node's coverage report. It maps a compiled script back to its source file. */
 interface CachedMap {
   readonly lineLengths: readonly number[];
   readonly data: object;
 }
 
-/** The part of a script that was made of one file. A module that the user has bundled has several. */
+/**
+ * The part of a script that was compiled from one source file. A module that the user has bundled has several parts.
+ */
 interface Part extends CachedMap {
   /** The URL of the file. */
   readonly source: string;
@@ -26,11 +28,12 @@ interface Part extends CachedMap {
 }
 
 /**
- * Rewrites the coverage that worker threads have left: what it says about a compiled module, it then says about the user's own
- * files. c8 and all others that read such reports take them for files that were compiled when they were loaded.
+ * Rewrites the V8 coverage reports of worker threads, so that the data about each compiled module refers to the user's
+ * own source files instead. c8 and other readers of such reports then treat those files as if they had been compiled on
+ * load.
  *
- * @param directory that of `NODE_V8_COVERAGE`
- * @param pid the process whose threads are meant
+ * @param directory the directory named by `NODE_V8_COVERAGE`
+ * @param pid the ID of the process whose threads wrote the reports
  */
 export function coverSources(directory: string, pid: number): void {
   const files = readdirSync(directory)
@@ -68,7 +71,9 @@ function isBundle(url: string): boolean {
   return /^file:.*\/seatrial-programs-[^/]*\/[^/]*$/.test(url);
 }
 
-/** The parts of a bundle that were made of the user's own files. Each file has lines of its own in it. */
+/**
+ * Returns the parts of a bundle that were compiled from the user's own files. No two files share a line of the bundle.
+ */
 function partsIn(bundle: string): readonly Part[] {
   const script = readFileSync(bundle, "utf8");
   const map = inlineSourceMapOf(script);
@@ -103,7 +108,10 @@ function ofOnlySource(segment: SourceMapSegment): SourceMapSegment {
   return segment.length === 1 ? segment : [segment[0], 0, segment[2], segment[3]];
 }
 
-/** The functions of a part, after the one that has all of its file in it. */
+/**
+ * Returns the coverage of the functions in one part of a script, with offsets relative to that part. The first entry is
+ * the function that encloses the whole part, if there is one.
+ */
 function functionsIn(
   { startOffset, endOffset }: Part,
   functions: readonly Profiler.FunctionCoverage[],

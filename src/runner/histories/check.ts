@@ -29,7 +29,7 @@ export type HistoryVerdict = Omit<HistoryResult, "file" | "milliseconds" | "flaw
 const TIED = "the verdict depends on the order of events that have the same time";
 const NO_SUCCESS = "no call succeeded, so the history shows nothing";
 const HINT_BOUNDS: SearchBounds = { stepsMax: 1_000_000, memoryBytesMax: 64 * 2 ** 20 };
-/** How many of the ordered calls the result keeps: the last ones. */
+/** The number of linearized calls that the result keeps. Only the last ones are kept. */
 const LAST_KEPT = 100;
 
 /** Reads a history, and checks it against a model. */
@@ -51,7 +51,7 @@ export function checkHistory(
   return succeeded > 0 ? result : { ...result, verdict: "unknown", reason: NO_SUCCESS, isolation: null };
 }
 
-/** Whether elements of a set or a queue are lost, come twice, or come from nowhere. */
+/** Checks the history of a set or queue for elements that were lost, duplicated, or never added. */
 function checkCollection(
   bytes: Uint8Array,
   model: "set" | "queue",
@@ -74,7 +74,7 @@ function checkCollection(
   };
 }
 
-/** Whether transactions were isolated as a level demands. */
+/** Checks whether the transactions in a history satisfy the `required` isolation level. */
 function checkTransactions(
   bytes: Uint8Array,
   required: IsolationLevel,
@@ -117,7 +117,10 @@ function checkTransactions(
   return { ...facts, verdict: "unknown", isolation: null, reason };
 }
 
-/** The strongest level that holds, and an example of each anomaly that keeps it from being a stronger one. */
+/**
+ * Returns lines that explain an isolation verdict: the strongest level that holds, and an example of each anomaly that
+ * rules out a stronger level.
+ */
 function explainIsolation(log: TransactionLog, lines: readonly number[], verdict: IsolationVerdict): readonly string[] {
   const { level, levelMax, anomalies } = verdict;
   if (anomalies.length === 0 && (level === null || level === levelMax)) return [];
@@ -143,7 +146,7 @@ function describeLevels({ level, levelMax }: IsolationVerdict): string {
   return `The level ${level} holds. Stronger ones, up to ${levelMax}, are undecided.`;
 }
 
-/** Whether some order of the calls explains all answers. */
+/** Checks a history for linearizability: whether some order of the calls explains all answers. */
 function checkOrder(
   bytes: Uint8Array,
   model: SearchModelName,
@@ -181,7 +184,10 @@ function factsOf({
   } as const;
 }
 
-/** Checks a history. If some order of events with equal times explains it, and another does not, nothing is decided. */
+/**
+ * Checks a parsed history for linearizability. If the verdict depends on how events with equal timestamps are ordered,
+ * it is `unknown`.
+ */
 function decide(
   bytes: Uint8Array,
   history: ParsedHistory,
@@ -197,7 +203,10 @@ function decide(
   return { kind: "unknown", reason: TIED };
 }
 
-/** If a read found a value that nobody wrote, the register may have had it from the beginning. */
+/**
+ * Returns a hint to use `--initial` if a read returned a value that nobody wrote, because the register may have started
+ * with that value. Otherwise returns null.
+ */
 function firstValueHint(
   { partition, longest, stuck }: LinearizabilityEvidence<unknown>,
   { model, calls }: ParsedHistory,
@@ -213,7 +222,10 @@ function firstValueHint(
   return null;
 }
 
-/** If a register was read before anybody wrote to it, it may have had a value from the beginning. */
+/**
+ * Returns a hint to use `--initial` if a transaction read a value that nobody wrote, because the register may have
+ * started with that value. Otherwise returns null.
+ */
 function initialHint({ versions, hasLists }: TransactionLog, anomalies: readonly Anomaly[]): string | null {
   const garbage = anomalies.find(({ kind }) => kind === "garbage-read");
   if (hasLists || garbage === undefined) return null;
@@ -221,7 +233,7 @@ function initialHint({ versions, hasLists }: TransactionLog, anomalies: readonly
   return `if ${value} was there from the beginning, say so with --initial ${shellArgument(value)}`;
 }
 
-/** A value as an argument of a shell. */
+/** Quotes a value for use as a shell argument, if it needs quoting. */
 function shellArgument(value: string): string {
   return /^[\w.:-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
 }

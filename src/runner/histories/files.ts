@@ -12,22 +12,22 @@ import { checkHistory } from "./check.ts";
 import { HeapMonitor } from "./heap.ts";
 
 export interface HistoryOptions {
-  /** The first value, in the notation of the file. */
+  /** The initial value of the register, written in the notation of the history file. */
   readonly initial?: string;
   readonly strictCas?: boolean;
   readonly isolation: IsolationLevel;
-  /** In seconds, for each file. */
+  /** The time limit for checking each file, in seconds. */
   readonly timeLimit: number;
-  /** In bytes. */
+  /** The memory limit for the check, in bytes. */
   readonly memoryLimit: number;
 }
 
 /** The most errors or operations that a message lists. */
 const SHOWN_MAX = 10;
-/** The longest text that Node.js can keep has a little more. */
+/** The size limit for a history file, in MiB. It is slightly below the longest string that Node.js supports. */
 const FILE_MIB_MAX = 500;
 
-/** A limit was reached while a file was read. */
+/** Thrown when a time or memory limit is reached while a file is being read. */
 class LimitError extends Error {}
 
 export function checkHistoryFile(file: string, model: ModelName, options: HistoryOptions): HistoryResult {
@@ -95,7 +95,7 @@ const UNREAD = {
   warnings: [],
 } as const;
 
-/** The bytes of a file, or why there are none. */
+/** Returns the bytes of a file, or an error that says why it cannot be read. */
 function contentOf(file: string): Uint8Array | HistoryError {
   const invalid = (message: string): HistoryError => ({ line: null, field: null, message });
   try {
@@ -108,7 +108,10 @@ function contentOf(file: string): Uint8Array | HistoryError {
   }
 }
 
-/** The models that have the operations found in the files; null: nothing was found, or the given model has them. */
+/**
+ * Returns a message that suggests which `--model` supports the operations in the files. Returns null if no operations
+ * were found, or if the given model supports them.
+ */
 export function suggestModel(files: readonly string[], given?: ModelName): string | null {
   const operations = new Set(
     files.flatMap((file) => {

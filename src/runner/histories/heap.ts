@@ -1,28 +1,33 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** Which part of the memory that Node.js may use objects may fill. Near the end, it would abort. */
+/** The fraction of Node.js's heap limit that objects may fill. Close to the limit, Node.js would abort. */
 const HEAP_SHARE_MAX = 0.75;
-/** If so much is still taken after unused objects are gone, there is no point in going on. */
+/** The heap counts as full if this fraction of the allowed bytes is still in use after garbage collection. */
 const FULL_SHARE = 0.9;
 
-/** Watches how much memory objects take, from now on. */
+/** Tracks how much heap memory has been allocated since the monitor was created. */
 export class HeapMonitor {
   readonly #before = getHeapStatistics().used_heap_size;
   readonly #bytesMax: number;
   #collect: (() => void) | null = null;
 
-  /** @param bytesMax how much they may take, if Node.js has as much */
+  /**
+   * @param bytesMax the number of bytes that new objects may use. It is reduced if Node.js's heap is too small for that
+   */
   constructor(bytesMax: number) {
     this.#bytesMax = Math.min(bytesMax, getHeapStatistics().heap_size_limit * HEAP_SHARE_MAX - this.#before);
   }
 
-  /** How many bytes objects may take in all. */
+  /** The total number of bytes that new objects may use. */
   get bytesMax(): number {
     return this.#bytesMax;
   }
 
-  /** How many bytes they take. Small amounts may include unused objects. */
+  /**
+   * Returns the number of bytes that objects created since the start of monitoring use. A small result may include
+   * garbage that has not been collected.
+   */
   taken(): number {
     const bytes = this.#usedBytes();
     if (bytes < this.#bytesMax / 4) return bytes;
@@ -30,7 +35,7 @@ export class HeapMonitor {
     return this.#usedBytes();
   }
 
-  /** Whether there is no room left. */
+  /** Returns whether the memory limit is reached, even after garbage collection. */
   isFull(): boolean {
     if (this.#usedBytes() < this.#bytesMax) return false;
     this.#collectGarbage();

@@ -1,4 +1,4 @@
-/** A source of seatrial as the package has it in `dist`. */
+/** Compiles one of seatrial's TypeScript sources to the JavaScript that the published package has in `dist`. */
 export async function compileForPackage(source: string): Promise<string> {
   const { transform } = await import("esbuild");
   const { code } = await transform(source, { loader: "ts", format: "esm" });

@@ -16,7 +16,7 @@ import {
 import { UsageError } from "./usage-error.ts";
 import { warn } from "./writing.ts";
 
-/** A file that is run before the generated scenarios. */
+/** A scenario or failure file that is run before the generated scenarios. */
 export type CorpusEntry = LoadedScenario | LoadedFailure;
 
 /** The named scenarios of a suite, in the order of their names. Throws UsageError when one is invalid. */
@@ -38,8 +38,8 @@ export function isNamedScenario({ file, suite, kind }: CorpusEntry): boolean {
 }
 
 /**
- * The failures that earlier runs of a suite have saved, in the order of their names, and a sentence for each file that
- * cannot be used. Failures of seeded bugs and of suites that are not loaded are left out.
+ * Loads the failures that earlier runs of a suite have saved, sorted by name, and returns a message for each file that
+ * cannot be used. Skips failures of seeded bugs and of suites that are not loaded.
  */
 export function savedFailures(
   suites: readonly AnySuite[],
@@ -119,7 +119,10 @@ export interface Mismatch {
   readonly explanation: string;
 }
 
-/** The violation of a corpus file that known findings may explain. One that the file expects needs no explanation. */
+/**
+ * Returns the violation of a corpus file's run that should be checked against the known findings. Returns null if there
+ * is no violation, or if the file expects one without naming a finding.
+ */
 export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): Violation | null {
   const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
   const isExpected = expect?.verdict === "violated" && expect.finding === undefined;
@@ -127,9 +130,10 @@ export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): 
 }
 
 /**
- * How the run of a corpus file differs from what the file expects, or null if it does not.
+ * Returns how the run of a corpus file differs from what the file expects, or null if it does not.
  *
- * @param findings the known findings that explain its violation; null if none does, undefined if nobody has checked
+ * @param findings the known findings that explain the run's violation; null if none does, undefined if that was not
+ *   checked
  */
 export function mismatchOf(
   entry: CorpusEntry,

@@ -27,7 +27,7 @@ export class SourceDocument {
     this.value = json ?? this.#yaml();
   }
 
-  /** `file:line:column: field: what was expected`, for each error, in the order of the lines. */
+  /** Formats each error as `file:line:column: field: what was expected`, sorted by line. */
   describe(errors: readonly ValidationError[], under: readonly (string | number)[] = []): readonly string[] {
     return errors
       .map((error) => rewordSchemaError(error, valueAt(this.value, [...under, ...error.path])))
@@ -39,7 +39,7 @@ export class SourceDocument {
       });
   }
 
-  /** The line of a part of the value; lines count from 1. */
+  /** Returns the line number of the value at a path, counting from 1. */
   lineOf(path: readonly (string | number)[]): number {
     return this.#placeOf(path).line;
   }
@@ -61,7 +61,7 @@ export class SourceDocument {
     try {
       return document.toJS({ maxAliasCount: 100 });
     } catch (error) {
-      // An alias without an anchor, or too many aliases.
+      // The YAML has an alias without an anchor, or too many aliases.
       throw new UsageError(`${this.file}: not well-formed: ${describeFsError(error)}`);
     }
   }
@@ -115,7 +115,10 @@ export function suiteNamedAtStart(file: string): string | undefined {
   return /^\s*\{\s*"suite":\s*"([^"]*)"/.exec(beginning.toString("latin1"))?.[1];
 }
 
-/** The YAML parser is slow, and failure files are large. Undefined: the text is no JSON. */
+/**
+ * Parses a text as JSON, or returns undefined if it is not JSON. This is tried first because the YAML parser is slow,
+ * and failure files are large.
+ */
 function jsonIn(text: string): unknown {
   try {
     return JSON.parse(text);

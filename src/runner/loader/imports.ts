@@ -1,9 +1,10 @@
 import type { BuildOptions, Metafile } from "esbuild";
 
 /**
- * Some modules and all files that they import, directly or not, each with its own imports. Packages are not followed.
+ * Returns the given modules and all files that they import, directly or indirectly, each with its own imports. Packages
+ * are not followed.
  *
- * @param directory paths in the result are relative to it
+ * @param directory the directory that paths in the result are relative to
  */
 export async function followImports(
   modules: readonly string[],

@@ -26,11 +26,11 @@ export function loadManifests(suite: AnySuite, path: string, warn: (line: string
 }
 
 /**
- * A scenario with the objects of the manifests that it names. Their paths (files or directories) are relative to the
- * scenario file.
+ * Returns the scenario with the objects of the manifests that it names added. The manifest paths (files or directories)
+ * are relative to the scenario file.
  *
  * @param warn gets the warnings about the manifests
- * @throws UsageError when a manifest cannot be read, or has a mistake
+ * @throws UsageError when a manifest cannot be read, or is invalid
  */
 export function withManifests(
   suite: AnySuite,

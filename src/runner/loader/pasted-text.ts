@@ -1,13 +1,13 @@
 import { parseDocument, visit } from "yaml";
 
-/** No-break and other wide spaces, which YAML and JSON take for letters. */
+/** Matches no-break spaces and other Unicode spaces, which YAML and JSON do not treat as whitespace. */
 const ODD_SPACES = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
 
 const FENCED = /^(\s*)(?:`{3,}|~{3,})[^\n`]*(\n[\s\S]*\n)[^\S\n]*(?:`{3,}|~{3,})\s*$/;
 
 /**
- * YAML or JSON without what old editors, chats and web pages add: CR as the line end, a Markdown fence around all of
- * it, and no-break spaces between values. Every value keeps its line and column.
+ * Removes from YAML or JSON what old editors, chats and web pages add: CR as the line ending, a Markdown fence around
+ * the whole text, and no-break spaces between values. Every value keeps its line and column.
  */
 export function withoutPasteMarks(text: string): string {
   return withPlainSpaces(text.replace(/\r(?!\n)/g, "\n").replace(FENCED, "$1$2"));
@@ -18,7 +18,7 @@ function withPlainSpaces(text: string): string {
   if (plain === text) return text;
   const document = parseDocument(plain);
   if (document.errors.length > 0) return parseDocument(text).errors.length === 0 ? text : plain;
-  // Inside a value, they are a part of it.
+  // Keep unusual spaces inside a value, because they are part of it.
   let result = "";
   visit(document, {
     Scalar(_, { range }) {
@@ -33,7 +33,10 @@ function withPlainSpaces(text: string): string {
   return result + plain.slice(result.length);
 }
 
-/** The first line of a malformed text that belongs to another language, and what to do about it; or null. */
+/**
+ * Finds the first line of a malformed text that belongs to another language, such as a Markdown fence or a `//`
+ * comment. Returns its number and some advice, or null.
+ */
 export function foreignLineIn(text: string): { readonly line: number; readonly message: string } | null {
   for (const [i, line] of text.split("\n").entries()) {
     if (/^(```|~~~)/.test(line))

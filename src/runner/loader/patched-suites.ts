@@ -12,7 +12,7 @@ export class PatchedSuites {
   readonly #suites = new Map<string, Promise<AnySuite>>();
   #last = 0;
 
-  /** @param modules the user's own modules of suites */
+  /** @param modules the user's modules that define suites */
   constructor(modules: readonly string[]) {
     this.#modules = modules;
   }

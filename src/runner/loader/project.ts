@@ -3,7 +3,9 @@ import { resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
-/** Whether this is a package, which has its modules compiled in `dist`, and their sources beside that. */
+/**
+ * Whether seatrial runs from the published package, which has its compiled modules in `dist`, next to their sources.
+ */
 const IS_COMPILED = import.meta.url.endsWith(".js");
 
 /** The directory of seatrial itself. */
@@ -13,7 +15,8 @@ export const PROJECT_ROOT = fileURLToPath(new URL(IS_COMPILED ? "../../../../" :
 );
 
 /**
- * Where the module of a source is loaded from.
+ * Returns the URL from which a source file is loaded: its compiled file in `dist` if seatrial runs from the package, or
+ * else the source itself.
  *
  * @param source the URL of a TypeScript file
  */

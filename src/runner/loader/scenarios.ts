@@ -23,7 +23,7 @@ export interface LoadedFailure {
   readonly failure: Failure;
 }
 
-/** Gets warnings about the manifests that a scenario names, such as parts that are not simulated. */
+/** Receives warnings about the manifests that a scenario names, such as parts that are not simulated. */
 type Warn = (line: string) => void;
 
 const silent: Warn = () => {};
@@ -49,8 +49,8 @@ export function loadScenarioOrFailure(
 }
 
 /**
- * The modules of suites that a failure or scenario file names. People pass such files around, so they can only name
- * files below the current directory; any other module needs `--suites`.
+ * Returns the suite modules that a failure or scenario file names. Such files get shared, so for safety they may only
+ * name files below the current directory. Any other module needs `--suites`.
  */
 export function modulesNamedIn(file: string): readonly string[] {
   const { module, modules } = asObject(readDocument(file).value);
@@ -110,7 +110,10 @@ export function validateScenario(suite: AnySuite, value: unknown): Validated<Sce
   return contradiction === null ? { kind: "fits", value: scenario } : { kind: "flawed", flaws: [contradiction] };
 }
 
-/** An operation or fault after the end of the chaos, which would never happen. */
+/**
+ * Returns a validation error if an operation or fault begins after the end of the fault phase, so that it would never
+ * happen.
+ */
 function tooLate({ workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
   for (const [list, actions] of Object.entries({ workload, faults }))
     for (const [i, { atMs }] of actions.entries())
@@ -122,7 +125,7 @@ function tooLate({ workload, faults, phases: { chaosMs } }: Scenario): Validatio
   return null;
 }
 
-/** An expectation that contradicts another one. */
+/** Returns a validation error if the fields of a scenario's `expect` contradict each other. */
 function contradictoryExpectation({ expect }: Scenario): ValidationError | null {
   for (const field of ["property", "finding"] as const)
     if (expect?.[field] !== undefined && expect.verdict === "holds")
@@ -132,7 +135,7 @@ function contradictoryExpectation({ expect }: Scenario): ValidationError | null 
   return { path: ["expect", "notReached", both], message: "expected an id that is not in `reached`, too" };
 }
 
-/** An expectation about a property that the suite does not have. */
+/** Returns a validation error if a scenario's `expect` names a property that the suite does not have. */
 function unknownExpectation(suite: AnySuite, { expect }: Scenario): ValidationError | null {
   if (expect === undefined) return null;
   const ids = suite.properties.map(({ id }) => id);

@@ -2,8 +2,8 @@ import { describeMismatch, type ValidationError } from "../../engine/harness/sch
 import { didYouMean } from "../../engine/narration/nearest.ts";
 
 /**
- * Completes an error that a suite's `contradiction` has worded ("Expected …") with the value that the file has, or
- * with the name that was probably meant. The errors of `validate` are complete already.
+ * Completes an error from a suite's `contradiction` ("Expected …") by adding the value that the file has, or the name
+ * that was probably meant. Errors from `validate` are already complete.
  */
 export function rewordSchemaError({ path, message }: ValidationError, value: unknown): ValidationError {
   if (!message.startsWith("Expected ")) return { path, message };

@@ -28,7 +28,8 @@ export async function loadSuites(
   names: readonly string[] = [],
   query = "",
 ): Promise<readonly AnySuite[]> {
-  // Before those of the user, which may be TypeScript: from then on, every module takes longer to load.
+  // Load the built-in suites first. The user's modules may be TypeScript, and once that is enabled, every module takes
+  // longer to load.
   const all = names.length === 0 ? await loadBuiltIn(BUILT_IN_NAMES, query) : null;
   const own: AnySuite[] = [];
   for (const module of modules) own.push(...(await suitesIn(module, query)));
@@ -62,7 +63,7 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   const plain = pathToFileURL(file).href;
   const url = plain + query;
   let loaded: SuitesModule;
-  // What was defined until now is not this module's.
+  // Discard the simulations defined so far, because they do not belong to this module.
   takeSimulations();
   try {
     await acceptProjectOf(file);
@@ -72,7 +73,7 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
     throw new UsageError(`${module}: cannot be loaded as a module of suites: ${(error as Error).message}`);
   }
   const defined = takeSimulations();
-  // If the edits do not concern this module, it was not loaded again, and its simulations are those of the first time.
+  // If the edits do not affect this module, it was not loaded again, so use the simulations from its first load.
   const known = simulations.get(url) ?? (defined.length > 0 ? defined : (simulations.get(plain) ?? []));
   simulations.set(url, known);
   const exported = loaded.SUITES ?? [];
@@ -83,7 +84,10 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
 
 let hasVitestHooks = false;
 
-/** A file of vitest may have other tests beside its simulations. The command line ignores them. */
+/**
+ * If a file imports vitest, registers hooks that ignore its tests. Such a file may define other tests besides its
+ * simulations.
+ */
 function acceptTestsIn(file: string): void {
   if (hasVitestHooks || !existsSync(file) || !/["']vitest["']/.test(readFileSync(file, "utf8"))) return;
   registerHooks("./vitest-hooks.mjs");
@@ -95,13 +99,13 @@ export function pickSuites(suites: readonly AnySuite[], names: readonly string[]
   return names.length === 0 ? suites : [...new Set(names)].map((name) => suiteNamed(suites, name));
 }
 
-/** The suite with only some of its properties; null for all. */
+/** Returns the suite with only the properties that have these ids, or with all of them if `properties` is null. */
 export function withOnlyProperties(suite: AnySuite, properties: readonly string[] | null): AnySuite {
   if (properties === null) return suite;
   return { ...suite, properties: suite.properties.filter(({ id }) => properties.includes(id)) };
 }
 
-/** Throws UsageError when there is no suite of that name. */
+/** Returns the suite with this name. Throws UsageError if there is none. */
 export function suiteNamed(suites: readonly AnySuite[], name: string): AnySuite {
   const suite = suites.find((candidate) => candidate.name === name);
   if (suite === undefined) throw new UsageError(unknownSuite(suites, name));

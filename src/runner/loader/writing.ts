@@ -32,8 +32,8 @@ export function makeDirectory(directory: string): void {
 }
 
 /**
- * Writes a complete file or nothing. To a terminal or a pipe, it writes directly. To the job summary of GitHub Actions,
- * it appends, because other commands of the same step write there too.
+ * Writes a file atomically: completely or not at all. Writes directly to a terminal or a pipe. Appends to the job
+ * summary of GitHub Actions, because other commands of the same step write there too.
  *
  * @param options.mode the permissions of a new file
  */
@@ -58,13 +58,18 @@ export function writeAtomically(file: string, text: string | Buffer, options: { 
   }
 }
 
-/** Characters that are written at a time. */
+/** The number of characters that are written at a time. */
 export const CHUNK_LENGTH = 65_536;
 
-/** A file that is too large for memory. It is written piece by piece, and gets its name when it is complete. */
+/**
+ * An output file that is too large to hold in memory. It is written in chunks to a temporary file, and renamed when it
+ * is complete.
+ */
 export class StreamedFile {
   readonly #file: string;
-  /** The file to write to until then; `#file` itself if that is a pipe or a terminal. */
+  /**
+   * The temporary file that is written until the output is complete; `#file` itself if that is a pipe or a terminal.
+   */
   readonly #part: string;
   #descriptor = -1;
   #chunk = "";
@@ -84,7 +89,7 @@ export class StreamedFile {
     if (this.#chunk.length >= CHUNK_LENGTH) this.#flush();
   }
 
-  /** Returns why the file could not be written, or null. */
+  /** Finishes the file. Returns the reason why it could not be written, or null on success. */
   close(): string | null {
     this.#flush();
     if (this.#descriptor < 0) return this.#error;
@@ -153,7 +158,10 @@ export function probeFile(file: string): void {
   rmSync(part);
 }
 
-/** Whether a new file may replace it: nothing exists there, or an ordinary file other than the job summary. */
+/**
+ * Whether a path may be replaced by renaming a new file onto it: nothing exists there, or a regular file other than the
+ * GitHub job summary.
+ */
 export function isReplaceable(file: string): boolean {
   if (isJobSummary(file)) return false;
   // A link such as /dev/stdout must stay, even if it leads to an ordinary file.
@@ -164,7 +172,7 @@ function isDirectory(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   } catch {
-    // A part of the path is a file.
+    // The lookup fails if a parent directory in the path is actually a file.
     return false;
   }
 }

@@ -1,4 +1,7 @@
-/** The campaign without mutants. It is that of `run --coverage --no-corpus`, and also keeps the coverage of each run. */
+/**
+ * The baseline of mutation testing: the campaign without mutants. It equals `run --coverage --no-corpus`, but also
+ * keeps the coverage of each run.
+ */
 import { join } from "node:path";
 import type { CampaignResult } from "../../engine/harness/result.ts";
 import { findingsForWorkers } from "../bugs/known-findings.ts";
@@ -14,7 +17,7 @@ import { Reach } from "./reach.ts";
 
 export interface Baseline {
   readonly result: CampaignResult;
-  /** By the name of the suite. */
+  /** The runs that reach each mutant, by suite name. */
   readonly reach: ReadonlyMap<string, Reach>;
 }
 
@@ -29,7 +32,7 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
     const make: BatchRunner["make"] = async (runs, giveUp) => {
       const { value: batch, hits } = await pool.measure(() => local.make(runs, giveUp));
       sums.get(suite)!.add(hits);
-      // A run that shows a known finding cannot tell what a mutant does.
+      // Use only runs that hold. A run that shows a known finding cannot reveal the effect of a mutant.
       const holds = batch !== null && batch.violations.length + batch.known.length + batch.unknown.length === 0;
       if (holds)
         for (const run of batch.hashes) {

@@ -9,13 +9,17 @@ import { mutationsOf } from "./mutators.ts";
 
 export interface PlannedMutant extends Mutant {
   readonly file: MutatedFile & SourceFile;
-  /** The counter that a run increments before it executes this code; null if there is none. */
+  /** The coverage counter that a run increments before it executes the mutated code; null if there is none. */
   readonly counter: number | null;
-  /** The counters of the branches whose condition it is in. */
+  /** The counters of the branches whose condition contains the mutated code. */
   readonly branches: readonly number[];
 }
 
-/** @throws SyntaxError that names the file */
+/**
+ * Returns all mutants of a source file.
+ *
+ * @throws SyntaxError that names the file
+ */
 export function mutantsOf(sourceFile: SourceFile, source: string): readonly PlannedMutant[] {
   const { program, probes, ignoredLines } = analyzeSource(sourceFile, source);
   const file = { ...sourceFile, source };
@@ -36,7 +40,10 @@ export function mutantsOf(sourceFile: SourceFile, source: string): readonly Plan
   });
 }
 
-/** The ids of a file's mutants begin with this and a hyphen. They are valid ids of seeded bugs. */
+/**
+ * Returns the prefix of the ids of a file's mutants, which is followed by a hyphen. The resulting ids are also valid
+ * for seeded bugs.
+ */
 export function idPrefixOf(path: string): string {
   return basename(path)
     .replace(/\.\w+$/, "")
@@ -56,7 +63,9 @@ function smallestAround<T extends Span>({ start, end }: Span, spans: readonly T[
   return smallest;
 }
 
-/** Draws some mutants, and keeps their order. A larger sample with the same seed contains the smaller one. */
+/**
+ * Draws a random sample of mutants, and keeps their order. A larger sample with the same seed contains the smaller one.
+ */
 export function sampleOf<T extends Pick<Mutant, "id">>(
   mutants: readonly T[],
   size: number,

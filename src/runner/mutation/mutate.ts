@@ -12,7 +12,10 @@ import type { BaselineRun } from "./reach.ts";
 import { Trial, type TrialContext } from "./trial.ts";
 import { WorkerSlot } from "./worker-slot.ts";
 
-/** Each mutant has one worker, so that its outcome does not depend on their number. */
+/**
+ * Tests all mutants of a plan. Each mutant runs on a single worker, so that its outcome does not depend on the number
+ * of workers.
+ */
 export async function testMutants(
   given: readonly string[],
   plan: MutationPlan,
@@ -42,7 +45,7 @@ export async function testMutants(
     }
   };
   const lanes = Math.min(options.workers ?? availableParallelism(), mutants.length);
-  // Each lane has a listener, and Node.js would warn from the eleventh on.
+  // Lift the listener limit: each lane adds a listener, and Node.js warns above ten.
   setMaxListeners(0, signal);
   await Promise.all(Array.from({ length: lanes }, runLane));
   failure.signal.throwIfAborted();
@@ -55,7 +58,10 @@ export async function testMutants(
   };
 }
 
-/** The first run of each suite, then the second ones, and so on: no suite may use up the time of the others. */
+/**
+ * Interleaves the runs of several suites: first run of each, then the second ones, and so on. This keeps one suite from
+ * using up the time of the others.
+ */
 function interleave(lists: readonly (readonly BaselineRun[])[]): readonly BaselineRun[] {
   const length = Math.max(...lists.map((list) => list.length));
   return Array.from({ length }, (_, i) => lists.flatMap((list) => list[i] ?? [])).flat();

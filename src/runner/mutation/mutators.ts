@@ -1,10 +1,10 @@
 /**
- * The changes that make mutants. They have the names of Stryker's mutators where it has the same one. Stryker's
- * instrumenter itself needs Node.js 22 and all of Babel 8.
+ * The mutators, which create mutants. They are named after Stryker's mutators where it has an equivalent. Stryker's own
+ * instrumenter is not used, because it needs Node.js 22 and all of Babel 8.
  */
 import { childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 
-/** The further fields of Babel's nodes that mutators read. */
+/** A Babel syntax node, with the additional fields that mutators read. */
 interface Node extends SyntaxNode {
   readonly argument: Node;
   readonly arguments: readonly Node[];
@@ -19,7 +19,7 @@ export interface Mutation {
   /** The node that is replaced. */
   readonly node: SyntaxNode;
   readonly replacement: string;
-  /** The name of the declaration at the top of the file that it is in. */
+  /** The name of the top-level declaration that contains the mutation. */
   readonly scope: string;
 }
 
@@ -54,12 +54,12 @@ const OPPOSITE_METHODS = new Map(
     ["startsWith", "endsWith"],
   ].flatMap(([a, b]) => [[a!, b!] as const, [b!, a!] as const]),
 );
-/** Methods whose result can be replaced by their receiver. */
+/** The methods whose call a mutant may remove, leaving only the receiver. */
 const REMOVABLE_METHODS = new Set(["filter", "slice", "sort", "toSorted", "reverse", "toReversed"]);
 
-/** The functions of seatrial that make a property. */
+/** The names of seatrial's functions that create a property. */
 export const PROPERTY_MAKERS = ["always", "eventually", "sometimes"];
-/** Calls that check or report, and are no part of what a machine does. */
+/** The names of calls that only check or report, and are not part of a machine's behaviour. */
 const OBSERVERS = new Set(["note", "assert", "invariant", "unreachable", "console", ...PROPERTY_MAKERS]);
 
 /** All mutations of the code in the functions of a program, in the order of the source. */
@@ -80,7 +80,10 @@ export function mutationsOf(program: SyntaxNode, source: string): readonly Mutat
   return mutations;
 }
 
-/** `true` and `false` in the place of a condition. In `a && b`, `false` for `a` would repeat `false` for the whole. */
+/**
+ * Returns the mutations that replace a condition by `true` or `false`. Skips redundant ones: in `a && b`, `false` for
+ * `a` equals `false` for the whole expression.
+ */
 function constantsFor(node: Node, parent: Node, isCondition: boolean): readonly Change[] {
   const constants = (...values: readonly boolean[]) =>
     values.map((value): Change => ["ConditionalExpression", String(value)]);
@@ -104,7 +107,8 @@ function changesOf(node: Node, parent: Node, source: string): readonly Change[] 
     case "BooleanLiteral":
       return [["BooleanLiteral", String(!node.value)]];
     case "ArrayExpression":
-      // `for (const x of [a, b])` and a list of effects are worth it; a pair that is taken apart only crashes.
+      // Emptying the array in `for (const x of [a, b])` or a list of effects is useful, but emptying a destructured
+      // pair only causes a crash.
       return node.elements.length > 0 && parent.id?.type !== "ArrayPattern" ? [["ArrayDeclaration", "[]"]] : [];
     case "CallExpression":
     case "OptionalCallExpression":
@@ -112,7 +116,7 @@ function changesOf(node: Node, parent: Node, source: string): readonly Change[] 
     case "ExpressionStatement":
       return node.expression.callee?.type === "Super" ? [] : [["StatementRemoval", "{}"]];
     case "ObjectProperty": {
-      // `{ ...state, votedFor }` is how a pure machine assigns.
+      // Remove only fields after a spread: `{ ...state, votedFor }` is how a pure machine assigns a value.
       const isUpdate = parent.properties.some(({ type, start }) => type === "SpreadElement" && start < node.start);
       return isUpdate ? [["FieldRemoval", "...{}"]] : [];
     }
@@ -140,7 +144,7 @@ function methodChanges({ start, end, callee }: Node, source: string): readonly C
   if (opposite !== undefined) return [["MethodExpression", before + opposite + source.slice(property.end, end)]];
   if (!REMOVABLE_METHODS.has(property.name)) return [];
   const receiver = before.replace(/\s*\??\.\s*$/, "");
-  // A comment before the dot needs the line break that ends it.
+  // If a line comment precedes the dot, keep the line break that ends it.
   return [["MethodExpression", /\/\/.*$/.test(receiver) ? `${receiver}\n` : receiver]];
 }
 
@@ -192,7 +196,7 @@ function isBoolean(node: Node): boolean {
   return isNegation(node) || (node.type === "BinaryExpression" && OPERATORS[node.operator]?.[0] === "EqualityOperator");
 }
 
-/** Whether the syntax shows that a value is a text. `-` in the place of its `+` would only give NaN. */
+/** Whether the syntax shows that a value is a string. Replacing its `+` by `-` would only give NaN. */
 function isText(node: Node): boolean {
   if (node.type === "StringLiteral" || node.type === "TemplateLiteral") return true;
   const isSum = node.type !== "UnaryExpression" && (node.operator === "+" || node.operator === "+=");

@@ -1,4 +1,4 @@
-/** A mutant as text edits: for a worker, and for the file of a seeded bug. */
+/** Converts a mutant into text edits, for a worker and for the file of a seeded bug. */
 import { pathToFileURL } from "node:url";
 import { stringify } from "yaml";
 import { applyEdits, type Bug, type Edit, EditError, type Patch } from "../../engine/harness/bugs.ts";
@@ -15,7 +15,7 @@ export function mutatedSource({ file: { source }, start, end, replacement }: Mut
   return source.slice(0, start) + replacement + source.slice(end);
 }
 
-/** The lines of a mutant, with as many lines around them as it takes to occur only once. */
+/** Returns the edit for a mutant: its lines, with enough surrounding lines for the text to be unique in the file. */
 function editOf(mutant: Mutant): Edit {
   const { path, source } = mutant.file;
   const mutated = mutatedSource(mutant);
@@ -34,12 +34,12 @@ function editOf(mutant: Mutant): Edit {
   }
 }
 
-/** The mutant alone. It can be combined with the fixes of known findings. */
+/** Returns a patch with only the mutant, without loop limits. It can be combined with the fixes of known findings. */
 export function plainPatchOf(mutant: PlannedMutant): Patch {
   return { name: `mutant ${mutant.id}`, edits: [{ ...editOf(mutant), file: pathToFileURL(mutant.file.file).href }] };
 }
 
-/** The mutant with a limit on each loop of its file. */
+/** Returns a patch with the mutant, and with an iteration limit on each loop in its file. */
 export function guardedPatchOf(mutant: PlannedMutant): Patch {
   return replacing(mutant.file, `mutant ${mutant.id} with limits`, withLoopLimits(mutant.file, mutatedSource(mutant)));
 }
@@ -56,13 +56,17 @@ function replacing({ file, source }: PlannedMutant["file"], name: string, replac
 const ITERATIONS_MAX = 2_000_000;
 
 /**
- * A source whose loops throw instead of running forever. The watchdog would take far longer, and a loop that fills an
- * array can end the whole process, not just its worker.
+ * Returns the source with an iteration limit on each loop, so that an endless loop throws. The watchdog would take far
+ * longer, and a loop that fills an array can kill the whole process, not just its worker.
  */
 export function withLoopLimits(file: SourceFile, source: string): string {
   const insertions: Insertion[] = [];
   const check = `if(++$seatrialIterations>${ITERATIONS_MAX})throw new Error("${ENDLESS_LOOP}");`;
-  /** @param statement the node with its labels, which have to stay directly before a loop */
+  /**
+   * Inserts the iteration limit into all loops at or below a node.
+   *
+   * @param statement the node including its labels, which must stay directly before a loop
+   */
   const visit = (node: SyntaxNode, statement: SyntaxNode): void => {
     const isLoop = LOOPS.has(node.type);
     if (isLoop) insertions.push({ offset: statement.start, text: "{let $seatrialIterations=0;" });
@@ -79,7 +83,7 @@ export function withLoopLimits(file: SourceFile, source: string): string {
   return applyInsertions(source, insertions).code;
 }
 
-/** The file of a seeded bug that is this mutant. */
+/** Renders a mutant as the file of a seeded bug. */
 export function renderBugFile(mutant: Mutant, suite: string, violates: readonly string[]): string {
   const bug: Bug = {
     id: mutant.id,

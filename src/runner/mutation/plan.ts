@@ -36,16 +36,18 @@ export interface MutateOptions
 
 export type MutationPlan = Awaited<ReturnType<typeof planMutation>>;
 
-/** A file that suites import. */
+/** A file that the suites import, and that may therefore be mutated. */
 interface Candidate extends SourceFile {
   readonly suites: string[];
-  /** Why it cannot be mutated. */
+  /** The reason why the file cannot be mutated, or null. */
   readonly obstacle: string | null;
-  /** Why it is only mutated if the user names it. */
+  /** The reason why the file is mutated only if the user names it, or null. */
   readonly doubt: string | null;
 }
 
 /**
+ * Plans the `mutate` command: the campaign, the files to mutate, and their mutants.
+ *
  * @param given names of suites, and files that define suites
  * @throws UsageError if an option is invalid, or there is nothing to mutate
  */
@@ -130,7 +132,7 @@ function obstacleOf({ path }: SourceFile, source: string): string | null {
   return isModule ? null : "is not an ES module";
 }
 
-/** The files to mutate, and a line for each file of the user that is left out. */
+/** Returns the files to mutate, and a message for each of the user's files that is skipped. */
 function chooseFiles(candidates: ReadonlyMap<string, Candidate>, { files: paths, mutant }: MutateOptions) {
   const all = [...candidates.values()].sort((a, b) => compareText(a.path, b.path));
   const named = new Set<Candidate>();

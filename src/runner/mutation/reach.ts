@@ -6,26 +6,29 @@ import { hashSource } from "../coverage/sources.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PlannedMutant } from "./mutants.ts";
 
-/** A run that holds without a mutant. */
+/** A run of the baseline campaign, in which all properties hold without a mutant. */
 export interface BaselineRun {
   readonly plan: CampaignPlan;
   readonly run: number;
   readonly hash: string;
   readonly events: number;
-  /** The `sometimes` properties that it reaches. */
+  /** The ids of the `sometimes` properties that the run reaches. */
   readonly reached: readonly string[];
 }
 
 /** For each counter that a mutant depends on, the runs that incremented it. */
 type RunsByCounter = Map<number, BaselineRun[]>;
 
-/** Which runs of one suite reach the code of which mutants. */
+/** Tracks which runs of one suite execute the code of each mutant. */
 export class Reach {
   readonly #runs: BaselineRun[] = [];
   readonly #files = new Map<string, { readonly sourceHash: string; readonly runs: RunsByCounter }>();
-  /** The same by the layout of a file's hits; null for a file without mutants. */
+  /** The runs by counter for each file, keyed by the file's coverage layout; null for a file without mutants. */
   readonly #byLayout = new Map<string, RunsByCounter | null>();
-  /** The lists of the counters that were incremented while modules were loaded. */
+  /**
+   * The run lists of the counters that were incremented while modules were loading. A mutant in such code may affect
+   * every run.
+   */
   readonly #loaded = new Set<readonly BaselineRun[]>();
 
   constructor(mutants: readonly PlannedMutant[]) {
@@ -48,8 +51,8 @@ export class Reach {
   }
 
   /**
-   * The runs that a mutant can change. For a mutant in a condition, those in which the condition went both ways come
-   * first: a dropped guard changes nothing in a run in which it never applied.
+   * Returns the runs that a mutant can change. For a mutant in a condition, runs that took both branches come first,
+   * because a removed guard changes nothing in a run in which it never applied.
    */
   runsOf({ file, counter, branches }: PlannedMutant): readonly BaselineRun[] {
     const { runs } = this.#files.get(keyOfFile(file))!;

@@ -33,13 +33,19 @@ export interface TrialContext extends Session {
   readonly suites: readonly SuiteResult[];
 }
 
-/** After this many runs that crash or time out, a mutant is given up. Until then, another run may still kill it. */
+/**
+ * The number of runs that may crash or time out before a mutant is abandoned. Until then, another run may still kill
+ * the mutant.
+ */
 const FAILED_RUNS_MAX = 3;
-/** How many runs of a survivor are compared output by output. One comparison costs at least five runs. */
+/**
+ * The maximum number of runs whose outputs are compared for a surviving mutant. One comparison costs at least five
+ * runs.
+ */
 const COMPARED_RUNS_MAX = 5;
-/** No further comparison begins after this part of the time for a mutant. */
+/** The fraction of a mutant's time limit after which no further output comparison begins. */
 const COMPARING_SHARE = 0.1;
-/** The least time for a task that loads modules or makes several runs. */
+/** The minimum time limit for a task that loads modules or executes several runs. */
 const LONG_TASK_SECONDS = 300;
 
 export class Trial {
@@ -49,7 +55,7 @@ export class Trial {
   readonly #longSeconds: number;
   readonly #loaded = new Set<string>();
   readonly #tried: BaselineRun[] = [];
-  /** The `sometimes` properties that each tried run reaches with the mutant, if it holds. */
+  /** For each tried run that holds with the mutant, the `sometimes` properties that it reaches. */
   readonly #reached = new Map<BaselineRun, readonly string[]>();
   #bug: PatchedBug | undefined;
   /** The run that the worker is busy with. */
@@ -57,7 +63,7 @@ export class Trial {
   #seconds = 0;
   #comparisonError: string | null = null;
 
-  /** @param runs those that reach the mutant, in the order in which they are tried */
+  /** @param runs the runs that reach the mutant, in the order in which they are tried */
   constructor(mutant: PlannedMutant, runs: readonly BaselineRun[], context: TrialContext) {
     this.#mutant = mutant;
     this.#runs = runs;
@@ -66,6 +72,8 @@ export class Trial {
   }
 
   /**
+   * Tests the mutant and returns its outcome.
+   *
    * @returns null after an interrupt
    * @throws UsageError if the file cannot be edited, or the suite is not deterministic
    */
@@ -100,7 +108,7 @@ export class Trial {
       if (!(error instanceof WorkerDeath)) throw error;
       await worker.close();
       const kind = error.message.startsWith("it took longer") ? "timedOut" : "crashed";
-      // Earlier mutants may have filled the worker's heap.
+      // Retry on a fresh worker, because earlier mutants may have filled this one's heap.
       if (kind === "crashed" && isWorkerUsed && !this.#context.signal.aborted) return "again";
       const { plan } = this.#current ?? this.#runs[this.#tried.length] ?? this.#runs[0]!;
       return { kind, suite: plan.suite, run: this.#current?.run ?? null, reason: error.message };
@@ -157,7 +165,7 @@ export class Trial {
     }
   }
 
-  /** The outcome of a survivor, with the most visible difference in a few runs. */
+  /** Returns the outcome of a surviving mutant, with the most visible difference in output among a few runs. */
   async #compare(changed: readonly BaselineRun[]): Promise<MutantOutcome> {
     const nameOf = ({ plan, run }: BaselineRun) => ({ suite: plan.suite, run });
     let best: Extract<MutantOutcome, { kind: "changed" }> | undefined;
@@ -176,7 +184,10 @@ export class Trial {
     return { kind: "changed", ...nameOf(changed[0]!), difference: null, ...error };
   }
 
-  /** The mutant has survived this run, so a comparison that ends its worker is no crash of the mutant. */
+  /**
+   * Compares the outputs of a run with and without the mutant. The mutant has already survived this run, so a
+   * comparison that kills the worker does not count as a crash of the mutant.
+   */
   async #differenceIn(baseline: BaselineRun): Promise<OutputDifference | null> {
     const { worker, signal } = this.#context;
     try {
@@ -190,8 +201,8 @@ export class Trial {
   }
 
   /**
-   * Repeats the last run without the mutant. If that differs from the campaign, the mutant has changed a value that
-   * outlives a run, and nothing that this worker says can be trusted.
+   * Repeats the last run without the mutant, to detect leaked state. If it differs from the baseline, the mutant has
+   * changed a value that outlives a run, and no result from this worker can be trusted.
    */
   async #findLeak(): Promise<MutantOutcome | null> {
     const { worker } = this.#context;
@@ -209,7 +220,10 @@ export class Trial {
     );
   }
 
-  /** Writes the counterexample, and beside it the mutant as a seeded bug, which `replay` applies. */
+  /**
+   * Saves the counterexample that killed the mutant. Next to it, saves the mutant as a seeded bug, which `replay`
+   * applies.
+   */
   async #saveKill({ plan, run }: BaselineRun, first: FoundViolation): Promise<MutantOutcome> {
     const { worker, options, modules, directory, output } = this.#context;
     const { id } = this.#mutant;

@@ -1,10 +1,13 @@
 import type { SuiteTasks } from "../tasks/tasks.ts";
 import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
 
-/** Node.js never unloads a module. To free the memory of edited models, a worker ends after this many mutants. */
+/**
+ * The number of mutants after which a worker is replaced. That frees the memory of the edited models, because Node.js
+ * never unloads a module.
+ */
 const MUTANTS_PER_WORKER = 15;
 
-/** The place of one worker thread, which starts when it is first needed and can be replaced. */
+/** Holds one worker thread, which starts when it is first needed and can be replaced. */
 export class WorkerSlot {
   readonly #options: Omit<PoolOptions, "workers">;
   readonly #signal: AbortSignal;
@@ -17,7 +20,11 @@ export class WorkerSlot {
     this.#signal = signal;
   }
 
-  /** @throws WorkerDeath when the task takes longer than `secondsMax`, ends its worker, or is interrupted */
+  /**
+   * Runs a task on the worker, starting the worker if necessary.
+   *
+   * @throws WorkerDeath when the task takes longer than `secondsMax`, kills its worker, or is interrupted
+   */
   async run<K extends keyof SuiteTasks>(
     kind: K,
     input: SuiteTasks[K]["input"],
@@ -43,7 +50,10 @@ export class WorkerSlot {
     return this.#mutants;
   }
 
-  /** Call it after each mutant that the worker has loaded. */
+  /**
+   * Counts a mutant that the worker has loaded, and ends the worker when it reaches its limit. Call it after each such
+   * mutant.
+   */
   async countMutant(): Promise<void> {
     if (++this.#mutants >= MUTANTS_PER_WORKER) await this.close();
   }

@@ -19,20 +19,26 @@ export interface PageFile extends SourceFile {
   readonly isOwn: boolean;
 }
 
-/** Of seatrial's files, those with rules. Data structures and helpers for objects would only hide them. */
+/**
+ * Matches the files of seatrial whose code a page shows: the properties and the models' logic. Data structures and
+ * object helpers would only distract from them.
+ */
 const WITH_RULES = /^(dist\/)?(properties\/|models\/(?!kernel\/|machinery\/(?!client\/)))/;
 
-/** seatrial's code. Its examples and the fixtures of its tests count as a user's. */
+/** Matches the paths of seatrial's own code. Its examples and test fixtures count as user code. */
 const OURS = /^(dist|models|properties|src)\//;
 
-/** A file as a page names it; null for libraries and the simulator, whose code it does not show. */
+/**
+ * Returns a file with the path under which a page shows it. Returns null for libraries and the simulator, whose code is
+ * not shown.
+ */
 export function pageFileOf(file: string, text: string): PageFile | null {
   if (!/\.([cm]?[jt]sx?|json|txt)$/.test(file)) return null;
   const inRoot = pathBelow(PROJECT_ROOT, file);
   if (inRoot !== null && OURS.test(inRoot))
     return WITH_RULES.test(inRoot) ? { path: inRoot, text, isOwn: false } : null;
   if ((inRoot ?? file).split(/[/\\]/).includes("node_modules")) return null;
-  // People publish pages, so a page does not tell where a project lies on their machine.
+  // Pages get published, so the path must not reveal where the project is on the user's machine.
   return { path: inRoot ?? pathBelow(process.cwd(), file) ?? outsidePath(file), text, isOwn: true };
 }
 
@@ -47,7 +53,9 @@ function outsidePath(file: string): string {
 
 /** A file of the user's suite. */
 export interface UserFile extends PageFile {
-  /** Whether it may have the value of a Kubernetes Secret. No redaction can find a value that code computes. */
+  /**
+   * Whether the file may contain the value of a Kubernetes Secret. Redaction cannot find a value that code computes.
+   */
   readonly mayHoldSecret: boolean;
 }
 
@@ -59,7 +67,7 @@ export function packSources(files: readonly PageFile[], functions: readonly Sour
   return { own: of(true), gzip: gzipSync(JSON.stringify({ files: of(false), functions })).toString("base64") };
 }
 
-/** Keeps seatrial itself out of a bundle of the user's modules. */
+/** An esbuild plugin that keeps seatrial itself out of a bundle of the user's modules. */
 export const withoutSeatrial: Plugin = {
   name: "without-seatrial",
   setup(bundler) {
@@ -81,7 +89,7 @@ export async function userFilesOf(modules: readonly string[], redactor: Redactor
     plugins: [withoutSeatrial],
   }).then(
     ({ metafile }) => Object.keys(metafile?.inputs ?? {}).map((path) => resolve(PROJECT_ROOT, path)),
-    // Node loads some modules that esbuild cannot bundle.
+    // Fall back to the entry points, because Node can load some modules that esbuild cannot bundle.
     () => entryPoints,
   );
   return paths.flatMap((path) => {
@@ -91,7 +99,7 @@ export async function userFilesOf(modules: readonly string[], redactor: Redactor
   });
 }
 
-/** The files in which these properties are defined, with all other lines empty. */
+/** Returns the files in which these properties are defined, with all lines outside the definitions blanked. */
 export function definitionsOf(properties: AnySuite["properties"], files: readonly PageFile[]): readonly PageFile[] {
   const locations = properties.flatMap((property) => locateProperty(files, property) ?? []);
   return files.flatMap((file) => {
@@ -102,7 +110,10 @@ export function definitionsOf(properties: AnySuite["properties"], files: readonl
   });
 }
 
-/** The file of a built-in property, whose id is its path. Empty for other properties. */
+/**
+ * Returns the source file of a built-in property, whose path follows from its id. Returns an empty list for other
+ * properties.
+ */
 export function builtInFile(id: string): readonly PageFile[] {
   if (!/^[\w-]+\/[\w-]+$/.test(id)) return [];
   const file = `${PROJECT_ROOT}/properties/${id}.ts`;

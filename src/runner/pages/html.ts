@@ -16,29 +16,29 @@ import { builtInFile, definitionsOf, packSources, type UserFile, userFilesOf, wi
 import { PROBES_GLOBAL } from "./instrument.ts";
 import { bundleScript, bundleSimulator, type SimulatorBundle } from "./script.ts";
 
-/** A run that is to become a page. */
+/** A run that is to be rendered as an HTML page. */
 export interface RunPageInput extends Pick<PageData, "violation" | "isShrunk"> {
   readonly title: string;
   readonly suite: AnySuite;
   readonly scenario: Scenario;
-  /** The user's own modules of suites. */
+  /** The user's modules that define suites. */
   readonly modules: readonly string[];
-  /** A seeded bug; null: the models are as they are. */
+  /** The seeded bug to apply to the models, or null to leave them unchanged. */
   readonly bug: PatchedBug | null;
 }
 
-/** The parts of a run that a page may need. */
+/** Functions that compute the parts of a run that a page may need. */
 export interface RunSource {
   /** Records the whole run, for a page that cannot replay it. */
   readonly record: () => Promise<PackedRecording>;
-  /** The events that led to the violation. The page shows them until it has replayed the run. */
+  /** Returns the events that led to the violation. The page shows them until it has replayed the run. */
   readonly story: () => Promise<readonly StoryLine[]>;
 }
 
 /**
- * One file that holds a scenario, its suite and the simulator. It runs the scenario when it is opened, without a network.
- * Programs, and suites that import modules of Node, cannot do that: their page holds the run. So does the page of a
- * suite whose source may hold a Secret.
+ * Renders a self-contained HTML page with a scenario, its suite and the simulator. The page runs the scenario when it
+ * is opened, without a network. Programs, and suites that import Node modules, cannot run in a browser, so their page
+ * contains a recording of the run instead. So does the page of a suite whose source may contain a Secret.
  */
 export async function renderRunPage(
   { title, suite, scenario, modules, bug, ...known }: RunPageInput,
@@ -60,7 +60,7 @@ export async function renderRunPage(
     ...{ title, suite: suite.name, summary: suite.summary, scenario, ...known, ...run },
     ...(bug === null || bug.properties === null ? {} : { properties: bug.properties }),
   });
-  // A browser shows this while it still reads the script.
+  // A browser shows this placeholder while it is still parsing the script.
   const headline = data.violation?.explanation ?? "";
   const first = `<main class="waiting"><header><p class="title">${escapeXml(title)}</p><h1 class="violated">${escapeXml(headline)}</h1></header></main>`;
   const script = simulator?.script ?? (await bundleScript(showingRecording(suite)));
@@ -72,14 +72,15 @@ function recordedRun({ properties }: AnySuite, recorded: PackedRecording, own: r
   const { verdict } = recorded.result;
   const violated = properties.filter(({ id }) => verdict.kind === "violated" && id === verdict.violation.property);
   const builtIn = violated.flatMap(({ id }) => builtInFile(id));
-  // A property may quote a value that a program writes, and only the run knew those.
+  // Hide the user's sources if the run involves Secrets: a property may quote a value that a program writes, and only
+  // the run knew those values.
   const hasSecrets = recorded.rows.some(({ what }) => /\bSecret\b|\/secrets\b/.test(what));
   const shown = [...own.filter(({ mayHoldSecret }) => !mayHoldSecret && !hasSecrets), ...builtIn];
   const rules = describeProperties(properties, [...own, ...builtIn]);
   return { recorded, rules, sources: packSources(definitionsOf(violated, shown), []) };
 }
 
-/** The simulator with the user's own modules; null: they import what no browser has. */
+/** Bundles the simulator with the user's modules. Returns null if they import something that browsers lack. */
 async function simulatorWith(
   suite: AnySuite,
   modules: readonly string[],
@@ -94,7 +95,10 @@ async function simulatorWith(
   }
 }
 
-/** Whether these modules need Node, apart from seatrial itself. This is much faster than building a bundle. */
+/**
+ * Whether these modules import anything that needs Node, not counting seatrial itself. This check is much faster than
+ * building the full bundle.
+ */
 async function importNode(modules: readonly string[]): Promise<boolean> {
   const { build } = await import("esbuild");
   const entryPoints = modules.map((module) => resolve(module));
@@ -105,7 +109,7 @@ async function importNode(modules: readonly string[]): Promise<boolean> {
   );
 }
 
-/** A page about the verdicts on recorded histories. */
+/** Renders an HTML page with the verdicts on recorded histories. */
 export async function renderHistoriesPage(result: HistoriesResult): Promise<string> {
   const script = await bundleViewer("src/runner/web/app/history.tsx", "startHistories");
   return renderDocument(result.files.map(({ file }) => file).join(", "), script, result);
@@ -123,7 +127,10 @@ function showingRecording(suite: AnySuite): string {
   return `${runPageImports(suite)} startRunPage([], ${PAGE_DATA}, extensions);`;
 }
 
-/** Starts the page with the suites of the user, or else the built-in one. The same script serves every page of a suite. */
+/**
+ * Returns the source of the main module that starts the page with the user's suites, or else with the built-in one. The
+ * same script serves every page of a suite.
+ */
 function simulating(suite: AnySuite, modules: readonly string[]): string {
   const builtIn = locateBuiltIn(suite.name);
   const own = modules.map((module, i) => `import * as own${i} from ${JSON.stringify(resolve(module))};`);

@@ -1,18 +1,21 @@
 /**
  * Adds probes to a bundle, so that a page can tell which functions and statements a step ran.
  *
- * It reads the output of esbuild, which has one statement a line and indents by two spaces: parsing the 4 MB, as the
- * other instrumenters do, takes four times as long. The source map tells code from the content of template literals,
- * and gives the file and line of each statement.
+ * It scans esbuild's output line by line, relying on one statement per line and two-space indentation, because parsing
+ * the 4 MB as the other instrumenters do takes four times as long. The source map distinguishes code from the content
+ * of template literals, and gives the file and line of each statement.
  */
 import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import type { SourceFile, SourceFunction } from "../web/code/sources.ts";
 
-/** The name under which the bundle finds its `Probes`. */
+/** The name of the variable that holds the bundle's `Probes`. */
 export const PROBES_GLOBAL = "__seatrialProbes";
 const PROBE = "__seatrialProbe";
 
-/** Room for the probes of the longest steps, such as a list of a thousand pods. */
+/**
+ * The length of the ring buffer of probe hits. It is large enough for the longest steps, such as listing a thousand
+ * pods.
+ */
 const RING_LENGTH = 2 ** 21;
 
 const PRELUDE = `const ${PROBES_GLOBAL} = { ring: new Int32Array(${RING_LENGTH}), count: 0 };
@@ -21,35 +24,40 @@ function ${PROBE}(probe) {
   ${PROBES_GLOBAL}.count = (${PROBES_GLOBAL}.count + 1) | 0;
 }`;
 
-/** A line of the bundle that has the lines below it indented. */
+/** A line of the bundle that opens a construct, whose following lines are indented. */
 interface Opening {
   readonly indent: number;
-  /** Its position in the bundle. */
+  /** The index of this line in the bundle. */
   readonly at: number;
-  /** `head` is the start of a statement whose body follows without braces. */
+  /** The kind of construct. `head` is the start of a statement whose body follows without braces. */
   readonly kind: "block" | "switch" | "head" | "other";
-  /** The first line of the construct: the same, unless parameters or a condition take several lines. */
+  /**
+   * The first line of the construct. This is the opening line itself, unless parameters or a condition span several
+   * lines.
+   */
   readonly first: Code;
-  /** The function that the lines below belong to; null: they get no probes. */
+  /** The function that the indented lines belong to, or null if they get no probes. */
   readonly within: Draft | null;
   readonly isFunction: boolean;
 }
 
 interface Draft extends Omit<SourceFunction, "statements" | "lastLine"> {
-  /** The positions of its statements in the bundle, with their lines in the source. */
+  /** The function's statements: the line index of each in the bundle, and its line in the source. */
   readonly statements: { readonly at: number; readonly line: number; readonly hasBraces: boolean }[];
 }
 
 /** A line of code in the bundle. */
 interface Code {
   readonly text: string;
-  /** Null: its file gets no probes. */
+  /** The source file that the line comes from, or null if that file gets no probes. */
   readonly file: SourceFile | null;
   readonly line: number;
 }
 
 /**
- * @param bundle what esbuild writes in the format `iife`, not minified
+ * Inserts probes into a bundle. Returns the new script and the instrumented functions.
+ *
+ * @param bundle esbuild's output in the format `iife`, not minified
  * @param files the sources in the order of the source map; null for those that get no probes
  */
 export function instrumentForPage(
@@ -67,7 +75,8 @@ export function instrumentForPage(
     functions.push({ ...draft, lastLine: Math.max(lastLine, ...own), statements: own });
     lines[start] += `${PROBE}(-${functions.length}); try {`;
     lines[end] = `} finally { ${PROBE}(0); } ${lines[end]}`;
-    // A probe returns nothing. With its own `else`, this `if` cannot take that of another.
+    // A probe returns nothing, so the `else` branch always runs. Having its own `else` keeps this `if` from capturing
+    // the `else` of an outer one.
     for (const { at, line, hasBraces } of statements)
       lines[at] = `${hasBraces ? `${PROBE}(${line});` : `if (${PROBE}(${line})); else`} ${lines[at]}`;
   };
@@ -95,8 +104,9 @@ export function instrumentForPage(
 }
 
 /**
- * The mapping of a line's start; undefined inside a template literal. esbuild maps a statement from the first column,
- * `else` not at all, and the rest from its first character. Any other line starts with a copy of the last mapping.
+ * Returns the source map segment for the start of a line, or undefined inside a template literal. esbuild maps a
+ * statement from the first column, `else` not at all, and other code from its first character. Any other line starts
+ * with a copy of the last mapping.
  */
 function startOf(
   line: string,
@@ -142,7 +152,10 @@ function isFunctionHead(text: string, first: string, isInBlock: boolean): boolea
   return !CONTROL.test(first) && (/\bfunction\b/.test(first) || (!isInBlock && METHOD.test(first)));
 }
 
-/** Null for a function that gets no probes. Generators and async functions get none: they end out of order. */
+/**
+ * Creates the record for a function that starts on this line, or returns null if it gets no probes. Generators and
+ * async functions get none, because they do not return in stack order.
+ */
 function draftOf(text: string, { text: head, file, line }: Code): Draft | null {
   if (file === null || /\basync\b|\bfunction\*|^(static )?\*/.test(`${head} ${text}`)) return null;
   const name =
@@ -152,7 +165,10 @@ function draftOf(text: string, { text: head, file, line }: Code): Draft | null {
   return { name: nameInSource(name, file, line), path: file.path, line, statements: [] };
 }
 
-/** esbuild adds a number to a name that another module has, too. */
+/**
+ * Returns a function's name as it is in the source, without the number that esbuild appends when another module uses
+ * the same name.
+ */
 function nameInSource(name: string | undefined, { text }: SourceFile, line: number): string {
   if (name === undefined) return "callback";
   return /\d$/.test(name) && !text.split("\n", line).at(-1)!.includes(name) ? name.replace(/\d+$/, "") : name;

@@ -17,7 +17,7 @@ export interface SimulatorBundle {
   readonly sources: PackedSources;
 }
 
-/** Caches, because a campaign writes many pages. */
+/** Caches of the bundled scripts, because a campaign writes many pages. */
 const SCRIPTS = new Map<string, Promise<string>>();
 const SIMULATORS = new Map<string, Promise<SimulatorBundle>>();
 
@@ -28,7 +28,10 @@ export function bundleScript(contents: string): Promise<string> {
   return script;
 }
 
-/** The same with edits, and with probes in the models, the properties and the user's files. */
+/**
+ * Bundles the script of a page that runs the simulator. Applies the patches, and inserts probes into the models, the
+ * properties and the user's files.
+ */
 export function bundleSimulator(contents: string, patches: readonly Patch[]): Promise<SimulatorBundle> {
   const key = JSON.stringify([contents, patches]);
   const simulator = SIMULATORS.get(key) ?? buildSimulator(contents, patches);
@@ -65,7 +68,8 @@ async function buildSimulator(contents: string, patches: readonly Patch[]): Prom
     const files = inMap.filter((file) => file !== null);
     return { script: embeddable(code), files, sources: packSources(files, functions) };
   };
-  // A few valid functions are not valid inside `try`, such as one that declares a function twice.
+  // If that fails, retry without probes in the user's files. A few valid functions are not valid inside `try`, such as
+  // one that declares a function twice.
   return withProbesIn(inMap).catch(() => withProbesIn(inMap.map((file) => (file?.isOwn ? null : file))));
 }
 
@@ -86,12 +90,12 @@ function optionsFor(contents: string, patches: readonly Patch[]) {
   } satisfies BuildOptions;
 }
 
-/** A script without the texts that end its element. */
+/** Escapes `</script` and `<!--`, so that a script can be embedded in an HTML script element. */
 function embeddable(script: string): string {
   return script.replace(/<\/(script)/gi, "<\\/$1").replace(/<!--/g, "<\\!--");
 }
 
-/** Loads the models with the edits of a bug. */
+/** Returns an esbuild plugin that loads the models with the edits of a seeded bug. */
 function edited(patches: readonly Patch[]): Plugin {
   const sources = new Map([...patchedSources(patches)].map(([url, source]) => [fileURLToPath(url), source]));
   return {
@@ -106,7 +110,10 @@ function edited(patches: readonly Patch[]): Plugin {
   };
 }
 
-/** In a checkout, a user's modules may import the paths of earlier releases. */
+/**
+ * An esbuild plugin that resolves the import paths of earlier releases, which a user's modules may still use with a
+ * checkout.
+ */
 const releasedPaths: Plugin = {
   name: "released-paths",
   setup(bundler) {
@@ -126,11 +133,15 @@ const NEEDS_NODE = `module.exports = new Proxy({}, {
   get: (_, name) => function missing() { throw new Error(String(name) + " needs Node"); },
 });`;
 
-/** Programs on simulated hosts need Node. What `seatrial` exports beside them does not. */
+/**
+ * An esbuild plugin that keeps the modules that need Node out of a browser bundle. Programs on simulated hosts need
+ * Node, but the other exports of `seatrial` do not.
+ */
 const withoutNode: Plugin = {
   name: "without-node",
   setup(bundler) {
-    // Each import that passes the filter costs a message from esbuild's process, and there are thousands.
+    // Keep the filter narrow: each import that passes it costs a message from esbuild's process, and there are
+    // thousands of imports.
     bundler.onResolve(
       { filter: /^(\.|file:).*(programs\/index|sandbox\/|operators\/|\/files)/ },
       ({ path, resolveDir }) => {

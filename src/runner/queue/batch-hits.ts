@@ -4,10 +4,13 @@ import type { FileHits } from "../../instrumentation/counters.ts";
 import { layoutOf } from "../coverage/instrument.ts";
 import { listModels } from "../coverage/selection.ts";
 
-/** The hits of a batch as JSON. */
+/** The coverage hits of a batch, in a form that can be sent as JSON. */
 export type PackedHits = readonly { readonly layout: string; readonly counts: readonly number[] }[];
 
-/** The layouts of models are left out. They would be most of a batch's size, and the command has the same sources. */
+/**
+ * Converts coverage hits to JSON data. Omits the layouts of models: they would be most of a batch's size, and the
+ * coordinating command has the same sources.
+ */
 export function packHits(hits: readonly FileHits[]): PackedHits {
   return hits.map(({ layout, counts }) => {
     const { origin, path, sourceHash } = JSON.parse(layout) as FileCoverage;
@@ -19,9 +22,11 @@ export function packHits(hits: readonly FileHits[]): PackedHits {
 }
 
 /**
- * Reads the sources of the models now, because somebody may edit them during a long campaign.
+ * Prepares to restore the layouts that `packHits` omits. Reads the sources of the models now, because they may be
+ * edited during a long campaign.
  *
- * @returns gives models their layouts back. It throws SourceMismatchError when a worker has measured another version
+ * @returns a function that restores the layouts of models. It throws SourceMismatchError when a worker has measured
+ *   another version
  */
 export function prepareLayouts(): (hits: readonly FileHits[]) => readonly FileHits[] {
   const models = new Map(listModels().map((file) => [file.path, { file, source: readFileSync(file.file, "utf8") }]));

@@ -26,24 +26,27 @@ import { followImports } from "../loader/imports.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
 
-/** The user's own files, for other machines: those of their projects, and the packages that they import. */
+/**
+ * An archive of the user's code for other machines: the files of the user's projects, and the packages that they
+ * import.
+ */
 export interface Bundle {
-  /** The folder that has all of them. */
+  /** The folder that contains all bundled files. */
   readonly base: string;
   readonly hash: string;
   readonly bytes: Buffer;
-  /** Describes its content for people. */
+  /** A human-readable description of the bundle's content. */
   readonly summary: string;
 }
 
 /** The content of a bundle, with paths from its base. */
 interface Content {
   readonly files: readonly (readonly [path: string, bytes: Uint8Array])[];
-  /** Packages that npm or pnpm has linked. */
+  /** The symbolic links that npm or pnpm has created for packages. */
   readonly links: readonly (readonly [path: string, target: string])[];
 }
 
-/** A queue is no file server. */
+/** The maximum size of a bundle, because the queue is not meant to store large files. */
 const MEGABYTES_MAX = 200;
 
 /** Whether a file is a part of seatrial, which every worker has. */
@@ -77,7 +80,7 @@ export async function packBundle(
   const ofProjects = roots.flatMap(filesOfProject).filter((file) => !isResult(file) && !shipped?.isBuilt(file));
   const packages = new Packages();
   for (const [name, from] of [...imports, ...(shipped?.packages ?? [])]) packages.add(name, from);
-  // A tool that runs as a program reads the other files of its package, too.
+  // Add the whole package of a tool that runs as a program, because it reads the package's other files too.
   for (const file of own) {
     const [, from, name] = /^(.*)[\\/]node_modules[\\/](.*)$/.exec(file) ?? [];
     if (from !== undefined) packages.add(packageNameOf(name!.replaceAll(sep, "/"))!, from);
@@ -122,7 +125,7 @@ export function unpackBundle(hash: string, bytes: Buffer): string {
   try {
     renameSync(part, folder);
   } catch (error) {
-    // Another worker was faster.
+    // The rename fails if another worker has unpacked the same bundle first.
     rmSync(part, { recursive: true });
     if (!existsSync(folder)) throw error;
   }
@@ -149,12 +152,16 @@ async function importsOf(entries: readonly string[]): Promise<{
   return { files: new Set(inputs.map(({ file }) => file)), imports };
 }
 
-/** Installed packages with everything that they depend on. */
+/** Collects installed packages and all their dependencies. */
 class Packages {
   readonly links = new Map<string, string>();
   readonly folders = new Set<string>();
 
-  /** @param from the folder of the importing file */
+  /**
+   * Adds a package and its dependencies.
+   *
+   * @param from the folder of the importing file
+   */
   add(name: string, from: string): void {
     const link = installed(name, from);
     if (link === null || name === "seatrial") return;
@@ -172,7 +179,9 @@ class Packages {
   }
 }
 
-/** Where Node finds a package. */
+/**
+ * Returns the folder in which Node would find a package that is imported from `from`, or null if it is not installed.
+ */
 function installed(name: string, from: string): string | null {
   const folders = foldersUpFrom(from).map((folder) => join(folder, "node_modules", name));
   return folders.find((folder) => existsSync(join(folder, "package.json"))) ?? null;

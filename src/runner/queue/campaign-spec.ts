@@ -7,29 +7,32 @@ import type { PackedHits } from "./batch-hits.ts";
 import { KEY_PREFIX } from "./connection.ts";
 import type { PackedUserCode } from "./own-code.ts";
 
-/** Everything that a worker has to know of a campaign. */
+/** Everything that a worker needs to know about a campaign. */
 export interface CampaignSpec {
   readonly plan: CampaignPlan;
   readonly making: BatchOptions;
   readonly own: PackedUserCode;
   /** The implementation of each service that has several, by host. */
   readonly engines?: Readonly<Record<string, string>>;
-  /** Every batch has this many runs, so that a command that starts again finds those that are done. */
+  /** The fixed number of runs per batch, so that a restarted command recognizes the batches that are already done. */
   readonly batchRuns: number;
-  /** Left out: coverage is not measured. */
+  /** The coverage settings. If absent, coverage is not measured. */
   readonly coverage?: CoverageSpec;
 }
 
-/** Which files workers measure. All paths are those of the command's machine. */
+/** The settings for which files the workers measure. All paths refer to the machine of the coordinating command. */
 export interface CoverageSpec {
   readonly settings: CoverageSettings;
-  /** The top of seatrial. */
+  /** The root directory of seatrial. */
   readonly seatrial: string;
-  /** The base of the bundle; null: there is none. */
+  /** The base directory of the bundle, or null if there is no bundle. */
   readonly bundle: string | null;
 }
 
-/** A worker's answer. Hits travel with the runs, so a batch that ran twice still counts once. */
+/**
+ * A worker's result for one batch. The coverage hits are sent with the runs, so a batch that ran twice still counts
+ * once.
+ */
 export interface FinishedBatch extends BatchResult {
   readonly hits?: PackedHits;
 }
@@ -40,25 +43,25 @@ export interface Batch {
   readonly count: number;
 }
 
-/** How long Redis keeps what nobody asks for. */
+/** How long Redis keeps a campaign's keys after their last use. */
 export const KEY_TTL_SECONDS = 7 * 24 * 3600;
 
 export const REDIS_KEYS = {
-  /** All campaigns, with the time at which their command was last there. */
+  /** The key of the sorted set of all campaigns, scored by the time at which their command was last active. */
   campaigns: `${KEY_PREFIX}:campaigns`,
-  /** Written and deleted at once, to see whether Redis takes writes. */
+  /** A key that is written and deleted at once, to check that Redis accepts writes. */
   probe: `${KEY_PREFIX}:probe`,
   order: (campaign: string) => `${KEY_PREFIX}:orders:${campaign}`,
   parcel: (hash: string) => `${KEY_PREFIX}:parcels:${hash}`,
   finished: (hash: string) => `${KEY_PREFIX}:finished:${hash}`,
 } as const;
 
-/** Names plain data by its content. */
+/** Returns a hash that identifies plain data by its content. */
 export function contentHash(data: object): string {
   return createHash("sha256").update(JSON.stringify(data)).digest("hex").slice(0, 24);
 }
 
-/** Results repeat themselves: they get about ten times smaller. */
+/** Compresses data as deflated JSON in base64. Results are repetitive, so they get about ten times smaller. */
 export function compress(data: object): string {
   return deflateRawSync(JSON.stringify(data)).toString("base64");
 }

@@ -2,18 +2,21 @@ import type { Redis } from "ioredis";
 import { KEY_PREFIX } from "./connection.ts";
 import type { WorkerRequirements } from "./requirements.ts";
 
-/** A message between commands and workers. It may get lost: the work itself is in the queue. */
+/**
+ * A pub/sub message between coordinating commands and workers. Losing one is harmless, because the work itself is in
+ * the queue.
+ */
 export type Message =
-  /** A campaign looks for workers. Said every second. */
+  /** A campaign is looking for workers. Sent every second. */
   | { readonly kind: "call"; readonly campaign: string; readonly needs: WorkerRequirements }
-  /** A campaign has all of its runs, or gives up. */
+  /** A campaign has finished all its runs, or has given up. */
   | { readonly kind: "over"; readonly campaign: string }
-  /** A worker runs simulations of a campaign. The answer to its calls. */
+  /** A worker is running simulations for a campaign. Sent in reply to each `call` message. */
   | { readonly kind: "here"; readonly campaign: string; readonly worker: string; readonly threads: number }
   /** A worker cannot take part in a campaign. */
   | { readonly kind: "refusal"; readonly campaign: string; readonly worker: string; readonly why: string };
 
-/** Carries messages between everybody who uses a queue. */
+/** The Redis pub/sub channel that carries messages between all commands and workers of a queue. */
 export class Channel {
   readonly #redis: Redis;
   readonly #subscriber: Redis;
@@ -23,9 +26,9 @@ export class Channel {
   private constructor(redis: Redis) {
     this.#redis = redis;
     this.#subscriber = redis.duplicate({ lazyConnect: false });
-    // Channels are the same for all databases of a Redis.
+    // Put the database number in the name, because all databases of a Redis server share their channels.
     this.#name = `${KEY_PREFIX}:${redis.options.db ?? 0}`;
-    // The other connection tells people about it.
+    // Ignore errors here, because the main connection reports them.
     this.#subscriber.on("error", () => {});
     this.#subscriber.on("message", (_, text) => {
       const message = JSON.parse(text) as Message;
@@ -38,7 +41,8 @@ export class Channel {
     const channel = new Channel(redis);
     try {
       await channel.#subscriber.subscribe(channel.#name);
-      // Later messages are sent without waiting for the answer. This one concerns nobody.
+      // Publish a dummy message to check the permission now, because later messages are sent without waiting for the
+      // reply.
       await redis.publish(channel.#name, JSON.stringify({ kind: "over", campaign: "" } satisfies Message));
       return channel;
     } catch (error) {
@@ -47,12 +51,16 @@ export class Channel {
     }
   }
 
-  /** Says something to all others, unless Redis is away. */
+  /** Publishes a message to all other participants. Drops it if Redis is disconnected. */
   say(message: Message): void {
     if (this.#redis.status === "ready") this.#redis.publish(this.#name, JSON.stringify(message)).catch(() => {});
   }
 
-  /** @returns ends the listening */
+  /**
+   * Registers a listener for incoming messages.
+   *
+   * @returns a function that removes the listener
+   */
   listen(listener: (message: Message) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

@@ -3,7 +3,7 @@ import { printable } from "../../engine/narration/text.ts";
 import { unlessAborted } from "../abort.ts";
 import { UsageError } from "../loader/usage-error.ts";
 
-/** The start of all keys in Redis. */
+/** The prefix of all keys in Redis. */
 export const KEY_PREFIX = "seatrial";
 
 export interface QueueConnection {
@@ -16,9 +16,9 @@ export interface QueueConnection {
 const EXPECTED = "expected the address of a Redis, such as redis://queue:6379";
 
 /**
- * The address without name and password of the user, for messages and commands.
+ * Returns a Redis URL without its user name and password, for messages and printed commands.
  *
- * @throws UsageError that does not repeat the text, which may have a password
+ * @throws UsageError if the address is invalid. The error does not repeat the address, which may contain a password
  */
 export function redactAddress(address: string): string {
   const url = URL.canParse(address) ? new URL(address) : null;
@@ -29,9 +29,10 @@ export function redactAddress(address: string): string {
 }
 
 /**
- * Connects to the Redis at an address. A connection that is lost later comes back by itself, and commands wait for it.
+ * Connects to the Redis server at an address. If the connection is lost later, it reconnects automatically, and Redis
+ * commands wait for that.
  *
- * @param say tells people when that happens
+ * @param say reports a lost connection to the user
  * @throws UsageError when a package is missing, or Redis does not answer
  */
 export async function connectQueue(address: string, say: (line: string) => void): Promise<QueueConnection> {
@@ -49,7 +50,7 @@ export async function connectQueue(address: string, say: (line: string) => void)
   try {
     await redis.connect();
     await redis.ping();
-    // If there is no such database, ioredis goes on with database 0.
+    // Select the database explicitly, because ioredis silently continues with database 0 if it does not exist.
     if (redis.options.db) await redis.select(redis.options.db);
   } catch (error) {
     redis.disconnect();
@@ -67,7 +68,10 @@ export async function connectQueue(address: string, say: (line: string) => void)
   return { redis, bullmq, shown };
 }
 
-/** Why Redis has refused a command, and what helps; null if the error is not an answer of Redis. */
+/**
+ * Explains why Redis has refused a command, and how to fix that. Returns null if the error is not an error reply from
+ * Redis.
+ */
 export function describeRefusal(error: unknown): string | null {
   if (!(error instanceof Error) || error.name !== "ReplyError") return null;
   const answer = printable(error.message.replace(/ script: .*/s, "").replace(/\.$/, ""));
@@ -76,19 +80,22 @@ export function describeRefusal(error: unknown): string | null {
   return `its user lacks a permission (${answer}): ACL SETUSER NAME '~${KEY_PREFIX}:*' '&${KEY_PREFIX}:*' +@all`;
 }
 
-/** For commands that a result does not depend on. Throws the error unless it is an answer of Redis. */
+/**
+ * Swallows an error reply from Redis, and rethrows any other error. Use it for commands that the result does not depend
+ * on.
+ */
 export function ignoreRefusal(error: unknown): null {
   if (describeRefusal(error) === null) throw error;
   return null;
 }
 
-/** An answer of Redis becomes a UsageError. Every other error stays as it is. */
+/** Converts an error reply from Redis into a UsageError. Returns any other error unchanged. */
 export function toUsageError(error: unknown, shown: string): unknown {
   const refusal = describeRefusal(error);
   return refusal === null ? error : new UsageError(`${shown}: cannot be used as a queue: ${refusal}`);
 }
 
-/** Waits for work only while Redis is there. For cleaning up, which must not keep a process alive. */
+/** Waits for `work`, but only while Redis is connected. Use it for cleanup, which must not keep the process alive. */
 export async function unlessDisconnected(redis: Redis, work: Promise<unknown>): Promise<void> {
   const away = new AbortController();
   const onClose = () => away.abort();

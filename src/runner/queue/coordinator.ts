@@ -63,12 +63,15 @@ export class Coordinator implements CampaignBackend {
     this.#needs = requirementsOf(options.own.modules.length > 0);
   }
 
-  /** The most threads that have worked at once. */
+  /** The peak number of worker threads that have worked at once. */
   get threads(): number {
     return this.#threads;
   }
 
-  /** If the queue cannot execute the runs, the outcome has those that are done, and an undecided one that says why. */
+  /**
+   * Runs a campaign on the queue. If the queue cannot execute the runs, the outcome has those that finished, plus an
+   * undecided run with the reason.
+   */
   async campaign(plan: CampaignPlan, given: CampaignOptions): Promise<CampaignOutcome> {
     const stop = new AbortController();
     const options = { ...given, signal: AbortSignal.any([given.signal, stop.signal]) };
@@ -117,11 +120,11 @@ export class Coordinator implements CampaignBackend {
     return outcome;
   }
 
-  /** Puts the spec of a campaign into the queue. Returns null after an interrupt, or after a call of `giveUp`. */
+  /** Stores the spec of a campaign in Redis. Returns null after an interrupt, or after a call of `giveUp`. */
   async #publish(campaign: string, draft: Draft, options: CampaignOptions, giveUp: GiveUp) {
     const { redis, shown } = this.#connection;
     const started = performance.now();
-    // While Redis is away, its commands wait without a limit.
+    // Check the time limit on a timer, because Redis commands wait indefinitely while Redis is disconnected.
     const timer = setInterval(() => {
       const isOver = secondsSince(started) > options.secondsMax;
       if (isOver && redis.status !== "ready") giveUp(`the time is over, and ${shown} does not answer`);
@@ -156,7 +159,10 @@ export class Coordinator implements CampaignBackend {
     this.#coverage.set(name, mergeCodeCoverage([this.takeCoverage(name), files]));
   }
 
-  /** Caches the shrunk counterexample, for another campaign or a start after an interrupt. */
+  /**
+   * Shrinks a counterexample on this machine. Caches the result in Redis, for another campaign or for a restart after
+   * an interrupt.
+   */
   async finish(task: FinishTask): Promise<FinishedViolation> {
     const { redis } = this.#connection;
     const key = REDIS_KEYS.finished(contentHash({ task, own: this.#options.own, needs: this.#needs }));
@@ -167,7 +173,11 @@ export class Coordinator implements CampaignBackend {
     return finished;
   }
 
-  /** @param isDone whether everything was reported. If not, the queue keeps the finished batches for the next start. */
+  /**
+   * Disconnects from the queue.
+   *
+   * @param isDone whether all results were reported. If not, the queue keeps the finished batches for the next start.
+   */
   async close(isDone: boolean): Promise<void> {
     const { redis } = this.#connection;
     if (isDone && redis.status === "ready")
@@ -176,7 +186,10 @@ export class Coordinator implements CampaignBackend {
     redis.disconnect();
   }
 
-  /** The spec of a campaign that has begun before, or a new one. */
+  /**
+   * Returns the stored spec if this campaign was started before. Otherwise calibrates the batch size and stores a new
+   * spec.
+   */
   async #specOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<CampaignSpec> {
     const { plan, making } = draft;
     const { redis } = this.#connection;
@@ -189,11 +202,14 @@ export class Coordinator implements CampaignBackend {
       calibrateBatchRuns(new LocalBatchRunner(pool, plan, making), plan, options),
     );
     await redis.set(key, JSON.stringify({ ...draft, batchRuns: calibration.value }), "EX", KEY_TTL_SECONDS, "NX");
-    // Somebody else may have begun the same campaign at the same moment.
+    // Read the spec back, because another command may have started the same campaign at the same moment.
     return JSON.parse((await redis.get(key))!) as CampaignSpec;
   }
 
-  /** Makes sure that Redis knows what workers need: it may have started without its data. */
+  /**
+   * Renews the keys that workers need, and writes them again if they are missing, because Redis may have restarted
+   * without its data.
+   */
   async #keep(campaign: string, spec: CampaignSpec): Promise<void> {
     const { redis } = this.#connection;
     if (redis.status !== "ready") return;
@@ -206,7 +222,7 @@ export class Coordinator implements CampaignBackend {
     if (bundle !== null) await renew(REDIS_KEYS.parcel(bundle.hash), () => bundle.bytes);
   }
 
-  /** Removes campaigns that nobody has gone on with for a week. */
+  /** Removes campaigns that no command has continued for a week. */
   async forgetAbandoned(): Promise<void> {
     const before = Date.now() - KEY_TTL_SECONDS * 1000;
     for (const campaign of await this.#connection.redis.zrangebyscore(REDIS_KEYS.campaigns, 0, before))
@@ -227,7 +243,7 @@ interface CoordinatorOptions {
   readonly own: PackedUserCode;
   readonly parcel: Bundle | null;
   readonly say: (line: string) => void;
-  /** The suites and the user's modules, which decide whose files count as coverage. */
+  /** The suites and the user's modules, which determine the files that count for coverage. */
   readonly suites?: readonly AnySuite[];
   readonly modules?: readonly string[];
 }
@@ -235,14 +251,14 @@ interface CoordinatorOptions {
 /** Aborts the signal of a campaign. */
 type GiveUp = (why: string) => void;
 
-/** A spec before the size of its batches is known. */
+/** A campaign spec whose batch size is not known yet. */
 type Draft = Omit<CampaignSpec, "batchRuns">;
 
 /**
  * Connects to the queue at an address, and packs the user's own code.
  *
- * @param pool calibrates and shrinks on this machine
- * @param say prints news about workers and the bundle
+ * @param pool the local pool that calibrates the batch size and shrinks counterexamples
+ * @param say prints status messages about workers and the bundle
  * @throws UsageError when the queue cannot be used
  */
 export async function openCoordinator(
@@ -256,7 +272,7 @@ export async function openCoordinator(
   let channel: Channel | null = null;
   try {
     channel = await Channel.open(connection.redis);
-    // Some suites bundle their programs only for their first run.
+    // Generate one scenario per suite first, because some suites bundle their programs only on their first run.
     if (modules.length > 0)
       for (const { suite, plan } of plans)
         programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
@@ -266,7 +282,7 @@ export async function openCoordinator(
     const suites = plans.map(({ suite }) => suite);
     const coordinator = new Coordinator(connection, channel, { pool, own, parcel, say, suites, modules });
     await coordinator.forgetAbandoned();
-    // A Redis that is full, or a replica, still answers PING.
+    // Test a write, because a full Redis or a read-only replica still answers PING.
     await connection.redis.set(REDIS_KEYS.probe, "", "EX", 1);
     await connection.redis.del(REDIS_KEYS.probe);
     return coordinator;
@@ -277,16 +293,22 @@ export async function openCoordinator(
   }
 }
 
-/** The share of all runs in a batch, and limits of its time: a lost batch costs little, and so does asking for one. */
+/**
+ * The target size of a batch as a fraction of all runs, followed by the limits of its duration. They keep both a lost
+ * batch and the overhead of fetching one cheap.
+ */
 const SHARE = 1 / 200;
 const SECONDS_MIN = 0.5;
 const SECONDS_MAX = 5;
-/** Workers wait for the calibration, so one of this length is always enough. */
+/**
+ * The duration after which a calibration round is always considered long enough, because workers are waiting for it.
+ */
 const CALIBRATION_SECONDS = 1;
 
 /**
- * How many runs a batch should have. Executes the first runs, more each time, until they take half as long as a batch
- * should. Fewer would measure code that V8 has not compiled yet, and batches would be ten times too small.
+ * Determines the number of runs per batch. Executes the first runs, doubling their number until they take half the
+ * target duration of a batch. Fewer runs would measure code that V8 has not compiled yet, and batches would be ten
+ * times too small.
  */
 async function calibrateBatchRuns(
   runner: BatchRunner,

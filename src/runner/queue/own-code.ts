@@ -6,27 +6,30 @@ import { PROJECT_ROOT } from "../loader/project.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
 import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
 
-/** The user's own part of a campaign. Files have places that mean the same on all machines. */
+/** The user's code for a campaign, with file locations that are valid on all machines. */
 export interface PackedUserCode {
-  /** Modules of suites. */
+  /** The modules that define suites. */
   readonly modules: readonly string[];
   readonly findings: readonly PatchedFinding[];
-  /** The hash of the bundle with the user's files; null: there are none. */
+  /** The hash of the bundle with the user's files, or null if there are no such files. */
   readonly parcel: string | null;
 }
 
-/** The same on the machine of the command. */
+/** The user's code for a campaign, with the paths of the machine that runs the command. */
 export interface UserCode {
   readonly modules: readonly string[];
   readonly findings: readonly PatchedFinding[];
-  /** Files and folders that change with each run, and stay here. */
+  /** Files and folders that change with each run, and are not sent to workers. */
   readonly results: readonly string[];
 }
 
 const OF_SEATRIAL = "seatrial:";
 const OF_BUNDLE = "parcel:";
 
-/** The suites must have been loaded: only then is it known which programs they simulate. */
+/**
+ * Packs the user's modules and findings for workers. The suites must already be loaded, because only then is it known
+ * which programs they simulate.
+ */
 export async function packUserCode(
   { modules, findings, results }: UserCode,
   sandbox?: Sandbox,

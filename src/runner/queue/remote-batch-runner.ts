@@ -14,30 +14,36 @@ import { describeRefusal, ignoreRefusal, KEY_PREFIX, type QueueConnection, unles
 import type { WorkerRequirements } from "./requirements.ts";
 
 const CALL_MS = 1000;
-/** A worker that has not answered so many calls is gone. */
+/** The number of unanswered `call` messages, one per second, after which a worker counts as gone. */
 const CALLS_MISSED_MAX = 5;
-/** News may get lost, and so may the whole content of a Redis that is not persistent. */
+/**
+ * The interval at which a batch's state is polled. Notifications may get lost, and so may all data of a Redis without
+ * persistence.
+ */
 const RECHECK_MS = 2000;
-/** How many calls to wait before people are told that there is no worker. */
+/** The number of `call` messages, one per second, after which the user is told that there is no worker. */
 const NO_WORKER_CALLS = 3;
-/** For how many calls Redis may refuse commands before the campaign gives up. A failover takes a few seconds. */
+/**
+ * The number of `call` intervals, a second each, for which Redis may refuse commands before the campaign gives up. A
+ * failover takes a few seconds.
+ */
 const REFUSED_CALLS_MAX = 10;
 
 export interface RemoteRunnerOptions {
   readonly batchRuns: number;
   readonly needs: WorkerRequirements;
-  /** Is called every second, and makes sure that Redis still knows the spec. */
+  /** Called every second to make sure that Redis still has the campaign's spec. */
   readonly keep: () => Promise<void>;
   readonly say: (line: string) => void;
-  /** After this time, nobody waits for workers that are not there. */
+  /** The time limit in seconds, after which the campaign stops waiting if there are no workers. */
   readonly secondsMax?: number;
   /** Whether the campaign stops at its first violation. */
   readonly bail?: boolean;
-  /** Is called once, when waiting has no use. No more runs follow. */
+  /** Called once, with the reason, when further waiting is pointless. No more runs follow. */
   readonly onGiveUp?: (why: string) => void;
 }
 
-/** Workers on any machine that take the batches of one campaign from the queue. */
+/** Executes the batches of one campaign by putting them into the queue, from which workers on any machine take them. */
 export class RemoteBatchRunner implements BatchRunner {
   readonly batchRuns: number;
   readonly #connection: QueueConnection;
@@ -45,7 +51,7 @@ export class RemoteBatchRunner implements BatchRunner {
   readonly #campaign: string;
   readonly #queue: Queue<Batch, string>;
   readonly #events: QueueEvents;
-  /** Wakes the lane that waits for a batch, by its id. */
+  /** For each batch id, the function that wakes the lane that waits for the batch. */
   readonly #waiting = new Map<string, () => void>();
   readonly #workers = new Map<string, { readonly threads: number; readonly heardAt: number }>();
   readonly #refusals = new Map<string, string>();
@@ -55,7 +61,10 @@ export class RemoteBatchRunner implements BatchRunner {
   readonly #started = performance.now();
   readonly #ledger = new HitLedger();
   readonly #givenUp = new AbortController();
-  /** The first and the last call during which Redis has refused commands without a longer pause. */
+  /**
+   * The current period in which Redis has been refusing commands, as the numbers of its first and last `call` message.
+   * Null if it has refused none.
+   */
   #refused: { readonly since: number; readonly last: number } | null = null;
   #hadWorkers = false;
   #calls = 0;
@@ -72,7 +81,7 @@ export class RemoteBatchRunner implements BatchRunner {
     const shared = { connection: redis, prefix: KEY_PREFIX };
     this.#queue = new bullmq.Queue(campaign, { ...shared, streams: { events: { maxLen: 1000 } } });
     this.#events = new bullmq.QueueEvents(campaign, shared);
-    // The connection itself tells people when Redis is away.
+    // Ignore these errors, because the connection itself reports when Redis is disconnected.
     this.#queue.on("error", () => {});
     this.#events.on("error", () => {});
     for (const event of ["completed", "failed"] as const)
@@ -89,12 +98,15 @@ export class RemoteBatchRunner implements BatchRunner {
     call();
   }
 
-  /** The worker threads that are there. */
+  /** The total number of threads of the connected workers. */
   get threads(): number {
     return [...this.#workers.values()].reduce((sum, { threads }) => sum + threads, 0);
   }
 
-  /** A worker that has finished a batch finds the next one without waiting. */
+  /**
+   * The number of batches to keep in the queue. It exceeds the number of threads, so that a worker that has finished a
+   * batch finds the next one without waiting.
+   */
   get places(): number {
     return 4 + 2 * this.threads;
   }
@@ -102,7 +114,7 @@ export class RemoteBatchRunner implements BatchRunner {
   async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
     const batch = { firstRun: runs[0]!, isViolated: false };
     const addHits = this.#ledger.begin(this.#options.bail === true ? batch : null);
-    // While Redis is away, its commands wait without a limit.
+    // Stop waiting on an abort, because Redis commands wait indefinitely while Redis is disconnected.
     const finished = await unlessAborted(unlessAborted(this.#make(runs, giveUp), giveUp), this.#givenUp.signal);
     if (finished === null) {
       addHits([]);
@@ -140,7 +152,10 @@ export class RemoteBatchRunner implements BatchRunner {
     return null;
   }
 
-  /** Gives up if Redis keeps refusing commands. Returns false if the error is not such a refusal. */
+  /**
+   * Records that Redis has refused a command, and gives up if it keeps doing so. Returns false if the error is not such
+   * a refusal.
+   */
   #noteRefusal(error: unknown): boolean {
     const refusal = describeRefusal(error);
     if (refusal === null) return false;
@@ -153,7 +168,7 @@ export class RemoteBatchRunner implements BatchRunner {
     return true;
   }
 
-  /** Gives up if the time is over, and nobody is there to finish the batches under way. */
+  /** Gives up if the time limit has passed and no worker is left to finish the pending batches. */
   #checkTime(): void {
     const { secondsMax = Number.POSITIVE_INFINITY } = this.#options;
     const isOver = secondsSince(this.#started) > secondsMax;
@@ -172,7 +187,7 @@ export class RemoteBatchRunner implements BatchRunner {
     this.#givenUp.abort();
   }
 
-  /** Lets the workers go. Their finished batches stay in the queue. */
+  /** Tells the workers that the campaign is over. Their finished batches stay in the queue. */
   async dismiss(): Promise<void> {
     clearInterval(this.#timer);
     this.#stopListening();
@@ -183,7 +198,7 @@ export class RemoteBatchRunner implements BatchRunner {
     await unlessDisconnected(redis, Promise.all([this.#events.close(), this.#queue.close()]));
   }
 
-  /** Waits until there may be something new about a batch. */
+  /** Waits until the state of a batch may have changed. */
   #waitForChange(id: string, giveUp: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const done = () => {
@@ -206,7 +221,7 @@ export class RemoteBatchRunner implements BatchRunner {
     this.#options.say(`! ${message.worker} cannot help: ${message.why}`);
   }
 
-  /** Says how many workers there are, when that has changed. */
+  /** Prints the number of workers when it has changed. */
   #reportWorkers(): void {
     for (const [worker, { heardAt }] of this.#workers)
       if (this.#calls - heardAt > CALLS_MISSED_MAX) this.#workers.delete(worker);

@@ -3,16 +3,23 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { NODE_VERSION, PROJECT_ROOT, VERSION } from "../loader/project.ts";
 
-/** A worker must meet these, so that its runs are those of the command. */
+/** The versions that a worker must have, so that its runs are identical to those of the coordinating command. */
 export interface WorkerRequirements {
   readonly seatrial: string;
   /** A hash of seatrial's sources: two checkouts may have the same version. */
   readonly sources: string;
-  /** Node's own library is a part of runs with programs; null: any version. */
+  /**
+   * The required Node.js version, or null for any. It matters for runs with programs, because they use Node's own
+   * library.
+   */
   readonly node: string | null;
 }
 
-/** @param hasOwnCode whether the campaign has modules of the user */
+/**
+ * Returns the requirements that workers must meet to match this process.
+ *
+ * @param hasOwnCode whether the campaign uses modules of the user
+ */
 export function requirementsOf(hasOwnCode: boolean): WorkerRequirements {
   return { seatrial: VERSION, sources: sourcesHash(), node: hasOwnCode ? NODE_VERSION : null };
 }
@@ -31,13 +38,19 @@ export function unmetRequirement(needs: WorkerRequirements): string | null {
 
 type Engines = Readonly<Record<string, string>>;
 
-/** The same for the engines of a suite's services, which a worker knows only when it has loaded the suite. */
+/**
+ * Returns why this worker cannot take part because a service uses a different engine here, or null if all engines
+ * match. A worker knows its engines only after it has loaded the suite.
+ */
 export function unmetEngine(needs: Engines, own: Engines): string | null {
   const host = Object.keys(needs).find((name) => needs[name] !== own[name]);
   return host === undefined ? null : `the campaign runs ${host} with ${needs[host]}, and this machine has ${own[host]}`;
 }
 
-/** Files that only a checkout has, or that no run depends on. */
+/**
+ * Matches the files that are excluded from the hash of seatrial's sources: those that only a checkout has, or that no
+ * run depends on.
+ */
 export const UNHASHED_FILES =
   /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|schedule[\\/]tables|node_modules)[\\/]|^packages[\\/]/;
 

@@ -30,7 +30,7 @@ export class TestRedis {
     return redis;
   }
 
-  /** Ends the server and starts it again with what it has on its disk. */
+  /** Stops the server and restarts it with the data on its disk. */
   async restart(): Promise<void> {
     await this.#end();
     await this.#run();

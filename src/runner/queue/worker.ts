@@ -26,18 +26,21 @@ import { KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connecti
 import { resolveUserCodePaths } from "./own-code.ts";
 import { unmetEngine, unmetRequirement } from "./requirements.ts";
 
-/** How long to look for another campaign after one that this worker cannot help. */
+/** How long to wait for another campaign after finding one that this worker cannot join. */
 const SECONDS_TO_FIND_ANOTHER = 3;
-/** A command that has not called for so long is gone. Its workers finish what is in the queue. */
+/**
+ * The time without a `call` message after which a campaign's command counts as gone. Its workers still finish the
+ * batches in the queue.
+ */
 const SILENCE_SECONDS = 15;
 
 /**
- * The batches of a killed worker go to others when their locks have expired. This is BullMQ's default: with a shorter
- * one, a busy machine or a slow network lets batches run twice.
+ * The duration of a batch's lock. The batches of a killed worker go to other workers when their locks expire. This is
+ * BullMQ's default: with a shorter one, a busy machine or a slow network makes batches run twice.
  */
 const LOCK_MS = 30_000;
 const STALLED_CHECK_MS = 1000;
-/** How many workers may disappear with a batch before it counts as an error. */
+/** The number of times a batch may be lost with its worker before that counts as an error. */
 const LOSSES_MAX = 10;
 
 /** Runs simulations for campaigns on a queue, one campaign after the other. */
@@ -47,7 +50,7 @@ export class QueueWorker {
   readonly #threads: number;
   readonly #options: QueueWorkerOptions;
   readonly #name = `${hostname()}:${process.pid}`;
-  /** Campaigns that this worker cannot help, and why. */
+  /** The campaigns that this worker cannot join, each with the reason. */
   readonly #refused = new Map<string, string>();
 
   private constructor(connection: QueueConnection, channel: Channel, threads: number, options: QueueWorkerOptions) {
@@ -58,9 +61,9 @@ export class QueueWorker {
   }
 
   /**
-   * Works until the signal is aborted.
+   * Works on campaigns until the signal is aborted.
    *
-   * @throws UsageError when there are only campaigns that this worker cannot help
+   * @throws UsageError when there are only campaigns that this worker cannot join
    */
   static async work(connection: QueueConnection, threads: number, options: QueueWorkerOptions): Promise<void> {
     const channel = await Channel.open(connection.redis);
@@ -72,7 +75,7 @@ export class QueueWorker {
     }
   }
 
-  /** Waits for a campaign that this worker can help. */
+  /** Waits for a campaign that this worker can join, and returns its id. */
   #next(): Promise<string | null> {
     let timer: NodeJS.Timeout | undefined;
     let stopListening = () => {};
@@ -98,7 +101,7 @@ export class QueueWorker {
 
   async #join(campaign: string): Promise<void> {
     const text = await this.#connection.redis.get(REDIS_KEYS.order(campaign));
-    // It has ended in the meantime, or belongs to another database of this Redis.
+    // The campaign has ended in the meantime, or belongs to another database of this Redis server.
     if (text === null) return;
     const spec = JSON.parse(text) as CampaignSpec;
     let busy = 0;
@@ -106,7 +109,7 @@ export class QueueWorker {
       busy++;
       return work().finally(() => void busy--);
     };
-    // The command should know that somebody comes, even while the suite loads.
+    // Announce this worker now, so that the command knows about it while the suite is still loading.
     const presence = this.#announce(campaign, () => busy > 0);
     try {
       const pool = await whileBusy(() => this.#poolFor(spec));
@@ -124,7 +127,8 @@ export class QueueWorker {
       const { suite, seed } = spec.plan;
       this.#options.say(`${suite}, seed ${seed}: helping with ${pluralize(this.#threads, "thread")}`);
       await presence.over;
-      // Without Redis, no batch can be handed in. Others run them when it is back.
+      // If Redis is disconnected, close at once, because no batch can be delivered. Other workers run those batches
+      // when it is back.
       const { redis } = this.#connection;
       await unlessDisconnected(redis, worker.close(redis.status !== "ready"));
       left.abort();
@@ -138,7 +142,7 @@ export class QueueWorker {
     }
   }
 
-  /** Threads that have loaded the suite of a campaign. */
+  /** Returns a pool of threads that have loaded the suite of a campaign. */
   async #poolFor({ own, plan, coverage, engines = {} }: CampaignSpec): Promise<WorkerPool> {
     const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(REDIS_KEYS.parcel(own.parcel));
     const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
@@ -158,7 +162,7 @@ export class QueueWorker {
     }
   }
 
-  /** Takes batches of a campaign from the queue, as many at once as there are threads. */
+  /** Creates the BullMQ worker that takes a campaign's batches from the queue, as many at once as there are threads. */
   #workerOf(campaign: string, make: (batch: Batch) => Promise<string>): Worker<Batch, string> {
     const { redis, bullmq } = this.#connection;
     const worker = new bullmq.Worker<Batch, string>(campaign, ({ data }) => make(data), {
@@ -171,9 +175,10 @@ export class QueueWorker {
     });
     const reported = new Set<string>();
     worker.on("error", ({ message }) => {
-      // The connection itself tells people when Redis is away.
+      // The connection itself reports when Redis is disconnected.
       if (redis.status !== "ready") return;
-      // Another worker has taken over, because Redis was away, or the campaign has ended.
+      // Ignore lost locks: another worker has taken over the batch because Redis was disconnected, or the campaign has
+      // ended.
       if (/^(Missing (lock|key)|could not renew lock)/.test(message) || reported.has(message)) return;
       reported.add(message);
       this.#options.say(`! ${message}`);
@@ -181,7 +186,10 @@ export class QueueWorker {
     return worker;
   }
 
-  /** Answers the calls of a campaign until it is over, or its command has disappeared and there is nothing to do. */
+  /**
+   * Replies to a campaign's `call` messages until the campaign is over, or its command has disappeared and this worker
+   * is idle.
+   */
   #announce(campaign: string, isBusy: () => boolean) {
     let silence = 0;
     let end = () => {};
@@ -207,7 +215,11 @@ export class QueueWorker {
   }
 }
 
-/** @param folder where the bundle was unpacked */
+/**
+ * Returns the coverage settings for this worker, which map local folders to those on the command's machine.
+ *
+ * @param folder where the bundle was unpacked
+ */
 function settingsOf({ settings, seatrial, bundle }: CoverageSpec, folder: string): CoverageSettings {
   const ofBundle = bundle === null ? [] : [{ here: realpathSync(folder), there: bundle }];
   return { ...settings, copies: [...ofBundle, { here: PROJECT_ROOT, there: seatrial }] };

@@ -11,7 +11,7 @@ import { encodeInline } from "./inline.ts";
 
 /** The options of a campaign that a replay must repeat. */
 export interface ReplaySettings {
-  /** The user's own modules of suites. */
+  /** The user's modules that define suites. */
   readonly modules: readonly string[];
   /** The paths of `--findings`. */
   readonly findings?: readonly string[] | undefined;
@@ -25,11 +25,14 @@ interface KnownRun {
   readonly hash?: string | undefined;
 }
 
-/** The longest scenario that is preferred to a seed: Windows' shell takes 8,191 characters. */
+/**
+ * The maximum length at which a command with an inline scenario is preferred to one with a seed. The Windows shell
+ * accepts 8,191 characters.
+ */
 const INLINE_LENGTH_PREFERRED = 7000;
-/** Linux takes 131,072 bytes in one argument. */
+/** The maximum length of an inline scenario. Linux accepts 131,072 bytes in one argument. */
 const INLINE_LENGTH_MAX = 120_000;
-/** The digits of a trace hash in `--check`. */
+/** The number of digits of the trace hash in `--check`. */
 const TRACE_DIGITS = 8;
 
 /** Builds the replay commands of one suite in one campaign. */
@@ -43,13 +46,13 @@ export class ReplayCommands {
   }
 
   /**
-   * The command for a violation. It names the seed where that alone decides the scenario. A user's simulation generates
-   * its faults from what the program does, so the same seed may give another scenario after a fix; and manifests may
-   * have been rendered on the machine of the campaign. These commands carry the scenario, as do those of scenarios that
-   * no seed gives.
+   * Returns the replay command for a violation. It uses the seed if that alone determines the scenario. Otherwise it
+   * includes the scenario inline: for a user's simulation, whose faults depend on what the program does, so that the
+   * same seed may give another scenario after a fix; for manifests, which may have been rendered on the campaign's
+   * machine; and for scenarios that no seed generates.
    *
    * @param finished the violation after shrinking; null if it was not shrunk
-   * @returns null if the scenario has no seed, and a command cannot carry it
+   * @returns null if the scenario has no seed and cannot be included inline
    */
   forViolation(found: FoundRun, finished: FinishedViolation | null): string | null {
     const { modules, manifests } = this.#settings;
@@ -59,7 +62,11 @@ export class ReplayCommands {
     return inline === null || (bySeed !== null && inline.length > INLINE_LENGTH_PREFERRED) ? bySeed : inline;
   }
 
-  /** @param run null if the scenario could not be generated, so that there is nothing to verify */
+  /**
+   * Returns the command that replays a generated run by its seed and run number.
+   *
+   * @param run null if the scenario could not be generated, so that there is nothing to verify
+   */
   forRun(origin: NonNullable<FoundRun["origin"]>, run: KnownRun | null, shrink = false): string {
     const { schedule, manifests } = this.#settings;
     const words = [
@@ -72,7 +79,8 @@ export class ReplayCommands {
   }
 
   /**
-   * The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log.
+   * Returns a replay command with the scenario inline. Returns null if it is too large for a command line, or would put
+   * Secrets into a log.
    */
   forScenario(run: KnownRun, shrink: boolean): string | null {
     if (holdsSecrets(this.#suite, run.scenario)) return null;
@@ -83,8 +91,8 @@ export class ReplayCommands {
   }
 
   /**
-   * The command for a file of the corpus. Only named scenarios are in every checkout; other files travel in the
-   * command.
+   * Returns the replay command for a corpus file. Only named scenarios exist in every checkout, so other files are
+   * included inline if possible.
    */
   forEntry(entry: CorpusEntry, hash: string | undefined, shrink = false): string {
     const run = { scenario: scenarioOfEntry(entry), hash };

@@ -1,4 +1,4 @@
-/** The short form of a scenario, and its identity. */
+/** Computes the compact form of a scenario, without defaults, and its digest. */
 import { createHash } from "node:crypto";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { validate } from "../../engine/harness/schema.ts";
@@ -21,8 +21,8 @@ export function withoutDefaults(suite: AnySuite, scenario: Scenario): Fields {
   const root = JSON.parse(JSON.stringify(scenario)) as Fields;
   const whole = decodedText(suite, root);
   if (whole === null) return root;
-  // Each list is tried with one element at a time, in the smallest scenario that fits the schema, so that the cost
-  // grows with the size of the scenario, not its square.
+  // Prune the lists one element at a time, each in the smallest scenario that fits the schema, so that the cost is
+  // linear in the size of the scenario rather than quadratic.
   const lists = { faults: root["faults"] as Fields[], workload: root["workload"] as Fields[] };
   const frame: Fields = { ...root, faults: [], workload: [] };
   pruneDefaults(suite, frame, frame);
@@ -42,7 +42,7 @@ function pruneDefaults(suite: AnySuite, root: Fields, part: Fields): void {
   if (expected === null) return;
   prune(part, () => {
     const checked = validate(suite.schema, root);
-    // Sorting the keys takes most of the time, and does not change the length.
+    // Compare the lengths first, because sorting the keys takes most of the time and does not change the length.
     return (
       checked.kind === "fits" &&
       JSON.stringify(checked.value).length === expected.length &&
@@ -51,7 +51,7 @@ function pruneDefaults(suite: AnySuite, root: Fields, part: Fields): void {
   });
 }
 
-/** Removes one field after the other, at any depth, and puts it back unless the result is acceptable. */
+/** Tries to remove each field in turn, at any depth, and restores it unless `isAcceptable` returns true. */
 function prune(part: unknown, isAcceptable: () => boolean): void {
   if (typeof part !== "object" || part === null) return;
   if (Array.isArray(part)) {
@@ -61,7 +61,7 @@ function prune(part: unknown, isAcceptable: () => boolean): void {
   // No schema fills in the fields of a Kubernetes object.
   if ("apiVersion" in part) return;
   const fields = part as Fields;
-  // A field that is put back stands last. Every needed field is, so they keep their order.
+  // A restored field moves to the end. Every remaining field is restored in turn, so their order is preserved.
   for (const [key, value] of Object.entries(fields)) {
     delete fields[key];
     if (isAcceptable()) continue;

@@ -9,7 +9,10 @@ export function encodeInline(scenario: unknown): string {
   return PREFIX + deflateSync(JSON.stringify(scenario), { level: 9 }).toString("base64url");
 }
 
-/** The unchecked scenario. Throws UsageError if the checksum of the compression shows that the text has changed. */
+/**
+ * Decodes an inline scenario, without validating it. Throws UsageError if the checksum of the compressed data shows
+ * that the text was changed.
+ */
 export function decodeInline(text: string): unknown {
   // A terminal or a mail program may have broken the word into lines.
   const word = text.replace(/\s+/g, "");

@@ -9,7 +9,7 @@ import { type RunPageInput, renderRunPage } from "../pages/html.ts";
 import type { Progress } from "../progress.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
 
-/** Writes a page beside the failure file of each row, and names it there. */
+/** Writes an HTML page next to the failure file of each row, and returns the rows with the paths of their pages. */
 export async function writeFailurePages(
   rows: readonly ViolationRow[],
   suite: AnySuite,
@@ -35,7 +35,11 @@ export async function writeFailurePages(
   return result;
 }
 
-/** @param story of the violation, if it is known already */
+/**
+ * Renders the HTML page of a run, using the pool to replay it where needed.
+ *
+ * @param story the events that led to the violation, if they are already known
+ */
 export function renderReplayPage(pool: TaskRunner, run: RunPageInput, story?: readonly StoryLine[]): Promise<string> {
   const task = { suite: run.suite.name, scenario: run.scenario, bug: run.bug ?? undefined };
   return renderRunPage(run, {

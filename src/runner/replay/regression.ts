@@ -1,4 +1,4 @@
-/** Regression scenarios: what `replay --save` writes. */
+/** Regression scenarios, which `replay --save` writes. */
 import { dirname, join, resolve } from "node:path";
 import { Document, isScalar, isSeq, visit } from "yaml";
 import type { Verdict } from "../../engine/harness/run.ts";
@@ -12,11 +12,11 @@ import { scenarioDigest, withoutDefaults } from "./compact.ts";
 export interface Regression {
   readonly suite: AnySuite;
   readonly scenario: Scenario;
-  /** The verdict of its run today; null if the run ended with an error. */
+  /** The verdict of the scenario's current run; null if the run ended with an error. */
   readonly verdict: Verdict | null;
-  /** The known finding that explains its violation. */
+  /** The known finding that explains the scenario's violation. */
   readonly finding: string | undefined;
-  /** The property that it violated when its failure file was written. */
+  /** The property that the scenario violated when its failure file was written. */
   readonly formerly?: string | undefined;
   /** The user's module that defines the suite. */
   readonly module: string | undefined;
@@ -30,7 +30,7 @@ export function scenarioDirectory(suite: AnySuite): string {
   return join("scenarios", suite.name);
 }
 
-/** Whether campaigns that start in the current directory try the file. */
+/** Whether a file is in the suite's corpus, so that campaigns started in the current directory run it. */
 export function isInCorpus(suite: AnySuite, file: string): boolean {
   return resolve(dirname(file)) === resolve(scenarioDirectory(suite)) && /\.(ya?ml|json)$/.test(file);
 }
@@ -54,7 +54,7 @@ export function renderRegression({ suite, scenario, verdict, finding, module, fo
     ...{ seed, system, ...profiles, workload, faults, phases },
     expect: expect ?? expectationOf(property, finding),
   });
-  // One line for each fault, operation or small group of settings, as in the scenarios that people write.
+  // Put each fault, operation or small group of settings on one line, as in hand-written scenarios.
   visit(document, {
     Collection(_key, node, path) {
       const isListOfActions = isSeq(node) && path.length <= 3 && !node.items.every(isScalar);
@@ -74,7 +74,7 @@ function expectationOf(property: string | undefined, finding: string | undefined
   return { verdict: "violated", property, finding };
 }
 
-/** About how long a value is on one line of YAML. */
+/** Estimates the length of a value as one line of YAML in flow style. */
 function flowLength(value: unknown): number {
   return JSON.stringify(value)
     .replaceAll('"', "")

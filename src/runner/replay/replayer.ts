@@ -34,7 +34,10 @@ export class Replayer {
     this.#runSecondsMax = runSecondsMax;
   }
 
-  /** Shrinks a scenario that has a new violation. Returns null for any other. */
+  /**
+   * Shrinks a scenario that has a new violation. Returns null if it has none, or if the violation is expected or a
+   * known finding.
+   */
   async shrink(source: ReplaySource) {
     const task = taskOf(source);
     // If the run ends with an error, the replay that follows reports it.
@@ -71,7 +74,7 @@ export class Replayer {
     const counter = new Int32Array(taken);
     const arrived = new EventEmitter();
     port1.on("message", async (chunk: string) => {
-      // The callback also comes if the reader has closed the pipe; the event `drain` does not.
+      // Wait for the write callback, which is called even if the reader has closed the pipe, unlike the `drain` event.
       await new Promise<void>((resolve) => {
         if (stream.write(chunk, () => resolve())) resolve();
       });
@@ -85,7 +88,7 @@ export class Replayer {
       const { chunks } = await this.#pool.run("stream", task, signal, [port2]);
       while (Atomics.load(counter, 0) < chunks) await once(arrived, "chunk");
     } catch (error) {
-      // The first run has already reported this.
+      // Ignore a worker's death, because the first run has already reported it.
       if (!(error instanceof WorkerDeath)) throw error;
     } finally {
       port1.close();
@@ -113,7 +116,7 @@ export class Replayer {
     return this.#pool.close();
   }
 
-  /** The known findings that explain a violation. None explains that of a seeded bug. */
+  /** Returns the known findings that explain a violation. Returns none for a run with a seeded bug. */
   async #explain(task: ScenarioTask, violation: Violation | null) {
     const ids = violation === null || task.bug ? null : await this.#pool.run("explain", { ...task, violation });
     return this.#findings.filter(({ id }) => ids?.includes(id)).map(({ finding }) => finding);

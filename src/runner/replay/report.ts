@@ -24,22 +24,25 @@ export interface ReplaySource {
   readonly scenario: Scenario;
   /** The recorded failure, if the scenario comes from a failure file. */
   readonly failure: Failure | null;
-  /** The scenario file, if it comes from one: it may say what it expects. */
+  /** The scenario file, if the scenario comes from one. It may specify an expected result. */
   readonly loaded: LoadedScenario | null;
 }
 
 export interface ReplayedRun extends ReplaySource {
   readonly retold: ReplayResult;
-  /** The known findings that explain its violation. */
+  /** The known findings that explain the run's violation. */
   readonly known: readonly Finding[];
-  /** If none does: the other violation that the run has with the fixes of all that might. */
+  /**
+   * If no known finding explains the violation: the different violation that the run has once all candidate findings
+   * are fixed.
+   */
   readonly afterFixes?: Violation | null;
   /** The maximum length of a line. */
   readonly width: number;
   readonly paint: Colors;
 }
 
-/** The first screen: the verdict, and the story of a violation. */
+/** Returns the first lines of a replay's output: the verdict, and the events that led to a violation. */
 export function verdictLines(replayed: ReplayedRun): string[] {
   const { name, failure, suite, retold, paint, width } = replayed;
   const title = printable(
@@ -101,13 +104,13 @@ function evidenceText({ property, evidence }: Violation, { suite, paint, width }
   ];
 }
 
-/** The events that led to a violation. Their times count from the violation. */
+/** Formats the events that led to a violation, under a heading. Their times are relative to the violation. */
 function storyText(retold: ReplayResult, width: number): string[] {
   const lines = storyLines(retold, width);
   return lines.length === 0 ? [] : ["", "  What led to it (times count from the violation):", ...lines, ""];
 }
 
-/** The lines of a story; none if the run has no violation. */
+/** Formats the events that led to the violation as lines. Returns none if the run has no violation. */
 export function storyLines({ story, outcome }: ReplayResult, width: number): string[] {
   const atUs = violationOf(outcome)?.atUs;
   if (story.length === 0 || atUs === undefined) return [];
@@ -118,14 +121,14 @@ export function storyLines({ story, outcome }: ReplayResult, width: number): str
   return story.flatMap((line, i) => columns.line(times[i]!.padStart(longest), line, 1, true).split("\n"));
 }
 
-/** A hint that the trace is not complete. */
+/** Returns a hint that says how many trace lines are hidden, or no lines if none are. */
 export function omittedLinesHint({ leftOut }: ReplayResult): string[] {
   return leftOut === 0
     ? []
     : [`  ${pluralize(leftOut, "line")} with heartbeats, renewals and acknowledgements hidden; --all shows them.`];
 }
 
-/** The figures of the run, and whether it went as recorded or expected. */
+/** Returns lines with the run's statistics, and whether it went as recorded or expected. */
 export function runSummaryLines(replayed: ReplayedRun): string[] {
   const { retold, failure, loaded, paint, width } = replayed;
   if (retold.outcome.kind === "fault") return [];
@@ -162,7 +165,7 @@ function mismatchIn({ loaded, known }: ReplayedRun, result: RunResult) {
   return loaded && mismatchOf(loaded, result, known.length === 0 ? null : known.map(({ id }) => id));
 }
 
-/** Whether the run is still the recorded one, and if not, which event differs first. */
+/** Returns lines that say whether the run still matches the recorded one and, if not, which event differs first. */
 function compare(
   failure: Failure,
   { verdict, hash }: RunResult,

@@ -49,14 +49,14 @@ export async function loadReplaySource(
 ) {
   const named = what === undefined || isSeed(what) || format !== undefined ? [] : modulesNamedIn(what);
   const modules = [...(options.suites ?? named), ...(format === undefined ? [] : [format.module])];
-  // Findings that the user names may be about any suite.
+  // Load all suites if the user names findings, because those may be about any suite.
   const name = options.findings !== undefined ? undefined : (format?.suite ?? suiteNameOf(what, options));
   const suites = await loadSuites(modules, name === undefined ? [] : [name]);
   const source = await outsidePromiseJobs(suites, () => resolveSource(what, suites, options, format));
   return { source, suites, modules };
 }
 
-/** The name of the suite that the arguments need; undefined if they do not say, which is reported later. */
+/** Returns the name of the suite that the arguments need, or undefined if they name none, which is reported later. */
 function suiteNameOf(what: string | undefined, { suite, inline }: ReplaySourceOptions): string | undefined {
   const isFile = what !== undefined && !isSeed(what);
   if (!isFile && inline === undefined) return suite;

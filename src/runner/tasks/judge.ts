@@ -11,34 +11,40 @@ import { outsidePromiseJobs } from "../outside-promises.ts";
 
 /** A known finding in the form that workers need. */
 export interface PatchedFinding extends Pick<Finding, "id" | "suites" | "properties"> {
-  /** The upstream fix. */
+  /** The upstream fix, as edits to the models. */
   readonly patch: Patch;
 }
 
 /** A seeded bug in the form that workers need. */
 export interface PatchedBug {
   readonly patch: Patch;
-  /** The only properties that are checked; null for all. */
+  /** The ids of the only properties to check, or null to check all. */
   readonly properties: readonly string[] | null;
 }
 
 /**
- * The origin of a violation: something `new`, or `known` findings. In a search for a seeded bug, `new` means the bug,
- * and `withoutBug` anything that fails without it, too.
+ * The origin of a violation: `new`, or explained by `known` findings. In a search for a seeded bug, `new` means that
+ * the bug causes it, and `withoutBug` that the run also fails without the bug.
  */
 export type Attribution =
   | { readonly kind: "new" }
   | { readonly kind: "known"; readonly findings: readonly string[] }
   | { readonly kind: "withoutBug" };
 
-/** With fewer candidates, a run with each fix costs less than finding out which of the fixes change the run. */
+/**
+ * The minimum number of candidate findings at which it pays to first determine which fixes change the run. With fewer,
+ * a run with each fix is cheaper.
+ */
 const COMPARED_FIXES_MIN = 3;
 
 function runAnywhere(suite: AnySuite, scenario: Scenario): Promise<RunResult> {
   return outsidePromiseJobs(suite, () => runScenario(suite, scenario));
 }
 
-/** A finding whose fix alone makes a run hold, or null. Tries only the fixes that change the run, earliest first. */
+/**
+ * Returns the id of a finding whose fix alone makes the run hold, or null. Tries only the fixes that change the run,
+ * starting with the one that changes it earliest.
+ */
 async function sufficientFix(
   suite: AnySuite,
   fixed: ReadonlyMap<string, AnySuite>,
@@ -73,7 +79,7 @@ export class ViolationAttributor {
     this.#bug = bug;
   }
 
-  /** The suite whose runs are judged, with its seeded bug if there is one. */
+  /** Returns the suite under test, with the seeded bug applied if there is one. */
   async suite(): Promise<AnySuite> {
     return this.#with(this.#bug === null ? [] : [this.#bug.patch]);
   }
@@ -84,8 +90,8 @@ export class ViolationAttributor {
   }
 
   /**
-   * Whether known findings explain a violation that needs a patch. A harmless patch can change the timing of a run, and
-   * so lead it into a known finding. A fix that changes the same text as the patch explains nothing.
+   * Whether known findings explain a violation that occurs only with `patch`. A harmless patch can change the timing of
+   * a run, and so lead it into a known finding. A fix that edits the same text as the patch explains nothing.
    */
   async isKnownWith(patch: Patch, scenario: Scenario, violation: Violation): Promise<boolean> {
     const suite = (name: string, fixes: readonly Patch[] = []) => this.#patched.suite(name, [...fixes, patch]);
@@ -99,8 +105,8 @@ export class ViolationAttributor {
   }
 
   /**
-   * Whether known findings explain a violation that needs the seeded bug. A campaign would then not report it. A bug
-   * that names its properties only asks whether these notice it.
+   * Whether known findings explain a violation that occurs only with the seeded bug, so that a campaign would not
+   * report it. Always false for a bug that names its properties, because it only tests whether those detect it.
    */
   async hidesBug(scenario: Scenario, violation: Violation): Promise<boolean> {
     return this.#bug?.properties === null && (await this.isKnownWith(this.#bug.patch, scenario, violation));
@@ -120,7 +126,8 @@ export class ViolationAttributor {
     const fixed = isCompared ? await this.#eachFixed(candidates) : null;
     const alone = fixed && (await sufficientFix(await this.#with([]), fixed, scenario, isLiveness, violation));
     if (alone !== null) return { kind: "known", findings: [alone] };
-    // The run with all fixes remains, and also covers a fix that changes something other than a machine.
+    // Skip single fixes that were already tried above. The run with all fixes still happens, and also covers a fix that
+    // changes something other than a machine.
     const runFixed = async (ids: readonly string[]) =>
       fixed !== null && ids.length === 1 ? null : this.#runFixed(scenario, ids);
     const findings = await attributeToFindings(violation, isLiveness, suspects, runFixed);
@@ -128,8 +135,9 @@ export class ViolationAttributor {
   }
 
   /**
-   * The violation of another property that a run has once all findings that may violate its own are fixed; else null.
-   * It keeps these findings from explaining the run, and may be the only new thing about it.
+   * Runs the scenario with the fixes of all findings that may violate this property. Returns the violation of a
+   * different property in that run, or null. Such a violation keeps the findings from explaining the run, and may be
+   * the only new thing about it.
    */
   async violationAfterFixes(scenario: Scenario, { property }: Violation): Promise<Violation | null> {
     const candidates = candidateFindings(this.#findings, property).map(({ id }) => id);
@@ -138,8 +146,8 @@ export class ViolationAttributor {
   }
 
   /**
-   * A check that a smaller scenario still fails for the same cause. Otherwise shrinking could go from a new violation
-   * to a known finding, or from a seeded bug to a failure that does not need it.
+   * Returns a check that a shrunk scenario still fails for the same cause. Without it, shrinking could drift from a new
+   * violation to a known finding, or from a seeded bug to a failure that also occurs without it.
    */
   async isSameCause(violation: Violation): Promise<IsSameCause | undefined> {
     const { property } = violation;
@@ -155,7 +163,10 @@ export class ViolationAttributor {
     return (scenario, run) => !fixed.some((suite) => isFixed(run(suite, scenario), isLiveness, violation));
   }
 
-  /** The suite with each fix alone, by the id of its finding. Null if one changes the same text as a seeded bug. */
+  /**
+   * Returns the suite with each finding's fix applied on its own, by finding id. Returns null if a fix edits the same
+   * text as a seeded bug.
+   */
   async #eachFixed(findings: readonly PatchedFinding[]): Promise<ReadonlyMap<string, AnySuite> | null> {
     const fixed = new Map<string, AnySuite>();
     try {

@@ -30,7 +30,8 @@ export async function runMutant(
   attributor: ViolationAttributor,
 ): Promise<MutantRun> {
   const { plan, run, eventsMax } = task;
-  // A simulation generates its faults from what its machine does, so the mutant would get other scenarios.
+  // Generate the scenario with the original suite. A simulation derives its faults from its machine's behaviour, so the
+  // mutant would get different scenarios.
   const original = await attributor.original();
   const scenario = scenarioOf(original, plan, run);
   const redact = (text: string) => redactorFor(original, scenario).text(text);
@@ -46,10 +47,10 @@ export async function runMutant(
   }
 }
 
-/** The message that a mutant's loop throws instead of running forever. */
+/** The error message with which a mutant's loop throws instead of running forever. */
 export const ENDLESS_LOOP = "a loop of the mutant does not end";
 
-/** The trace hash of a run of the campaign; null if it ends with an error. The task has no mutant. */
+/** Repeats a run of the campaign without a mutant. Returns its trace hash, or null if it ends with an error. */
 export function runOriginal(suite: AnySuite, { plan, run }: RunTask): string | null {
   try {
     return runAfresh(suite, scenarioOf(suite, plan, run)).hash;
@@ -58,7 +59,10 @@ export function runOriginal(suite: AnySuite, { plan, run }: RunTask): string | n
   }
 }
 
-/** Whether a violation needs the mutant, and is not a known finding. `patch` is the mutant without any other edit. */
+/**
+ * Whether a violation kills the mutant: it occurs only with the mutant, and is not a known finding. `patch` is the
+ * mutant without any other edit.
+ */
 export async function isKill(
   _suite: AnySuite,
   task: Pick<RunTask, "suite" | "bug"> & { readonly found: FoundViolation; readonly patch: Patch },
@@ -72,8 +76,9 @@ export async function isKill(
 }
 
 /**
- * The most visible kind of output that the mutant changes in a run; null if none does. The trace hash cannot tell: it
- * has states in it, no replies, and of some messages only a part. Times are not compared.
+ * Compares a run with and without the mutant. Returns the difference in the most visible kind of output, or null if
+ * there is none. Times are not compared. The trace hash cannot be used for this: it includes states, omits replies, and
+ * covers only part of some messages.
  */
 export async function compareOutputs(
   suite: AnySuite,
@@ -96,7 +101,10 @@ export async function compareOutputs(
   return null;
 }
 
-/** A mutant shares caches with the original suite, and neither may read what the other has computed. */
+/**
+ * Runs a scenario with empty caches. A mutant shares caches with the original suite, and neither may read what the
+ * other has computed.
+ */
 function runAfresh(suite: AnySuite, scenario: Scenario, options?: RunOptions) {
   clearAllCaches();
   return runScenario(suite, scenario, options);
@@ -118,7 +126,10 @@ function eachOutput(suite: AnySuite, scenario: Scenario, take: (output: Output, 
   runAfresh(suite, scenario, { trace: { tell } });
 }
 
-/** The outputs of a long cluster run have gigabytes of text, so only their digests are kept. */
+/**
+ * Runs a scenario and returns a digest of each output, by kind. Only digests are kept, because the outputs of a long
+ * cluster run are gigabytes of text.
+ */
 function digestsOf(suite: AnySuite, scenario: Scenario): Record<Output, readonly string[]> {
   const digests: Record<Output, string[]> = { replies: [], messages: [], "disk writes": [] };
   eachOutput(suite, scenario, (output, entry) => {
@@ -141,7 +152,7 @@ function lineOf(suite: AnySuite, scenario: Scenario, wanted: Output, position: n
 /** How many characters an excerpt has on each side of a difference. */
 const CONTEXT = 70;
 
-/** The beginning of a line, and its part around the first character that differs from another line. */
+/** Returns an excerpt of `line`: its beginning, and the part around the first character that differs from `other`. */
 function excerptOf(line: TraceLine | undefined, other: TraceLine | undefined): string | null {
   if (line === undefined) return null;
   const { text } = line;

@@ -9,16 +9,22 @@ export function programProcessesOf(suite: AnySuite, scenario: Scenario): readonl
   return suite.system(scenario).processes.flatMap(({ id, config }) => (isProgramConfig(config) ? [id] : []));
 }
 
-/** As JSON, the states of one process share nothing. Those of an API server would take hundreds of megabytes. */
+/**
+ * The maximum total JSON length of one process's states in a page. JSON cannot share data between states, so those of
+ * an API server would take hundreds of megabytes.
+ */
 const STATES_LENGTH_MAX = 20_000_000;
 
-/** Runs a scenario, and keeps what its page shows. Beside programs, other processes' states would be too large. */
+/**
+ * Runs a scenario, and records the data that its page shows. If there are programs, only their states are kept, because
+ * those of the other processes would be too large.
+ */
 export function recordForPage(suite: AnySuite, scenario: Scenario): PackedRecording {
   const programs = new Set(programProcessesOf(suite, scenario));
   const recording = recordRun(suite, scenario);
   const hasState = (id: string) => (programs.size === 0 ? fits(recording.states.get(id)!) : programs.has(id));
   const concealed = redactorFor(suite, scenario).after(suite.system(scenario).concealed);
-  // The states of programs may hold what no message between threads can.
+  // Copy through JSON, because the states of programs may hold values that cannot be sent between threads.
   return JSON.parse(JSON.stringify(packRecording(recording, hasState), concealed));
 }
 

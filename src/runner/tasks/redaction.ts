@@ -16,12 +16,15 @@ export function redactorFor(suite: AnySuite, scenario: Scenario): Redactor {
   try {
     if (trace !== undefined) runScenario(suite, scenario, { trace });
   } catch {
-    // The run that is shown ends with the same error at the same event, and reports it.
+    // Ignore the error: the run that is shown ends with the same error at the same event, and reports it.
   }
   return redactor;
 }
 
-/** Users' code words the explanation of a violation and the reason of an undecided run, and may quote a Secret. */
+/**
+ * Redacts Secrets from the explanation of a violation or the reason of an undecided run. These texts come from users'
+ * code, and may quote a Secret.
+ */
 export function redactResult(result: RunResult, redactor: Redactor): RunResult {
   const { verdict } = result;
   if (verdict.kind === "holds") return result;
@@ -53,7 +56,10 @@ export function redactBatch(suite: AnySuite, plan: CampaignPlan, batch: BatchRes
   };
 }
 
-/** The scenario keeps its values: a failure file needs them. */
+/**
+ * Redacts Secrets from the violation of a counterexample. The scenario keeps its values, because a failure file needs
+ * them.
+ */
 export function redactCounterexample<T extends Pick<FoundViolation, "scenario" | "violation">>(
   suite: AnySuite,
   found: T,
@@ -76,7 +82,7 @@ export function redactedPage<T extends Pick<PageData, "scenario" | "violation" |
 ): T {
   const scenario = secretsOf(suite, data.scenario).hide(data.scenario);
   if (data.violation === undefined) return { ...data, scenario };
-  // Only a run shows what programs write.
+  // Use the recorded verdict if there is one, because only a run reveals the Secrets that programs write.
   const verdict = data.recorded?.result.verdict;
   const redactor = scenarioRedactor(suite, data.scenario);
   const { property, explanation, atUs } = verdict?.kind === "violated" ? verdict.violation : data.violation;

@@ -13,17 +13,20 @@ import { CHUNK_LENGTH, StreamedFile } from "../loader/writing.ts";
 import { redactorFor, redactResult } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 
-/** The format of a story in a report, whose reader's terminal is not known. */
+/**
+ * The line format for a story (the events that led to a violation) in a report, where the reader's terminal width is
+ * unknown.
+ */
 export const STORY_FORMAT: LineFormat = { json: false, all: false, width: 120 };
 
 /** A scenario to run again, and what to keep of its trace. By default, that is only the story. */
 export interface ReplayTask extends ScenarioTask {
-  /** The recorded hashes of its events. */
+  /** The event hashes of the recorded run, to compare the replay with. */
   readonly recorded?: string | undefined;
   readonly format?: LineFormat;
-  /** How many of the last lines to return. */
+  /** The number of trace lines to return from the end of the run. */
   readonly tail?: number;
-  /** The file for the whole trace. */
+  /** The file to write the whole trace to. */
   readonly file?: string | null;
 }
 
@@ -32,14 +35,14 @@ export type RunOutcome =
   | { readonly kind: "ended"; readonly result: RunResult }
   | { readonly kind: "fault"; readonly message: string };
 
-/** The outcome of a run, in numbers and in words. */
+/** The result of a replay: the run's outcome, and the requested parts of its trace. */
 export interface ReplayResult {
   readonly outcome: RunOutcome;
   /** The events that led to the violation; empty if there is none. */
   readonly story: readonly StoryLine[];
   readonly tail: readonly string[];
   readonly lines: number;
-  /** How many lines about heartbeats and the like are not counted in `lines`. */
+  /** The number of hidden lines, such as heartbeats, which are not counted in `lines`. */
   readonly leftOut: number;
   /** The first event that differs from the recorded run. */
   readonly changed: TraceLine | null;
@@ -98,7 +101,7 @@ function runNarrated(suite: AnySuite, scenario: Scenario, redactor: Redactor, ta
   }
 }
 
-/** The length of a line of a story. A program may print whole documents. */
+/** The maximum length of a line in a story. A limit is needed because a program may print whole documents. */
 const STORY_LINE_MAX = 800;
 
 function abridgeLine(line: StoryLine): StoryLine {
@@ -117,10 +120,13 @@ export interface StreamResult {
   readonly chunks: number;
 }
 
-/** Chunks that may wait for the receiver. A slow reader slows the run down, so that memory does not fill. */
+/**
+ * The maximum number of chunks that may wait for the receiver. A slow reader slows the run down, so that memory does
+ * not fill up.
+ */
 const CHUNKS_MAX = 4;
 
-/** Runs a scenario, and sends its trace. */
+/** Runs a scenario, and sends its trace to the task's port in chunks. */
 export function streamTrace(suite: AnySuite, { scenario, format, port, taken }: StreamTask): StreamResult {
   const acknowledged = new Int32Array(taken);
   let chunks = 0;

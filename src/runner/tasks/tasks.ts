@@ -33,9 +33,9 @@ export interface BatchTask extends SuiteTask {
   readonly plan: CampaignPlan;
   readonly runs: readonly number[];
   readonly stopAtViolation: boolean;
-  /** Run each scenario twice, and report those that differ. */
+  /** Whether to run each scenario twice, and report those whose two runs differ. */
   readonly selfCheck: boolean;
-  /** A 32-bit number that the worker sets to the current run. */
+  /** A shared 32-bit integer that the worker sets to the number of its current run. */
   readonly progress: SharedArrayBuffer;
 }
 
@@ -43,7 +43,7 @@ export interface ScenarioTask extends SuiteTask {
   readonly scenario: Scenario;
 }
 
-/** A scenario whose violation needs a failure file. */
+/** A task that prepares the failure file for a violating scenario, and optionally shrinks it. */
 export interface FinishTask extends ScenarioTask {
   readonly shrink: boolean;
   /** The limits of shrinking. Default: {@link SHRINK_BUDGET}. */
@@ -61,7 +61,10 @@ export interface FinishedViolation {
   readonly shrinking: Failure["shrinking"];
 }
 
-/** Each task that needs a suite. No output has a value of a Secret: it goes into logs, reports and pages. */
+/**
+ * The implementation of each task that needs a suite. No output may contain the value of a Secret, because outputs go
+ * into logs, reports and pages.
+ */
 const PERFORMERS = {
   load: (suite: AnySuite, _task: SuiteTask) => suite.engines ?? null,
   batch: async (suite: AnySuite, task: BatchTask, attributor: ViolationAttributor) =>
@@ -113,7 +116,7 @@ export interface CallTask {
   readonly argument: unknown;
 }
 
-/** The tasks of a worker, with inputs and outputs. All of them survive a structured clone. */
+/** The input and output types of each worker task. All of them can be passed by structured clone. */
 export interface Tasks extends SuiteTasks {
   /** Work that needs no suite, such as a share of the experiments of `check`. */
   readonly call: { readonly input: CallTask; readonly output: unknown };
@@ -123,17 +126,24 @@ export interface Tasks extends SuiteTasks {
 
 export type TaskKind = keyof Tasks;
 
-/** A place where tasks run: a pool of worker threads, or this thread. */
+/** Executes tasks, either in a pool of worker threads or in this thread. */
 export interface TaskRunner {
   /** How many tasks run at once. */
   readonly workers: number;
-  /** Waits until the suite is loaded everywhere. */
+  /** Waits until all workers have loaded the suite. */
   load(suite: string): Promise<void>;
-  /** @throws Error with the text of `describeError` if the task throws */
+  /**
+   * Runs a task and returns its output.
+   *
+   * @throws Error with the text of `describeError` if the task throws
+   */
   run<K extends keyof SuiteTasks>(kind: K, input: Tasks[K]["input"], signal?: AbortSignal): Promise<Tasks[K]["output"]>;
 }
 
-/** Runs the tasks of a suite that only this thread has. It cannot stop a task, nor load the fixes of known findings. */
+/**
+ * Returns a task runner for a suite that exists only in this thread. It cannot stop a task, nor load the fixes of known
+ * findings.
+ */
 export function inThisThread(suite: AnySuite): TaskRunner {
   const attributor = new ViolationAttributor({ suite: async () => suite }, suite.name, [], null);
   return {
@@ -211,7 +221,7 @@ async function attribute(
   return { ...batch, violations, known };
 }
 
-/** How often to repeat a run that was not deterministic, until it differs again and shows where. */
+/** The maximum number of times to repeat a nondeterministic run in order to find where it differs. */
 const DIFFERENCE_TRIES = 8;
 
 /** A message with the first difference between two runs of the same scenario. */
@@ -236,7 +246,7 @@ function linesOf(suite: AnySuite, scenario: Scenario): readonly TraceLine[] {
   try {
     runScenario(suite, scenario, { trace });
   } catch {
-    // The lines before the error can still be compared.
+    // Ignore the error, because the lines before it can still be compared.
   }
   return trace.lines;
 }

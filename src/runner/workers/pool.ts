@@ -18,9 +18,9 @@ export class WorkerDeath extends Error {
 
 export interface PoolOptions {
   readonly workers: number;
-  /** The user's own modules of suites. */
+  /** The user's modules that define suites. */
   readonly suites: readonly string[];
-  /** Known findings: a violation that they explain does not count as one. */
+  /** The known findings. A violation that they explain is not reported as a violation. */
   readonly findings?: readonly PatchedFinding[];
   /** Whether workers measure coverage. `true`: with the settings of the project in the current directory. */
   readonly coverage?: boolean | CoverageSettings;
@@ -31,11 +31,11 @@ type Answer<Output> = { readonly output: Output; readonly hits?: readonly FileHi
 /** Worker threads that perform tasks. */
 export class WorkerPool implements TaskRunner {
   readonly workers: number;
-  /** Null: the workers do not measure coverage. */
+  /** The coverage settings, or null if the workers do not measure coverage. */
   readonly coverage: CoverageSettings | null;
   readonly #piscina: Piscina;
   readonly #ledger = new HitLedger();
-  /** The ledger of the current call of {@link measure}. */
+  /** The ledger that collects the hits of the current call of {@link measure}. */
   readonly #ownLedger = new AsyncLocalStorage<HitLedger>();
 
   /** @throws UsageError when the settings for coverage cannot be read */
@@ -49,7 +49,7 @@ export class WorkerPool implements TaskRunner {
       maxThreads: workers,
       workerData,
     });
-    // Piscina replaces a worker that dies between two tasks, and nothing is lost.
+    // Ignore errors between tasks: Piscina replaces the dead worker, and nothing is lost.
     this.#piscina.on("error", () => {});
   }
 
@@ -92,7 +92,7 @@ export class WorkerPool implements TaskRunner {
     return this.#ledger.take();
   }
 
-  /** Does some work, and returns the hits of its tasks instead of keeping them for {@link takeHits}. */
+  /** Runs `work`, and returns the coverage hits of its tasks instead of keeping them for {@link takeHits}. */
   async measure<T>(work: () => Promise<T>): Promise<{ readonly value: T; readonly hits: readonly FileHits[] }> {
     if (this.coverage === null) return { value: await work(), hits: [] };
     const ledger = new HitLedger();

@@ -2,7 +2,7 @@ import process from "node:process";
 import { setFlagsFromString } from "node:v8";
 import type { Suite } from "../../engine/harness/suite.ts";
 
-/** Flags of the V8 of Node.js 20, each with its default and with its value for clusters. */
+/** Optimization flags for the V8 of Node.js 20, each as a pair of the default and the value for cluster suites. */
 const FLAGS = [
   ["--ticks-before-optimization=3", "--ticks-before-optimization=8"],
   ["--bytecode-size-allowance-per-tick=150", "--bytecode-size-allowance-per-tick=1200"],
@@ -16,15 +16,16 @@ const FLAGS = [
 let current = false;
 
 export function tuneV8For({ manifests, binaries }: Pick<Suite, "manifests" | "binaries">): void {
-  // Only suites with a cluster take manifests.
+  // Limit optimization for cluster suites, which are the only ones that take manifests.
   setOptimizationLimited(manifests !== undefined);
   if (binaries !== undefined) limitHeapGrowth();
 }
 
 /**
- * Says whether V8 spends less on optimizing each function. The models of a cluster have thousands of functions that are
- * only warm, and with its defaults, compiling them takes a quarter of the CPU time of a campaign's first minute. Raft
- * has a few hot ones, and loses a third if they are optimized late. Has an effect only in Node.js 20.
+ * Sets whether V8 spends less effort on optimizing each function. The cluster models have thousands of functions that
+ * are only warm, and with V8's defaults, compiling them takes a quarter of the CPU time of a campaign's first minute.
+ * Raft has a few hot functions, and loses a third of its speed if they are optimized late. Has an effect only in
+ * Node.js 20.
  */
 export function setOptimizationLimited(isLimited: boolean): void {
   if (isLimited === current || !process.versions.v8.startsWith("11.3.")) return;

@@ -1,4 +1,4 @@
-// The start of a worker thread. It returns errors as values: if the pool throws, the thread itself has died.
+// The entry point of a worker thread. It returns errors as values, so if the pool throws, the thread itself has died.
 import { workerData } from "node:worker_threads";
 import "../loader/hooks/packages.mjs";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
@@ -18,7 +18,7 @@ let meter;
 /** @param {{ kind: import("../tasks/tasks.ts").TaskKind, input: never }} task */
 export default async function run({ kind, input }) {
   try {
-    // Before worker.ts, which imports models.
+    // Create the coverage meter before importing worker.ts, which imports models.
     if (workerData.coverage !== undefined)
       meter ??= new (await import("../coverage/meter.ts")).ThreadCoverage(workerData.coverage);
     return await (await import("./worker.ts")).performAndMeasure(kind, input, meter);
@@ -27,7 +27,8 @@ export default async function run({ kind, input }) {
   }
 }
 
-// The same as describeError in harness/campaign.ts, which cannot be used here: it may be what could not be loaded.
+// Formats an error like describeError in harness/campaign.ts. That cannot be used here, because its module may be the
+// one that failed to load.
 /** @param {unknown} error */
 function describe(error) {
   if (!(error instanceof Error)) return String(error);

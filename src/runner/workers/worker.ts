@@ -24,7 +24,10 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
   return performTask(kind, new ViolationAttributor(patchedSuites, task.suite, findings, task.bug ?? null), task);
 }
 
-/** Performs a task, and adds its hits if there is a meter. Only the runs of a campaign and of its corpus have hits. */
+/**
+ * Performs a task, and also returns its coverage hits if there is a meter. Only the runs of a campaign and of its
+ * corpus are measured.
+ */
 export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["input"], meter?: ThreadCoverage) {
   if (meter !== undefined && kind !== "call") {
     const task = input as Tasks[typeof kind]["input"];
@@ -38,7 +41,10 @@ export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["
   return { output: await performInWorker(kind, input) };
 }
 
-/** Its own runs must not count, although a suite with fixes shares most of its modules with the original. */
+/**
+ * An attributor that keeps its own repeated runs out of the coverage. They would otherwise count, because a suite with
+ * fixes shares most of its modules with the original.
+ */
 class MeasuringAttributor extends ViolationAttributor {
   readonly #meter: ThreadCoverage;
 

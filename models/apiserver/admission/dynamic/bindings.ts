@@ -1,4 +1,7 @@
-/** The policies that are bound to a change, with their parameters (apiserver admission/plugin/policy/generic). */
+/**
+ * Finds the admission policies that are bound to a change, with their parameter objects (apiserver
+ * admission/plugin/policy/generic).
+ */
 import type { KubeObject } from "../../../machinery/kinds/index.ts";
 import { parseApiVersion } from "../../../machinery/resources.ts";
 import { isSelected, matchedVersion } from "./matching.ts";
@@ -15,7 +18,10 @@ import {
   REGISTERED,
 } from "./types.ts";
 
-/** A policy runs once for each of its bindings and each of their parameters. */
+/**
+ * A single evaluation of an admission policy. A policy runs once for each combination of a binding and a parameter
+ * object of that binding.
+ */
 export interface Invocation {
   readonly policy: Policy;
   readonly binding: PolicyBinding;
@@ -24,7 +30,7 @@ export interface Invocation {
   readonly apiVersion: string;
 }
 
-/** A policy refuses a request. `binding` null: the policy itself is configured wrongly. */
+/** The denial of a request by an admission policy. `binding` is null if the policy itself is misconfigured. */
 export interface Denial {
   readonly policy: Policy;
   readonly binding: PolicyBinding | null;
@@ -32,7 +38,10 @@ export interface Denial {
   readonly reason?: string | undefined;
 }
 
-/** In the order of the names. Mistakes in the configuration are denials, unless their policy ignores failures. */
+/**
+ * Returns the policy invocations that apply to a change, ordered by name. A configuration error is returned as a
+ * denial, unless the policy's `failurePolicy` is `Ignore`.
+ */
 export function invocationsOf(host: Host, phase: Phase, change: Change): Outcome<readonly (Invocation | Denial)[]> {
   const { context, versions } = host;
   const all = context.list(REGISTERED[phase].bindings, "") as readonly PolicyBinding[];
@@ -82,7 +91,10 @@ export function paramResourceOf(objects: Parameters<typeof findServed>[0], { spe
   );
 }
 
-/** The parameters of a binding, or what is wrong with it. A policy without any runs once. */
+/**
+ * Returns the parameter objects that a binding refers to, or an error message. Returns `[null]` if the policy or the
+ * binding declares no parameters, so that the policy runs once.
+ */
 function paramsOf(
   { context }: Host,
   change: Change,

@@ -6,7 +6,7 @@ import type { Evaluated, Role, Scope } from "./expressions.ts";
 import { admissionRequestOf, attributesOf, jsonOf, namespaceOf, subjectOf } from "./request.ts";
 import type { Change, Hook, Host, Policy } from "./types.ts";
 
-/** apiserver apis/cel/config.go. */
+/** The CEL cost budget that the expressions of one policy evaluation share (apiserver apis/cel/config.go). */
 const POLICY_BUDGET = 10_000_000;
 const CONDITIONS_BUDGET = 2_500_000;
 const OUT_OF_BUDGET = "validation failed due to running out of cost budget, no further validation rules will be run";
@@ -22,7 +22,10 @@ export class Evaluation {
   readonly #evaluate: ReturnType<Host["expressions"]["evaluator"]>;
   #budget: number;
 
-  /** @param isOfConditions match conditions have a smaller budget, and no `namespaceObject` */
+  /**
+   * @param isOfConditions whether the expressions are match conditions, which have a smaller cost budget and no
+   *   `namespaceObject`
+   */
   constructor(host: Host, change: Change, scope: Scope, params: KubeObject | null, isOfConditions = false) {
     const { context } = host;
     const { version: _, ...resource } = attributesOf(change);
@@ -40,7 +43,7 @@ export class Evaluation {
     });
   }
 
-  /** Why all results are void, or null. */
+  /** The error message if the cost budget is exceeded, which invalidates all results. Otherwise null. */
   get failure(): string | null {
     return this.#budget < 0 ? OUT_OF_BUDGET : null;
   }
@@ -53,7 +56,10 @@ export class Evaluation {
   }
 }
 
-/** Whether all match conditions hold, or the error that refuses the request. A false condition wins over errors. */
+/**
+ * Returns whether all match conditions hold, or the error message that rejects the request. A false condition takes
+ * precedence over errors in other conditions.
+ */
 export function conditionsHold(
   host: Host,
   change: Change,

@@ -1,4 +1,7 @@
-/** What admission needs of CEL. The models have no implementation of it: a server gets one with its rules. */
+/**
+ * The interface through which admission evaluates CEL expressions. The models do not implement CEL: an API server
+ * receives an implementation along with its rules.
+ */
 import type { Json } from "../../../machinery/kinds/index.ts";
 import type { Struct } from "../../../machinery/types/index.ts";
 import type { UserInfo } from "../../../machinery/users.ts";
@@ -13,10 +16,16 @@ export interface Variable {
 
 export type Condition = Variable;
 
-/** The use of an expression. It decides which type the result must have, and which names can be used. */
+/**
+ * The purpose of a CEL expression, which determines the required result type and the variables that the expression can
+ * use.
+ */
 export type Role = "condition" | "message" | "annotation" | "variable" | "applyConfiguration" | "jsonPatch";
 
-/** The names that a policy adds. */
+/**
+ * The additional CEL variables that a policy makes available to its expressions: `params`, and the policy's own
+ * `variables`.
+ */
 export interface Scope {
   readonly hasParams: boolean;
   readonly variables: readonly Variable[];
@@ -29,7 +38,10 @@ export interface Inputs {
   readonly namespaceObject: Json;
   /** The AdmissionRequest, without its objects. */
   readonly request: Json;
-  /** For `authorizer`: who asks, for what, and the decision on any question. */
+  /**
+   * The requesting user. The CEL variable `authorizer` uses it, along with the requested `resource` and `decide`, which
+   * answers any access check.
+   */
   readonly user: UserInfo;
   readonly resource: Readonly<Record<"group" | "resource" | "subresource" | "namespace" | "name", string>>;
   decide(user: UserInfo, access: Access): Decision;
@@ -40,13 +52,19 @@ export type Evaluated = { readonly value: Json; readonly error?: undefined } | {
 /** The fields of a kind: those of a built-in one, or the schema of a custom one. */
 export type Fields = { readonly kind: string } & ({ readonly struct: Struct } | { readonly schema: Schema });
 
-/** All functions are pure. */
+/** Compiles and evaluates CEL expressions. All methods are pure. */
 export interface Expressions {
-  /** Why an expression cannot be compiled, or null. */
+  /** Returns the compilation error of an expression, or null if it compiles. */
   flawOf(expression: string, role: Role, scope: Scope): string | null;
-  /** The same, if the objects have these fields. `params` undefined: theirs are not known. */
+  /**
+   * Returns the error from type-checking an expression against the fields of the object and the parameters, or null.
+   * `params` is undefined if the parameters' fields are unknown.
+   */
   typeFlawOf(expression: string, scope: Scope, object: Fields, params: Fields | undefined): string | null;
-  /** Evaluates expressions with the same inputs. Each variable is evaluated once, and costs its first user. */
+  /**
+   * Returns a function that evaluates expressions against the same inputs. Each policy variable is evaluated once, and
+   * its cost is charged to the first expression that uses it.
+   */
   evaluator(scope: Scope, inputs: Inputs): (expression: string, role: Role) => Evaluated & { readonly cost: number };
 }
 

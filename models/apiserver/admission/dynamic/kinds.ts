@@ -96,7 +96,7 @@ function bindingRules(phase: Phase): KindRules<PolicyBinding> {
 }
 
 /**
- * The strategy of one of the six resources; undefined for any other.
+ * Returns the strategy for one of the six admissionregistration resources, or undefined for any other resource.
  *
  * @param allowsHttp whether webhooks may have a URL without TLS
  */

@@ -1,4 +1,7 @@
-/** Validation of what webhooks and policies share (kubernetes pkg/apis/admissionregistration/validation). */
+/**
+ * Validates the fields that webhooks and policies have in common (kubernetes
+ * pkg/apis/admissionregistration/validation).
+ */
 import { validateSelectorAt } from "../../kinds/common.ts";
 import { pathSegment, qualifiedName } from "../../kinds/names.ts";
 import type { Place } from "../../kinds/place.ts";
@@ -48,7 +51,7 @@ function validateResources(resources: Place): void {
     resources.invalid("if '*' is present, must not specify other resources without subresources");
 }
 
-/** An expression must be there, and compile. */
+/** Checks that a CEL expression is present and compiles. */
 export function validateExpression(
   place: Place,
   role: Role,
@@ -60,7 +63,7 @@ export function validateExpression(
   else place.check((text) => [expressions.flawOf(text, role, scope)].filter((flaw) => flaw !== null));
 }
 
-/** Match conditions cannot use the variables of their policy. */
+/** Validates the match conditions of a webhook or a policy. They cannot use the policy's variables. */
 export function validateMatchConditions(conditions: Place, hasParams: boolean, expressions: Expressions): void {
   conditions.maxItems(CONDITIONS_MAX);
   const names = new Set<string>();

@@ -1,4 +1,7 @@
-/** Which changes a webhook or a policy is for (apiserver admission/plugin: webhook/predicates, policy/matching). */
+/**
+ * Decides whether a webhook or a policy applies to a change (apiserver admission/plugin: webhook/predicates,
+ * policy/matching).
+ */
 import type { KubeObject, LabelSelector } from "../../../machinery/kinds/index.ts";
 import { matchesLabels, selectorOf } from "../../../machinery/selectors.ts";
 import type { AdmissionContext } from "../../strategy.ts";
@@ -6,9 +9,10 @@ import { attributesOf, hasOwnKind, namespaceOf, requestedVersion, subjectOf } fr
 import { type Change, type Host, type MatchResources, type Outcome, passed, type Rule } from "./types.ts";
 
 /**
- * The version of the resource in which a change matches, or null. Without `resourceRules`, every resource matches.
+ * Returns the API version in which a change matches the criteria, or null if it does not match. Without
+ * `resourceRules`, every resource matches.
  *
- * @param versions all in which the resource is served
+ * @param versions all versions in which the resource is served
  */
 export function matchedVersion(
   context: AdmissionContext,
@@ -47,7 +51,7 @@ function isRuleFor(rule: Rule, change: Change, apiVersion: string): boolean {
   });
 }
 
-/** The change with its objects in a version of the resource. */
+/** Returns the change with its new and old object converted to `apiVersion`. */
 export function inVersion(host: Host, change: Change, apiVersion: string): Outcome<Change> {
   const converted = { ...change, apiVersion };
   if (hasOwnKind(change.request)) return passed(converted);

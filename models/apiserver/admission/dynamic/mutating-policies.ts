@@ -15,7 +15,7 @@ import type { Reinvocation } from "./reinvocation.ts";
 import { forbiddenChange, jsonOf } from "./request.ts";
 import { type Change, type Host, type Mutation, type Outcome, passed, refused } from "./types.ts";
 
-/** The change after all policies, or the denials of those that failed. */
+/** Applies all mutating admission policies. Returns the mutated change, or the denials of the policies that failed. */
 export function mutateByPolicies(host: Host, first: Change, reinvocation: Reinvocation): Outcome<Change> {
   const invocations = invocationsOf(host, "mutating", first);
   if (invocations.kind !== "passed") return invocations;
@@ -55,7 +55,10 @@ function describe({ policy: { metadata }, binding, message }: Denial): string {
   return `policy ${name} denied request: ${message}`;
 }
 
-/** Each mutation sees the result of the one before, and one that fails is left out. */
+/**
+ * Applies the mutations of one policy in order. Each mutation sees the result of the previous one, and a mutation that
+ * fails is skipped.
+ */
 function mutate(
   host: Host,
   first: Change,
@@ -101,7 +104,7 @@ function patchedBy(mutation: Mutation, evaluation: Evaluation, type: FieldType, 
   return { error: `error applying patch: invalid ApplyConfiguration: ${why}` };
 }
 
-/** A `test` that finds another value leaves the object as it is. */
+/** Applies JSON Patch operations to `live`. If a `test` operation finds a different value, returns `live` unchanged. */
 function withOperations(live: Json, operations: readonly Json[]): Evaluated {
   let value = live;
   for (const operation of operations) {
@@ -116,7 +119,7 @@ function withOperations(live: Json, operations: readonly Json[]): Evaluated {
   return { value };
 }
 
-/** `type` undefined: the struct around the value has no such field. */
+/** Whether a value is an unknown field. `type` is undefined if the enclosing struct does not declare the field. */
 function isUndeclared(type: FieldType | undefined): boolean {
   return type === undefined;
 }
@@ -136,7 +139,7 @@ function isAtomic(type: FieldType | undefined, value: Json): boolean {
   );
 }
 
-/** The paths of the parts of a value for which a condition holds. */
+/** Returns the paths of all nested values, including `value` itself, that satisfy the predicate `holds`. */
 function pathsIn(type: FieldType | undefined, value: Json, holds: typeof isAtomic, path = ""): readonly string[] {
   const own = holds(type, value) ? [path] : [];
   if (type === undefined) return own;

@@ -1,6 +1,6 @@
 /**
- * A policy can show its parameters in messages, so only a user who may read them may name them (kubernetes
- * pkg/registry/admissionregistration/…/authz.go).
+ * Checks that a user who refers to parameters in a policy or a binding may read them, because a policy can reveal its
+ * parameters in messages (kubernetes pkg/registry/admissionregistration/…/authz.go).
  */
 import type { Status } from "../../../machinery/api.ts";
 import { deepEqual } from "../../../machinery/equality.ts";

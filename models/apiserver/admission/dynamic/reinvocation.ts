@@ -1,15 +1,16 @@
 import type { Hook } from "./types.ts";
 
 /**
- * If a policy or a webhook changes the object, all mutating plugins run a second time. Of the policies and webhooks,
- * only those run again that ask for it and have not seen the latest object (apiserver admission/reinvocation.go).
+ * Tracks which mutating policies and webhooks must run again. If one of them changes the object, all mutating plugins
+ * run a second time, but a policy or a webhook runs again only if its `reinvocationPolicy` is `IfNeeded` and it has not
+ * seen the latest object (apiserver admission/reinvocation.go).
  */
 export class Reinvocation {
-  /** 0, then 1. */
+  /** The pass through the mutating plugins: 0 for the first, 1 for the reinvocation. */
   round = 0;
-  /** Whether the object has changed. */
+  /** Whether a second pass is needed, because the object has changed. */
   isNeeded = false;
-  /** Those that may run again, and have seen the latest object. */
+  /** The names of the policies and webhooks that allow reinvocation and have seen the latest object. */
   #current: string[] = [];
   readonly #outdated = new Set<string>();
 

@@ -1,4 +1,4 @@
-/** A change as an AdmissionRequest (apiserver admission/plugin/webhook/request/admissionreview.go). */
+/** Converts a change to an AdmissionRequest (apiserver admission/plugin/webhook/request/admissionreview.go). */
 import type { ApiRequest, Status } from "../../../machinery/api.ts";
 import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
 import { parseApiVersion, resourceNamed } from "../../../machinery/resources.ts";
@@ -10,7 +10,10 @@ import type { Change } from "./types.ts";
 
 const ENCODED = new WeakMap<KubeObject, Json>();
 
-/** An object as Go writes it. Patches rely on its empty structs, such as the `resources` of a container. */
+/**
+ * Returns an object's JSON as Go serializes it. Patches rely on the empty structs that Go includes, such as the
+ * `resources` of a container.
+ */
 export function jsonOf(object: KubeObject | null): Json {
   if (object === null) return null;
   if (!ENCODED.has(object)) ENCODED.set(object, encoded(object) as unknown as Json);
@@ -22,7 +25,10 @@ export function subjectOf({ object, old }: Change): KubeObject {
   return object ?? old!;
 }
 
-/** Whether the objects of a request are of another kind than its resource, with only one version. */
+/**
+ * Whether a request is for the `scale`, `binding` or `eviction` subresource. Their objects have a different kind than
+ * the resource, and only one version.
+ */
 export function hasOwnKind(request: ApiRequest): boolean {
   return "subresource" in request && ["scale", "binding", "eviction"].includes(request.subresource);
 }
@@ -37,7 +43,10 @@ function subresourceOf({ request }: Change): string {
   return "subresource" in request ? request.subresource : "";
 }
 
-/** What a change is about. A namespace counts as being in itself. */
+/**
+ * Returns the admission attributes of a change, such as its group, version, resource, namespace and name. A Namespace
+ * object counts as being in its own namespace.
+ */
 export function attributesOf(change: Change, apiVersion = change.apiVersion ?? requestedVersion(change)) {
   const { request } = change;
   const { metadata, kind } = subjectOf(change);
@@ -63,7 +72,7 @@ function optionsOf(change: Change): Json {
   return { ...given, kind, apiVersion: "meta.k8s.io/v1", ...(isDryRun(change) ? { dryRun: ["All"] } : {}) };
 }
 
-/** The request without its UID and its objects. */
+/** Returns the AdmissionRequest for a change, without its UID and its objects. */
 export function admissionRequestOf(context: AdmissionContext, change: Change): { readonly [key: string]: Json } {
   const { group, version, resource, subresource, namespace, name } = attributesOf(change);
   const asked = parseApiVersion(requestedVersion(change));
@@ -84,7 +93,10 @@ export function admissionRequestOf(context: AdmissionContext, change: Change): {
   };
 }
 
-/** The namespace whose labels decide about a change; null: the object is in none. */
+/**
+ * Returns the Namespace whose labels a namespace selector is matched against for a change, or null if the object is not
+ * in a namespace.
+ */
 export function namespaceOf(context: AdmissionContext, change: Change): KubeObject | null {
   const subject = subjectOf(change);
   const { namespace } = attributesOf(change);
@@ -92,7 +104,7 @@ export function namespaceOf(context: AdmissionContext, change: Change): KubeObje
   return namespace === "" ? null : context.get("namespaces", "", namespace);
 }
 
-/** The answer 403 to a change (apiserver admission/errors.go, NewForbidden). */
+/** Returns the 403 Forbidden status that rejects a change (apiserver admission/errors.go, NewForbidden). */
 export function forbiddenChange(change: Change, why: string): Status {
   const { name, generateName } = subjectOf(change).metadata;
   return forbidden(change.request.resource, name || generateName || "Unknown", why);

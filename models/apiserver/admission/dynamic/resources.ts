@@ -1,9 +1,9 @@
-/** The resources that policies can name: the built-in ones, and those of definitions. */
+/** The resources that admission policies can refer to: built-in resources, and those of CustomResourceDefinitions. */
 import { DEFINITIONS, type ResourceNames, STORED_RESOURCES } from "../../../machinery/resources.ts";
 import type { ObjectReader } from "../../authorization/authorizer.ts";
 import type { Definition, Schema } from "../../kinds/custom/schema.ts";
 
-/** A resource in one version. A custom one has its schema. */
+/** A resource as it is served in one API version. A custom resource also has its schema. */
 export type Served = ResourceNames & { readonly schema?: Schema | undefined };
 
 export function servedBy({ metadata, spec }: Definition): readonly Served[] {

@@ -6,10 +6,15 @@ import { SERVICE_NAME_LABEL } from "../../../machinery/well-known.ts";
 import type { ObjectReader } from "../../authorization/authorizer.ts";
 import type { ServiceReference } from "../../kinds/custom/schema.ts";
 
-/** Marks a pod that stands for a simulated program, which does run code. */
+/**
+ * The annotation that marks a pod as representing a simulated program. Unlike other pods, such a pod really runs code.
+ */
 export const PROGRAM_ANNOTATION = "seatrial.io/program";
 
-/** The URL of a webhook whose Service selects the pod of a simulated program. Null: it selects none. */
+/**
+ * Returns the URL of a webhook whose Service selects the pod of a simulated program, or null if the Service selects no
+ * such pod.
+ */
 export function programUrl(objects: ObjectReader, reference: ServiceReference): string | null {
   const { name = "", namespace = "", path = "/", port = 443 } = reference;
   const selector = (objects.get("services", namespace, name) as Service | null)?.spec.selector;
@@ -19,7 +24,7 @@ export function programUrl(objects: ObjectReader, reference: ServiceReference): 
   return isServed ? `https://${name}.${namespace}.svc:${port}${path}` : null;
 }
 
-/** Why a call would not reach a pod, or null if it would. */
+/** Returns the reason why a webhook call to a Service would not reach a pod, or null if it would. */
 export function serviceFailure(
   objects: ObjectReader,
   reference: ServiceReference,

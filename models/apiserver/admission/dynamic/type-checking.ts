@@ -17,7 +17,10 @@ type Lister = Pick<ObjectReader, "list">;
 
 const KINDS_MAX = 10;
 
-/** The writes of the policies whose generation is beyond the observed one. As in `reconcile`, a write names no UID. */
+/**
+ * Returns the status patches, each with an id, that record the type-checking result of every validating policy whose
+ * generation has not been observed yet. As in `reconcile`, a patch has no UID precondition.
+ */
 export function typeChecksDue(objects: Lister, expressions: Expressions): readonly (readonly [string, ApiRequest])[] {
   const resource = REGISTERED.validating.policies;
   return (objects.list(resource, "") as readonly Policy[]).flatMap((policy) => {
@@ -48,7 +51,10 @@ function warningsOf(objects: Lister, expressions: Expressions, policy: Policy): 
   );
 }
 
-/** Rules with a wildcard, and subresources, are not checked. */
+/**
+ * Returns the served resources that a policy's rules name, against which its expressions are type-checked. Wildcards
+ * and subresources are skipped.
+ */
 function kindsOf(objects: Lister, { spec }: Policy): readonly Served[] {
   const found = new Map<string, Served>();
   for (const { apiGroups = [], apiVersions = [], resources = [] } of spec.matchConstraints?.resourceRules ?? [])

@@ -1,4 +1,4 @@
-/** The objects of admissionregistration.k8s.io/v1, and what admission by them needs from its server. */
+/** The types of admissionregistration.k8s.io/v1, and the interface that dynamic admission needs from the API server. */
 import type { ApiRequest, ResourceName, ReviewCall, ReviewOutcome, Status } from "../../../machinery/api.ts";
 import type { Json, KubeObject, LabelSelector } from "../../../machinery/kinds/index.ts";
 import type { FieldType } from "../../../machinery/types/index.ts";
@@ -11,7 +11,7 @@ export type Operation = "CREATE" | "UPDATE" | "DELETE";
 
 export const GROUP = "admissionregistration.k8s.io";
 
-/** The resources of each phase. */
+/** The names of the webhook configuration, policy and binding resources for each admission phase. */
 export const REGISTERED = {
   mutating: {
     webhooks: `mutatingwebhookconfigurations.${GROUP}`,
@@ -57,7 +57,7 @@ export interface MatchResources extends Selectors {
   readonly excludeResourceRules?: readonly Rule[];
 }
 
-/** What webhooks and policies both have. */
+/** The fields that admission webhooks and admission policies have in common. */
 export interface Hook {
   readonly failurePolicy?: "Fail" | "Ignore";
   readonly matchConditions?: readonly Condition[];
@@ -115,7 +115,7 @@ export interface PolicyBinding extends KubeObject {
   };
 }
 
-/** What happens to an object, as a webhook or a policy sees it. */
+/** A change to an object, as an admission webhook or policy sees it. */
 export interface Change {
   readonly operation: Operation;
   readonly request: ApiRequest;
@@ -123,20 +123,20 @@ export interface Change {
   readonly object: KubeObject | null;
   /** Null for a create. */
   readonly old: KubeObject | null;
-  /** The version of the resource in which a rule has matched. Left out: that of the request. */
+  /** The API version of the resource in which a rule has matched. Defaults to the version of the request. */
   readonly apiVersion?: string;
 }
 
-/** A webhook that has to be asked before a request goes on. */
+/** A webhook call that must be answered before a request can continue. */
 export interface Asking {
-  /** The request finds the answer by it. */
+  /** The key under which the request looks up the webhook's response. */
   readonly key: string;
   readonly call: ReviewCall;
-  /** What the webhook gets, given the id of the call. */
+  /** Returns the review object that is sent to the webhook, given the id of the call. */
   review(id: string): Json;
 }
 
-/** Why a request does not go on for now. */
+/** The reason why admission stops a request: it is rejected, or it must wait for a webhook call. */
 export type Halt =
   | { readonly kind: "refused"; readonly status: Status }
   | { readonly kind: "ask"; readonly ask: Asking };
@@ -151,25 +151,28 @@ export function refused(status: Status): Halt {
   return { kind: "refused", status };
 }
 
-/** What the server does for the admission of one request. */
+/** The services that the API server provides to webhooks and policies during the admission of one request. */
 export interface Host {
   readonly context: AdmissionContext;
   readonly expressions: Pick<Expressions, "evaluator">;
   /**
-   * False in scenarios that do not ask for the default plugins: then webhooks with a URL are asked once, and their
-   * answers are not verified.
+   * Whether admission is modelled in full. False in scenarios that do not enable the default plugins: there, webhooks
+   * with a URL are called only once, and their responses are not verified.
    */
   readonly isComplete: boolean;
-  /** Whether webhooks behind a Service count. */
+  /** Whether webhooks that refer to a Service take part in admission. If false, they are skipped. */
   readonly checksServices: boolean;
   /** All versions in which the resource is served. */
   readonly versions: readonly string[];
-  /** The type by which an object is merged. */
+  /** Returns the schema type that determines how a patch is merged into an object. */
   typeOf(object: KubeObject): FieldType;
   convert(resource: ResourceName, object: KubeObject, apiVersion: string): Outcome<KubeObject>;
-  /** A patched object with its defaults, or why it is no object of its kind. */
+  /** Returns a patched object with its defaults applied, or an error message if it is not an object of its kind. */
   complete(patched: Json, before: KubeObject): KubeObject | string;
-  /** The answer of a webhook to the question with this key, or the call that has to come first. */
+  /**
+   * Returns the webhook response that was recorded under `key`. If there is none yet, returns the call that must be
+   * made first.
+   */
   ask(key: string, call: ReviewCall, review: (uid: string) => Json): Outcome<Answered>;
 }
 
@@ -181,8 +184,8 @@ export interface Answered {
 /** The pure functions that policies and webhooks need from outside the models. */
 export interface AdmissionLibraries {
   readonly expressions: Expressions;
-  /** The versions of a built-in resource; none if it has only one. */
+  /** Returns the API versions of a built-in resource, or an empty list if it has only one. */
   versionsOf(resource: ResourceName): readonly string[];
-  /** Converts an object of such a resource. */
+  /** Converts an object of a built-in resource with several versions to `apiVersion`. */
   convert(resource: ResourceName, object: KubeObject, apiVersion: string): KubeObject;
 }

@@ -8,7 +8,10 @@ import { type Change, type Halt, type Host, refused } from "./types.ts";
 
 type Failure = Pick<Denial, "message" | "reason">;
 
-/** Null: no policy denies the change. All policies run even after a denial, so that the client gets their warnings. */
+/**
+ * Runs the validating admission policies on a change, and returns null if none denies it. All policies run even after a
+ * denial, so that the client gets their warnings.
+ */
 export function validateByPolicies(host: Host, change: Change): Halt | null {
   const invocations = invocationsOf(host, "validating", change);
   if (invocations.kind !== "passed") return invocations;
@@ -47,7 +50,10 @@ function statusOf(change: Change, denial: Denial): Status {
   return { ...status, reason: reason as Status["reason"], code: CODES[reason] ?? 422, details };
 }
 
-/** An error in an audit annotation denies the request whatever the actions of the binding are. */
+/**
+ * Evaluates the validations and audit annotations of one policy. Errors in audit annotations are returned separately,
+ * because they deny the request regardless of the binding's `validationActions`.
+ */
 function validate(
   host: Host,
   change: Change,

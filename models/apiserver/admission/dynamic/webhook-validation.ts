@@ -16,7 +16,10 @@ import type { Webhook } from "./types.ts";
 export const REVIEW_VERSIONS: readonly string[] = ["v1", "v1beta1"];
 const SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 
-/** Only simulated programs can serve such a webhook. It need not declare side effects or versions, nor repeat them in its answers. */
+/**
+ * Whether a webhook has an `http://` URL. Only simulated programs can serve such a webhook. It need not declare
+ * `sideEffects` or `admissionReviewVersions`, nor repeat the version in its responses.
+ */
 export function isPlainHttp({ clientConfig }: Webhook): boolean {
   return clientConfig?.url?.startsWith("http://") === true;
 }

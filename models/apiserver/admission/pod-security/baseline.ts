@@ -40,7 +40,10 @@ const DEFAULT_CAPABILITIES =
     " ",
   );
 
-/** Says which containers add capabilities other than the allowed ones. Empty: none does. */
+/**
+ * Returns a message that names the containers which add capabilities other than the allowed ones, or "" if there are
+ * none.
+ */
 export function addedCapabilities(pod: Parameters<Check>[0], allowed: readonly string[]): string {
   const { containers, values } = findInContainers(pod, ({ securityContext }) =>
     (securityContext?.capabilities?.add ?? []).filter((name) => !allowed.includes(name)),
@@ -66,7 +69,10 @@ const hostPathVolumes: Check = ({ spec }) => {
   return volumes.length === 0 ? null : { reason: "hostPath volumes", detail: named("volume", volumes) };
 };
 
-/** `container "a" uses`, `volumes "a", "b" use`. */
+/**
+ * Formats a list of named items as the subject of the verb "use", for example `container "a" uses` or `volumes "a", "b"
+ * use`.
+ */
 export function namedUse(noun: string, items: readonly { readonly name: string }[]): string {
   return `${named(noun, items)} ${items.length === 1 ? "uses" : "use"}`;
 }
@@ -141,7 +147,9 @@ export const confinedSeccompProfile: Check = (pod) => {
   return { reason: "seccompProfile", detail };
 };
 
-/** Before 1.19, annotations named the profiles. */
+/**
+ * Checks the seccomp profiles of a pod. Before version 1.19 of the standard, the profiles are read from annotations.
+ */
 const seccompProfile: Check = (pod, minor) => {
   if (minor >= 19) return confinedSeccompProfile(pod, minor);
   const keys = [
@@ -188,7 +196,7 @@ const hostProcess: Check = (pod) => {
   return { reason: "hostProcess", detail };
 };
 
-/** By their names, in the order in which violations are reported. */
+/** The baseline checks by name, in the order in which their violations are reported. */
 export const BASELINE = {
   appArmorProfile,
   capabilities,

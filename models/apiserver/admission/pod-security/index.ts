@@ -8,7 +8,7 @@ import { LEVELS, policyOf, type Standard, violationsOf } from "./standards.ts";
 
 const TEMPLATE = ["spec", "template"];
 
-/** The path of the pod in the objects of each resource. */
+/** The field path of the pod or pod template in the objects of each resource. */
 const POD_PATHS: ReadonlyMap<string, readonly string[]> = new Map([
   ["pods", []],
   ["podtemplates", ["template"]],
@@ -46,7 +46,9 @@ export const podSecurity: AdmissionPlugin = {
   },
 };
 
-/** A pod that exists is only checked again if it is to run other code. */
+/**
+ * Whether an update leaves all container images unchanged. An existing pod is checked again only if its images change.
+ */
 function hasSameImages(pod: CheckedPod, old: CheckedPod): boolean {
   const images = (one: CheckedPod) => containersOf(one).map(({ image = "" }) => image);
   return deepEqual(images(pod), images(old));
@@ -61,7 +63,10 @@ function nameOf({ level, version }: Standard): string {
   return `"${level}:${version}"`;
 }
 
-/** The labels have to be valid. A stricter standard leaves existing pods alone, and warns of them. */
+/**
+ * Returns an Invalid status if a namespace's Pod Security labels are not valid, or null. A change to a stricter
+ * standard does not affect existing pods, but produces warnings about those that violate it.
+ */
 function namespaceRefusal(context: AdmissionContext, { metadata }: KubeObject, old: KubeObject | null): Status | null {
   const { enforce, errors } = policyOf(metadata.labels);
   const before = policyOf(old?.metadata.labels);

@@ -55,14 +55,17 @@ export interface Violation {
   readonly detail: string;
 }
 
-/** One control. `minor` is that of the standard's version; the latest one is infinite. */
+/**
+ * Checks a pod against one Pod Security control. `minor` is the minor version of the standard, and is Infinity for
+ * `latest`.
+ */
 export type Check = (pod: CheckedPod, minor: number) => Violation | null;
 
 export function containersOf({ spec = {} }: CheckedPod): readonly CheckedContainer[] {
   return [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])];
 }
 
-/** Since 1.35, a pod in a user namespace may be root in it. */
+/** Whether a pod may run as root because it has its own user namespace. The standard allows this since version 1.35. */
 export function isRelaxedByUserNamespace({ spec }: CheckedPod, minor: number): boolean {
   return minor >= 35 && spec?.hostUsers === false;
 }
@@ -79,18 +82,21 @@ export function plural(noun: string, values: readonly unknown[]): string {
   return values.length === 1 ? noun : `${noun}s`;
 }
 
-/** `container "a"`, `volumes "a", "b"`. */
+/** Formats a noun and the quoted names of the items, for example `container "a"` or `volumes "a", "b"`. */
 export function named(noun: string, items: readonly { readonly name: string }[]): string {
   return `${plural(noun, items)} ${quoted(items.map(({ name }) => name))}`;
 }
 
-/** The containers for which `find` returns anything, and all that it returns. */
+/** Returns the containers for which `find` returns at least one value, and the sorted set of all those values. */
 export function findInContainers(pod: CheckedPod, find: (container: CheckedContainer) => readonly string[]) {
   const containers = containersOf(pod).filter((container) => find(container).length > 0);
   return { containers, values: sortedSet(containers.flatMap(find)) };
 }
 
-/** The security contexts of the pod and its containers that are bad. `setters` has `pod` and `container "a"`. */
+/**
+ * Returns the security contexts of the pod and its containers for which `isBad` is true. `setters` names their owners
+ * for a message, such as `pod` and `container "a"`.
+ */
 export function findInContexts(pod: CheckedPod, isBad: (context: SecurityContext) => boolean) {
   const own = isBad(pod.spec?.securityContext ?? {}) ? [pod.spec!.securityContext!] : [];
   const containers = containersOf(pod).filter(({ securityContext = {} }) => isBad(securityContext));

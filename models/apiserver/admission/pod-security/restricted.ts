@@ -13,7 +13,7 @@ import {
   sortedSet,
 } from "./pod.ts";
 
-/** Since 1.25, the controls that only Linux has leave pods for Windows alone. */
+/** Wraps a Linux-only check so that it skips Windows pods, as the standard does since version 1.25. */
 function onLinux(check: Check): Check {
   return (pod, minor) => (minor >= 25 && pod.spec?.os?.name === "windows" ? null : check(pod, minor));
 }
@@ -80,7 +80,10 @@ const requiredSeccompProfile: Check = (pod, minor) => {
   return confinedSeccompProfile(pod, minor) ?? (unset.length === 0 ? null : missing);
 };
 
-/** Each control with the first version that has it, and the baseline's control whose place it takes. */
+/**
+ * The controls of the restricted standard, each with the first minor version that includes it and the baseline control
+ * that it replaces, if any.
+ */
 const CONTROLS: readonly { readonly since: number; readonly check: Check; readonly replaces?: Check }[] = [
   { since: 8, check: onLinux(noPrivilegeEscalation) },
   { since: 22, check: onLinux(noCapabilities), replaces: BASELINE.capabilities },

@@ -6,7 +6,7 @@ import { BASELINE } from "./baseline.ts";
 import type { CheckedPod, Violation } from "./pod.ts";
 import { restrictedChecks } from "./restricted.ts";
 
-/** From the weakest to the strictest. */
+/** The Pod Security levels, from the weakest to the strictest. */
 export const LEVELS: readonly string[] = ["privileged", "baseline", "restricted"];
 
 export interface Standard {
@@ -18,11 +18,14 @@ export interface Standard {
 export interface Policy {
   readonly enforce: Standard;
   readonly warn: Standard;
-  /** Those of the labels, the ones for audit included. */
+  /** The validation errors of the namespace's Pod Security labels, including the audit labels. */
   readonly errors: Errors;
 }
 
-/** A label that is not valid enforces the strictest standard. Without a label of its own, `warn` follows `enforce`. */
+/**
+ * Parses the Pod Security labels of a namespace. An invalid label makes the policy enforce the strictest standard. If
+ * `warn` has no label of its own, it follows `enforce`.
+ */
 export function policyOf(labels: StringMap = {}): Policy {
   const errors: Errors = [];
   const read = (name: string, isValid: (value: string) => boolean, detail: string, fallback: string) => {

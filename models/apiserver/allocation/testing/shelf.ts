@@ -45,9 +45,12 @@ export class Shelf {
   }
 }
 
-/** A request to an API server about one service. Each step makes one call to the store. */
+/** A simulated API request for one service. Each step makes one call to the store. */
 export class Request {
-  /** `done`: the service is created or deleted. `refused`: `message` says why. */
+  /**
+   * The result of the request, or "" while it is running. `done` means that the service was created or deleted. With
+   * `refused`, `message` gives the reason.
+   */
   outcome: "" | "done" | "refused" | "crashed" = "";
   message = "";
   service: Service;
@@ -62,7 +65,7 @@ export class Request {
     this.#steps = verb === "create" ? this.#create() : this.#remove();
   }
 
-  /** Returns false if there are no more steps. */
+  /** Runs the next step of the request. Returns false if there are no more steps. */
   step(): boolean {
     return this.outcome === "" && this.#steps.next().done !== true;
   }
@@ -137,7 +140,7 @@ export class RepairLoop {
     [this.repair, this.move] = startRepair(this.repair, 0);
   }
 
-  /** Returns false if the loop waits for its next run. */
+  /** Runs the next step of the repair loop. Returns false if the loop is waiting for its next run. */
   step(): boolean {
     const { move } = this;
     if (move.kind === "rest") return false;

@@ -14,7 +14,7 @@ interface ApiService extends KubeObject {
     readonly version?: string;
     readonly groupPriorityMinimum?: number;
     readonly versionPriority?: number;
-    /** Left out: the API server itself has the version. */
+    /** The Service that serves the API. If omitted, the API server itself serves this group and version. */
     readonly service?: ServiceReference;
     readonly caBundle?: string;
     readonly insecureSkipTLSVerify?: boolean;
@@ -75,7 +75,7 @@ export const API_SERVICE: KindRules<ApiService> = {
     if (service === undefined || service.port !== undefined) return object;
     return { ...object, spec: { ...object.spec, service: { ...service, port: 443 } } };
   },
-  /** The real server's controller would find the same a moment later. */
+  /** Sets the Available condition at once. In the real server, a controller sets the same condition a moment later. */
   stamp(object, old, now) {
     const isLocal = object.spec?.service === undefined;
     if (old !== null && isLocal === (old.spec.service === undefined)) return object;

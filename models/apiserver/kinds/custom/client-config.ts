@@ -1,4 +1,4 @@
-/** How a webhook is reached (apiserver pkg/util/webhook/validation.go). */
+/** Validates the `clientConfig` of a webhook (apiserver pkg/util/webhook/validation.go). */
 import { parseUrl } from "../../../machinery/net/url.ts";
 import { type Errors, invalid, required } from "../fields.ts";
 import { dnsSubdomain, portNumber } from "../names.ts";
@@ -36,7 +36,9 @@ export function validateClientService(service: ServiceReference, at: string, err
   });
 }
 
-/** Whether a bundle is empty or has a certificate. Only the PEM around the certificate is looked at. */
+/**
+ * Whether a CA bundle is empty or contains a certificate. Only the PEM framing is checked, not the certificate itself.
+ */
 export function isValidCaBundle(bundle = ""): boolean {
   if (bundle === "") return true;
   return /^-----BEGIN CERTIFICATE-----\s+M[\w+/=\s]+^-----END CERTIFICATE-----/m.test(atob(bundle));

@@ -15,7 +15,10 @@ export function pruned(schema: Schema, value: Json, isResource: boolean, unknown
   return prunedIn(schema, value, isResource, false, unknown, path);
 }
 
-/** `isKept`: the value is an item of a list that keeps unknown fields. */
+/**
+ * Removes the unknown fields from a value recursively. `isKept` is true if the value is an item of a list that
+ * preserves unknown fields.
+ */
 function prunedIn(
   schema: Schema,
   value: Json,
@@ -95,7 +98,10 @@ export function isEmpty(value: Json): boolean {
   return !value || (typeof value === "object" && Object.keys(value).length === 0);
 }
 
-/** Schemas never change. Most have many fields and few defaults. */
+/**
+ * Caches the default values of each schema's properties. Schemas never change, and most have many fields but few
+ * defaults.
+ */
 const DEFAULTS = new WeakMap<Schema, readonly (readonly [name: string, value: Json])[]>();
 
 function defaultsOf(schema: Schema): readonly (readonly [name: string, value: Json])[] {

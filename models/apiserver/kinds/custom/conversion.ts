@@ -19,15 +19,24 @@ export function hasWebhook(definition: KubeObject): boolean {
   return (definition as Definition).spec.conversion?.strategy === "Webhook";
 }
 
-/** The Service behind which the conversion webhook of a definition is, if it is behind one. */
+/**
+ * Returns the Service of a definition's conversion webhook, or undefined if the webhook is not reached through a
+ * Service.
+ */
 export function conversionService(definition: KubeObject): ServiceReference | undefined {
   return (definition as Definition).spec.conversion?.webhook?.clientConfig?.service;
 }
 
-/** Definitions never change, and strategies are kept for each one. */
+/**
+ * Caches the result of `withoutWebhook`. Strategies are cached per definition object, so the same immutable definition
+ * must always give the same copy.
+ */
 const WITHOUT_WEBHOOK = new WeakMap<KubeObject, Definition>();
 
-/** A definition that converts as the strategy `None` does. It still names its Service. */
+/**
+ * Returns a copy of a CustomResourceDefinition with the conversion strategy `None`. The copy still names the webhook's
+ * Service.
+ */
 export function withoutWebhook(definition: KubeObject): KubeObject {
   const { spec } = definition as Definition;
   if (!WITHOUT_WEBHOOK.has(definition))
@@ -47,10 +56,16 @@ function schemaOf(definition: KubeObject, apiVersion: string): Schema | undefine
   return versionOf(definition as Definition, apiVersion)?.schema?.openAPIV3Schema;
 }
 
-/** Lists and watches read the same objects many times. */
+/**
+ * Caches the result of `fromStorage` for each stored object, because lists and watches read the same objects many
+ * times.
+ */
 const READ = new WeakMap<KubeObject, readonly [definition: KubeObject, read: KubeObject]>();
 
-/** A stored object by the schema that its version has now: with new defaults, and without fields that are gone. */
+/**
+ * Returns a stored object as the current schema of its version presents it: with new defaults applied, and without the
+ * fields that the schema no longer has.
+ */
 export function fromStorage(definition: KubeObject, object: KubeObject): KubeObject {
   const known = READ.get(object);
   if (known?.[0] === definition) return known[1];
@@ -61,13 +76,13 @@ export function fromStorage(definition: KubeObject, object: KubeObject): KubeObj
   return read;
 }
 
-/** A converted object loses the fields that its new version does not have, but gets no defaults. */
+/** Removes the fields of a converted object that its new version does not have. Defaults are not applied. */
 function prunedTo(definition: KubeObject, object: KubeObject): KubeObject {
   const schema = schemaOf(definition, object.apiVersion);
   return schema === undefined ? object : (pruned(schema, object as unknown as Json, true) as unknown as KubeObject);
 }
 
-/** The objects in a version, or null if that needs the webhook. */
+/** Returns the objects converted to `apiVersion`, or null if the conversion needs a call to the webhook. */
 export function convertedAtOnce(
   definition: KubeObject,
   objects: readonly KubeObject[],
@@ -100,9 +115,10 @@ export function conversionReview({ definition, objects, apiVersion }: Conversion
 }
 
 /**
- * All objects of a task in their new version, or why the answer of the webhook does not give them.
+ * Returns all objects of a conversion task in their new version, or an error message if the webhook call failed or its
+ * response is not valid.
  *
- * @param fixed the metadata that the webhook has to return as it is
+ * @param fixed the metadata fields that the webhook must return unchanged
  */
 export function convertedBy(
   { definition, objects, apiVersion }: ConversionTask,
@@ -140,7 +156,10 @@ function typeName(apiVersion: Json | undefined, kind: Json | undefined): string 
   return `${apiVersion ?? "/"}, Kind=${kind ?? ""}`;
 }
 
-/** Only version 1 of a review has to name its kind and the request. */
+/**
+ * Returns the converted objects in a ConversionReview response, or an error message. Only a v1 response must state its
+ * kind and the request's UID.
+ */
 function objectsIn(review: Json, version: string, uid: string): readonly Json[] | string {
   const { apiVersion, kind, response }: JsonObject = isObject(review) ? review : {};
   const isStrict = version.endsWith("/v1");
@@ -160,7 +179,10 @@ function typeFlawOf(object: JsonObject, apiVersion: string, kind: string): strin
   return object["kind"] === kind ? null : `invalid kind (expected ${kind}, received ${object["kind"] ?? ""})`;
 }
 
-/** Of the metadata, a webhook can change only labels and annotations. */
+/**
+ * Returns the original metadata with the labels and annotations from the webhook's response, or an error message if
+ * they are not valid. A conversion webhook cannot change any other metadata.
+ */
 function restoredMetadata({ metadata }: KubeObject, answered: JsonObject): object | string {
   const restored: Record<string, unknown> = { ...metadata };
   const errors: Errors = [];

@@ -47,7 +47,10 @@ function validateChoice(value: string | undefined, field: string, choices: reado
 const PARTS = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"] as const;
 type Parts = Pick<DefinedVersion, (typeof PARTS)[number]>;
 
-/** The parts that all versions have alike. They are checked once, and their errors are below `spec` (v1/conversion.go). */
+/**
+ * Returns the per-version fields that are identical in all versions of a definition. They are validated once, and their
+ * errors are reported directly under `spec` (v1/conversion.go).
+ */
 function sharedParts([first, ...others]: readonly DefinedVersion[]): Parts {
   const isShared = (part: keyof Parts) =>
     first?.[part] !== undefined && others.every((one) => deepEqual(one[part], first[part]));
@@ -178,7 +181,10 @@ function validateSelectable(
   if (seen.size > SELECTABLE_MAX) errors.push(tooMany(path, seen.size, SELECTABLE_MAX));
 }
 
-/** The schema at a path with dots, or why there is none (apiserver/schema/cel, ValidFieldPath). */
+/**
+ * Returns the schema at a dotted field path, or an error message if there is none (apiserver/schema/cel,
+ * ValidFieldPath).
+ */
 function schemaAt(root: Schema, path: string): Schema | string {
   const tokens = path.match(/[.[\]]|[^.[\]]+/g) ?? [];
   let schema: Schema | undefined = root;
@@ -251,7 +257,10 @@ function validateApproval(definition: Definition, errors: Errors): void {
     errors.push(invalid(field, definition.metadata.annotations?.[APPROVAL_ANNOTATION], message));
 }
 
-/** What an update cannot change. Stored objects have the scope and the kind, so those are fixed once it is established. */
+/**
+ * Checks that an update leaves the immutable fields of a CustomResourceDefinition unchanged. The scope and the kind
+ * become immutable once the definition is established, because stored objects depend on them.
+ */
 export function validateDefinitionChange(definition: Definition, old: Definition, errors: Errors): void {
   const { spec } = definition;
   const fixed = (field: string, value: unknown, before: unknown) => {

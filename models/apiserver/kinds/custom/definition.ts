@@ -45,7 +45,10 @@ export function definitionRules(libraries: SchemaLibraries): KindRules<Definitio
 
 export const CUSTOM_RESOURCE_DEFINITION: KindRules<Definition> = definitionRules(NO_LIBRARIES);
 
-/** apis/apiextensions/v1/defaults.go */
+/**
+ * Applies the defaults of a CustomResourceDefinition, such as its singular name and list kind
+ * (apis/apiextensions/v1/defaults.go).
+ */
 function defaults(definition: Definition): Definition {
   const { spec } = definition;
   const { names, conversion } = spec;
@@ -64,7 +67,10 @@ function defaults(definition: Definition): Definition {
   return { ...definition, spec: { ...next, conversion: { ...conversion, webhook } } };
 }
 
-/** A definition is accepted and established at once; `withAcceptedNames` corrects that if its names are in use. */
+/**
+ * Sets the initial status of a new CustomResourceDefinition, which is accepted and established at once.
+ * `withAcceptedNames` corrects the status if the names are already in use.
+ */
 function create(definition: Definition): Definition {
   if (!isDecodable(definition)) return definition;
   const { creationTimestamp: since } = definition.metadata;
@@ -77,7 +83,10 @@ function create(definition: Definition): Definition {
   return withStoredVersion({ ...definition, status: { conditions, acceptedNames: definition.spec.names } });
 }
 
-/** Objects with fields of the wrong type are prepared before they are refused. */
+/**
+ * Whether all fields of a definition have the right types. The check is needed because an object with mistyped fields
+ * is prepared for creation before it is rejected.
+ */
 function isDecodable(definition: Definition): boolean {
   return decoded(structNamed("apiextensions.v1.CustomResourceDefinition"), definition) !== null;
 }
@@ -101,8 +110,9 @@ function mistyped(definition: Definition): readonly FieldError[] {
 }
 
 /**
- * `items` and `additionalProperties` have one of two types, so the table of types leaves them open. Go decodes them by
- * themselves, and drops their unknown and empty fields without a word. `isOpen`: the schema is below one of them.
+ * Returns a schema as Go decodes it. `items` and `additionalProperties` can each have two types, so the type table does
+ * not describe them. Go decodes them separately, and silently drops their unknown and empty fields. `isOpen` is true
+ * for a schema nested under one of these two keywords.
  */
 function decodedSchema(schema: Json, errors: FieldError[], isOpen = false): Json {
   const struct = structNamed("apiextensions.v1.JSONSchemaProps");

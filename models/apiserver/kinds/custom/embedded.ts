@@ -1,4 +1,4 @@
-/** Objects of the API inside a custom resource (apiextensions-apiserver apiserver/schema/objectmeta). */
+/** Kubernetes objects that are embedded in a custom resource (apiextensions-apiserver apiserver/schema/objectmeta). */
 import type { Json, ObjectMeta } from "../../../machinery/kinds/index.ts";
 import { structNamed } from "../../../machinery/types/index.ts";
 import { decoded, typeErrorsOf } from "../decoding.ts";
@@ -34,7 +34,7 @@ export function validateResource(object: JsonObject, path: string, errors: Error
   }
   const meta = decoded(struct, metadata) as unknown as ObjectMeta;
   const own: Errors = [];
-  // It needs no name.
+  // An embedded resource does not need a name, so validate it with a placeholder.
   const named = { ...meta, name: meta.name || "name" };
   validateObjectMeta(named, Boolean(meta.namespace), pathSegment, own, validateCustomFinalizerName);
   for (const error of own) errors.push({ ...error, field: at(error.field) });

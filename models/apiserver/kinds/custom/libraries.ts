@@ -4,11 +4,14 @@ import type { Schema } from "./schema.ts";
 
 /** The pure functions that schemas need from outside the models. */
 export interface SchemaLibraries {
-  /** A regular expression in Go's syntax, or what is wrong with it. */
+  /** Compiles a regular expression in Go's syntax. Returns an error message if the pattern is not valid. */
   compilePattern(pattern: string): { test(text: string): boolean } | string;
-  /** Left out: rules in CEL are not checked. */
+  /** The implementation of CEL validation rules. If omitted, such rules are not checked. */
   readonly rules?: {
-    /** Checks an object, or the default of a field, by the rules of its schema. `old` undefined: it is new. */
+    /**
+     * Checks an object, or the default value of a field, against the CEL rules of its schema. `old` is undefined for a
+     * new object.
+     */
     validate(
       schema: Schema,
       value: Json,
@@ -20,7 +23,10 @@ export interface SchemaLibraries {
   };
 }
 
-/** For a model on its own: patterns are JavaScript's, and one that only Go can read is refused. */
+/**
+ * The fallback libraries for a model that runs on its own. Patterns are compiled as JavaScript regular expressions, so
+ * a pattern that only Go can parse is rejected.
+ */
 export const NO_LIBRARIES: SchemaLibraries = {
   compilePattern(pattern) {
     try {

@@ -2,7 +2,7 @@ import { type Errors, invalid } from "../fields.ts";
 import { dns1035Label } from "../names.ts";
 import type { Names } from "./schema.ts";
 
-/** Adds one error with all that is wrong with a label. */
+/** Checks that a value is a DNS-1035 label, and reports all its problems as a single error. */
 export function validateLabel(value: string, field: string, errors: Errors): void {
   const flaws = dns1035Label(value);
   if (flaws.length > 0) errors.push(invalid(field, value, flaws.join(",")));
@@ -13,7 +13,7 @@ export function kindFlaw(kind: string): string | null {
   return flaws.length === 0 ? null : `may have mixed case, but should otherwise match: ${flaws.join(",")}`;
 }
 
-/** The names of a custom resource, as far as they are set (ValidateCustomResourceDefinitionNames). */
+/** Validates those names of a custom resource that are set (ValidateCustomResourceDefinitionNames). */
 export function validateNames(names: Partial<Names>, path: string, errors: Errors): void {
   for (const name of ["plural", "singular"] as const)
     if (names[name]) validateLabel(names[name], `${path}.${name}`, errors);

@@ -27,8 +27,8 @@ export const ESTABLISHED = condition(
 );
 
 /**
- * A new definition as its group accepts it. If another definition has one of its names, the resource is not served. In
- * the real server, controllers write this status a moment later.
+ * Returns a new CustomResourceDefinition with its accepted names and conditions. If another definition in its group has
+ * one of the names, the resource is not served. In the real server, controllers write this status a moment later.
  */
 export function withAcceptedNames(object: KubeObject, others: readonly KubeObject[]): KubeObject {
   const definition = object as Definition;
@@ -68,7 +68,10 @@ export function withSettledStatus(definition: Definition, all: readonly Definiti
   return { ...definition, status: { ...status, conditions: conditions!, acceptedNames: acceptedNames! } };
 }
 
-/** The names that no other definition of the group has (status/naming_controller.go, calculateNamesAndConditions). */
+/**
+ * Returns the names of a definition that are accepted because no other definition in its group uses them, and the
+ * NamesAccepted condition (status/naming_controller.go, calculateNamesAndConditions).
+ */
 function accept(
   { spec, status, metadata }: Definition,
   all: readonly Definition[],
@@ -97,7 +100,10 @@ function accept(
 
 export const APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
 
-/** Whether the Kubernetes project has approved a definition in one of its groups. Null: the group is not one of them. */
+/**
+ * Returns the condition that says whether the Kubernetes project has approved a definition in a protected group
+ * (`k8s.io` or `kubernetes.io`). Returns null for any other group.
+ */
 export function approvalOf({ spec, metadata }: Definition): Condition | null {
   if (!/(^|\.)(k8s|kubernetes)\.io$/.test(spec.group ?? "")) return null;
   const result = (reason: string, message: string) =>
@@ -115,7 +121,10 @@ export function approvalOf({ spec, metadata }: Definition): Condition | null {
 /** Holds a deleted definition until its objects are gone. */
 export const CLEANUP_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
-/** A definition after its first deletion (registry/customresourcedefinition/etcd.go, Delete). */
+/**
+ * Returns a CustomResourceDefinition as the first delete request leaves it: with the cleanup finalizer and the
+ * Terminating condition (registry/customresourcedefinition/etcd.go, Delete).
+ */
 export function asTerminating(object: KubeObject, now: Time): Definition {
   const { metadata, status } = object as Definition;
   const finalizers = [...new Set([...(metadata.finalizers ?? []), CLEANUP_FINALIZER])];

@@ -1,14 +1,20 @@
-/** The bounds of numbers (kube-openapi pkg/validation/validate, numberValidator). */
+/** Validates numbers against the bounds in a schema (kube-openapi pkg/validation/validate, numberValidator). */
 import type { Schema } from "./schema.ts";
 
 interface NumberFlaw {
-  /** False: upstream reports it for the whole object. */
+  /**
+   * Whether the error is reported at the number's own field. If false, it is reported for the whole object, as upstream
+   * does.
+   */
   readonly isOfField: boolean;
   readonly shown: number | string;
   readonly detail: string;
 }
 
-/** What is wrong with a number. `format` is that of the schema, if Kubernetes knows it. */
+/**
+ * Returns the validation errors of a number against its schema. `format` is the schema's format, if Kubernetes knows
+ * it.
+ */
 export function numberFlaws(schema: Schema, format: string, value: number, path: string): readonly NumberFlaw[] {
   const { type = "", multipleOf, minimum, maximum } = schema;
   const flaws: NumberFlaw[] = [];
@@ -53,7 +59,10 @@ function isInRange(type: string, format: string, value: number): boolean {
   return Number.isInteger(value) && (format === "int32" ? value === (value | 0) : Math.abs(value) <= 2 ** 63);
 }
 
-/** A quotient of fractions may be slightly above a whole number, but not below (swag.IsFloat64AJSONInteger). */
+/**
+ * Whether `value` is a multiple of `factor`. For fractions, the quotient may be slightly above a whole number, but not
+ * below one (swag.IsFloat64AJSONInteger).
+ */
 function isMultiple(value: number, factor: number): boolean {
   if (Number.isInteger(value) && Number.isInteger(factor)) return value % factor === 0;
   const quotient = factor < 1 ? (1 / factor) * value : value / factor;

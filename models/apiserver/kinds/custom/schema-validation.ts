@@ -17,7 +17,10 @@ import {
 import { hasKeyword, keywordsOf, structuralErrors, wrongType } from "./structural.ts";
 import { validate } from "./validate.ts";
 
-/** `hasStatus`: a version with this schema has the subresource `status`. */
+/**
+ * Validates the OpenAPI schema in a CustomResourceDefinition. `hasStatus` is true if a version with this schema has the
+ * `status` subresource.
+ */
 export function validateSchema(
   schema: Schema,
   path: string,
@@ -46,11 +49,16 @@ function isUnsupported(schema: Schema): boolean {
   return hasKeyword(schema, "$schema") || UNSUPPORTED.some((name) => hasKeyword(schema, name));
 }
 
-/** The names are those of Go's fields. */
+/**
+ * The keywords that are allowed at the root of a schema if the status subresource is enabled, by their Go field names.
+ */
 const AT_ROOT =
   "Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations";
 
-/** The status is checked by its part of the schema alone, so the root cannot tie it to other fields. */
+/**
+ * Restricts the keywords at the root of a schema that has the status subresource. The status is validated against its
+ * own part of the schema only, so the root must not relate it to other fields.
+ */
 function validateRootWithStatus(schema: Schema, path: string, errors: Errors): void {
   const allowed = AT_ROOT.toLowerCase().split(" ");
   const isAllowed = (name: string) => allowed.includes(name.replace(/-kubernetes|-/g, "").toLowerCase());
@@ -65,9 +73,9 @@ function validateRootWithStatus(schema: Schema, path: string, errors: Errors): v
 
 interface Place {
   readonly isRoot: boolean;
-  /** Whether it is in `apiVersion`, `kind` or `metadata` of a resource. */
+  /** Whether the schema describes a part of a resource's `apiVersion`, `kind` or `metadata`. */
   readonly isInMeta: boolean;
-  /** Why no default is allowed here; empty: it is. */
+  /** The reason why the schema must not have a default at this position, or "" if it may have one. */
   readonly noDefaults: string;
 }
 
@@ -167,7 +175,7 @@ function validateListKeys(schema: Schema, items: Schema | undefined, path: strin
 
 // ---- Defaults (apiserver/schema/defaulting/validation.go)
 
-/** Puts a value at its place in the fields that every resource has. */
+/** Wraps a value in an object that has it at its proper position under `apiVersion`, `kind` or `metadata`. */
 type InMeta = (value: Json) => JsonObject;
 
 function validateDefaults(

@@ -59,7 +59,7 @@ export interface ValidationRule {
   readonly optionalOldSelf?: boolean;
 }
 
-/** One version in a definition. */
+/** An entry in `spec.versions` of a CustomResourceDefinition. */
 export interface DefinedVersion {
   readonly name: string;
   readonly served?: boolean;
@@ -77,7 +77,7 @@ export interface DefinedVersion {
   readonly selectableFields?: readonly { readonly jsonPath?: string }[];
 }
 
-/** Where a custom resource has what its scale shows. */
+/** The paths of the fields in a custom resource that its `scale` subresource exposes. */
 export interface ScalePaths {
   readonly specReplicasPath: string;
   readonly statusReplicasPath: string;
@@ -95,7 +95,7 @@ export interface ServiceReference {
 export interface ClientConfig {
   readonly url?: string;
   readonly service?: ServiceReference;
-  /** Certificates in PEM and base64. */
+  /** The CA certificates in PEM, encoded in base64. */
   readonly caBundle?: string;
 }
 
@@ -130,7 +130,10 @@ export interface Definition extends KubeObject {
   };
 }
 
-/** The version of an object such as `example.com/v2`, or the stored one if the definition does not have that. */
+/**
+ * Returns the definition's entry for an API version such as `example.com/v2`, or the storage version if the definition
+ * has no such entry.
+ */
 export function versionOf(definition: Definition, apiVersion = ""): DefinedVersion | undefined {
   const name = apiVersion.slice(apiVersion.indexOf("/") + 1);
   return definition.spec.versions?.find((version) => version.name === name) ?? storedVersionOf(definition);
@@ -142,7 +145,7 @@ export function storedVersionOf({ spec }: Definition): DefinedVersion | undefine
   return versions.find(({ storage }) => storage === true) ?? versions[0];
 }
 
-/** Whether a definition names a built-in resource, which then stays as it is. */
+/** Whether a CustomResourceDefinition names a built-in resource. Such a definition has no effect on that resource. */
 export function isOfBuiltIn(definition: KubeObject): boolean {
   const { group, names } = (definition as Definition).spec;
   return group.endsWith(".k8s.io") && structOfKind(`${group}/v1`, names.kind) !== undefined;
@@ -190,13 +193,16 @@ export function innerSchemas(schema: Schema): readonly (readonly [path: string, 
   return found;
 }
 
-/** Whether the schema or any schema in it has a quality. */
+/** Whether the schema or any nested schema satisfies the predicate `has`. */
 export function someSchema(schema: Schema, has: (schema: Schema) => boolean): boolean {
   const inner = ([, one]: readonly [string, Schema]) => someSchema(one, has);
   return has(schema) || innerSchemas(schema).some(inner) || combinedSchemas(schema).some(inner);
 }
 
-/** The type of a whole custom resource, by which it is merged (kube-openapi schemaconv/openapi.go). */
+/**
+ * Returns the field type of a whole custom resource, which determines how patches are merged into it (kube-openapi
+ * schemaconv/openapi.go).
+ */
 export function typeOfResource(schema: Schema | undefined): FieldType {
   return withMetaFields(schema === undefined ? undefined : typeOfValue(schema, false), false);
 }

@@ -3,7 +3,10 @@ import type { KubeObject } from "../../../machinery/kinds/index.ts";
 import { valueAt } from "../../../machinery/meta.ts";
 import { type Definition, versionOf } from "./schema.ts";
 
-/** Their names in one version, such as `spec.color`. */
+/**
+ * Returns the names of the fields that field selectors can use in one version of a custom resource, such as
+ * `spec.color`.
+ */
 export function selectableFields(definition: KubeObject, apiVersion: string | undefined): readonly string[] {
   const { spec } = definition as Definition;
   const own = versionOf(definition as Definition, apiVersion)?.selectableFields ?? [];
@@ -11,7 +14,7 @@ export function selectableFields(definition: KubeObject, apiVersion: string | un
   return [...meta, ...own.map(({ jsonPath = "" }) => jsonPath.slice(1))];
 }
 
-/** Their values in an object. A field that it does not have is empty. */
+/** Returns the values of an object's selectable fields, by field name. A missing field has the value "". */
 export function selectableValues(definition: KubeObject, object: KubeObject): Readonly<Record<string, string>> {
   const names = selectableFields(definition, object.apiVersion);
   return Object.fromEntries(names.map((name) => [name, String(valueAt(object, `.${name}`) ?? "")]));

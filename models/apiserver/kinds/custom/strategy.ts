@@ -1,4 +1,7 @@
-/** The rules of a custom resource that is defined (apiextensions-apiserver pkg/registry/customresource). */
+/**
+ * The rules for a custom resource that has a CustomResourceDefinition (apiextensions-apiserver
+ * pkg/registry/customresource).
+ */
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { Json, KubeObject, UnstructuredObject } from "../../../machinery/kinds/index.ts";
 import { valueAt, withMeta, withoutMeta } from "../../../machinery/meta.ts";
@@ -24,7 +27,10 @@ import { validate, validateLists } from "./validate.ts";
 
 type StrategyFor = (resource: ResourceInfo, object?: KubeObject, definition?: KubeObject) => Strategy;
 
-/** The strategies of `plain`, with these libraries in those of definitions and custom resources. */
+/**
+ * Wraps the strategy lookup `plain`, so that the strategies of CustomResourceDefinitions and custom resources use
+ * `libraries`.
+ */
 export function withSchemaLibraries(plain: StrategyFor, libraries: SchemaLibraries): StrategyFor {
   const known = new Map<Strategy, Strategy>();
   return (resource, object, definition) => {
@@ -36,14 +42,17 @@ export function withSchemaLibraries(plain: StrategyFor, libraries: SchemaLibrari
   };
 }
 
-/** Definitions never change: after an update, there is another object. */
+/**
+ * Caches the strategies of each definition by version. Definition objects are immutable, so an update creates a new
+ * cache key.
+ */
 const KNOWN = new WeakMap<KubeObject, Map<DefinedVersion | undefined, readonly [SchemaLibraries, Strategy]>>();
 
 /**
- * The strategy of one version of a custom resource: an object gets the defaults of the schema, loses fields that the
- * schema does not name, and is checked.
+ * Returns the strategy for one version of a custom resource. It applies the schema's defaults, prunes the fields that
+ * the schema does not name, and validates the object.
  *
- * @param apiVersion left out: the version in which objects are stored
+ * @param apiVersion defaults to the storage version
  */
 export function definedStrategy(
   resource: ResourceInfo,
@@ -73,7 +82,7 @@ function strategyOf(
   const validator = new Validator(schema, scale, libraries);
   const mistaken = ({ kind }: KubeObject) => {
     const wanted = definition.spec.names.kind;
-    // One of another type cannot be decoded.
+    // A `kind` that is not a string is a decoding error, and is not reported here.
     const isOther = kind !== wanted && typeof (kind ?? "") === "string";
     return isOther ? [invalid("kind", kind, `must be ${wanted}`)] : null;
   };
@@ -107,7 +116,10 @@ function strategyOf(
 
 const json = (object: KubeObject) => object as unknown as Json;
 
-/** Errors after which a rule might see something that it does not expect (hasBlockingErr). */
+/**
+ * The error reasons that prevent CEL rules from running, because a rule might see a value that it does not expect
+ * (hasBlockingErr).
+ */
 const BLOCKING = /^FieldValue(NotSupported|Required|TooLong|TooMany|TypeInvalid)$/;
 const UNCHECKED = invalid(
   "<nil>",
@@ -132,7 +144,7 @@ class Validator {
     this.#hasEmbedded = someSchema(schema, (one) => one["x-kubernetes-embedded-resource"] === true);
   }
 
-  /** `errors` has those of the metadata. */
+  /** Returns the validation errors of an object. `errors` already contains the errors of its metadata. */
   errors(object: KubeObject, old: KubeObject | null, errors: Errors): readonly FieldError[] {
     // The metadata could not even be decoded.
     if (errors.some(({ reason }) => reason === "FieldValueTypeInvalid")) return errors;
@@ -153,7 +165,7 @@ class Validator {
     return this.#withListsAndRules(object, old, errors);
   }
 
-  /** The rules that a checked object breaks in parts that have not changed. */
+  /** Returns the warnings from validating an object: the CEL rules that it violates in parts that have not changed. */
   warnings(object: KubeObject): readonly string[] {
     return this.#warnings.get(object) ?? [];
   }
@@ -172,7 +184,7 @@ class Validator {
   }
 }
 
-/** A scale has 32 bits for a number of replicas. */
+/** Checks that the replica count at `path` is a non-negative integer that fits into the 32 bits of a Scale. */
 function validateReplicas(object: KubeObject, path: string | undefined, errors: Errors): void {
   const value = path === undefined ? undefined : valueAt(object, path);
   if (path === undefined || value === undefined) return;

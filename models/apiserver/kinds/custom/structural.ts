@@ -10,7 +10,7 @@ import { combinedSchemas, innerSchemas, keepsUnknown, type Schema } from "./sche
 
 const ROOT = "at the root";
 
-/** Why a schema is not structural, in the order of the errors' texts. */
+/** Returns the errors that make a schema non-structural, sorted by their text. */
 export function structuralErrors(schema: Schema, path: string, libraries: SchemaLibraries): Errors {
   const errors: Errors = [];
   validateStructure(schema, path, ROOT, libraries, errors);
@@ -75,11 +75,11 @@ function validateMetaTypes({ properties }: Schema, path: string, errors: Errors)
   }
 }
 
-/** Keywords for which Go tells an empty value from none. */
+/** Matches the schema keywords for which Go distinguishes an empty value from an absent one. */
 const POINTERS =
   /^(m(in|ax)|multipleOf|additional|items|not|\$ref|externalDocs|example|default|x-kubernetes-(list|map)-type)/;
 
-/** Whether a schema has a keyword, as Go sees it. */
+/** Whether a schema has a keyword. As in Go, an empty value counts as absent for most keywords. */
 export function hasKeyword(schema: Schema, name: string): boolean {
   const value = (schema as Readonly<Record<string, unknown>>)[name];
   if (value === undefined || value === null) return false;
@@ -100,7 +100,10 @@ function validateRootMetadata(metadata: Schema, path: string, errors: Errors): v
   if (others.length > 0) errors.push(forbidden(path, detail));
 }
 
-/** The one `anyOf` that may name types. It may also be the first part of an `allOf`. */
+/**
+ * The only `anyOf` in which a structural schema may specify types: integer or string. It may also appear as the first
+ * entry of an `allOf`.
+ */
 export const INT_OR_STRING: readonly Schema[] = [{ type: "integer" }, { type: "string" }];
 
 function validateRestrictions(
@@ -121,7 +124,10 @@ function validateRestrictions(
     );
 }
 
-/** What the keywords must be that a restriction cannot have. */
+/**
+ * The keywords that a structural schema must not set inside `allOf`, `anyOf`, `oneOf` or `not`, each with the required
+ * value as the error message words it.
+ */
 const NOT_NESTED: Readonly<Record<string, string>> = {
   type: "empty",
   additionalProperties: "undefined",
@@ -155,7 +161,10 @@ function validateNested(
     errors.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
 }
 
-/** A restriction of the root may name only fields and items that the structure has. */
+/**
+ * Checks that a schema under the root's `allOf`, `anyOf`, `oneOf` or `not` mentions only fields and items that the
+ * structural schema also specifies.
+ */
 function validateComplete(
   restriction: Schema,
   at: string,

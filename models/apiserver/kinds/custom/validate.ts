@@ -11,18 +11,24 @@ import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
 import { numberFlaws } from "./numbers.ts";
 import { isObject, type JsonObject, type Schema, schemaOfField } from "./schema.ts";
 
-/** The check of one value. */
+/** The state of validating one value against a schema. */
 interface Check {
   readonly libraries: SchemaLibraries;
-  /** Where the value is. The fields of errors begin with it, but the paths in their messages do not. */
+  /**
+   * The path of the value being validated. It is prepended to the `field` of each error, but not to the paths inside
+   * error messages.
+   */
   readonly root: string;
   readonly errors: Errors;
-  /** How many parts were checked. Of several alternatives that fail, the one that got furthest is reported. */
+  /**
+   * The number of nested values checked so far. If several alternative schemas fail, the one that got furthest is
+   * reported.
+   */
   parts: number;
 }
 
 /**
- * Checks a value that is at `path` against its schema. A part that is as it was in `old` is not checked again
+ * Validates the value at `path` against its schema. Parts that are unchanged from `old` are not validated again
  * (CRDValidationRatcheting).
  */
 export function validate(
@@ -109,7 +115,7 @@ function jsonType(value: Json): string {
 function validateText(check: Check, schema: Schema, value: string, path: string): void {
   const { minLength, maxLength, pattern = "" } = schema;
   const length = minLength === undefined && maxLength === undefined ? 0 : [...value].length;
-  // Only the first of these flaws is told.
+  // Report only the first of these string errors.
   if (maxLength !== undefined && length > maxLength) check.errors.push(tooLong(fieldAt(check, path), maxLength));
   else if (minLength !== undefined && length < minLength)
     wrong(check, path, value, `should be at least ${minLength} chars long`);
@@ -169,7 +175,7 @@ function validateObject(check: Check, schema: Schema, value: JsonObject, path: s
     if (!Object.hasOwn(value, name)) check.errors.push(required(fieldAt(check, at(name))));
 }
 
-/** The schemas of `anyOf`, `oneOf`, `allOf` and `not` (schema_props.go). */
+/** Validates a value against the schemas in `anyOf`, `oneOf`, `allOf` and `not` (schema_props.go). */
 function validateCombined(check: Check, schema: Schema, value: Json, path: string, old: Json | undefined): void {
   const { allOf, anyOf, oneOf, not } = schema;
   if (allOf === undefined && anyOf === undefined && oneOf === undefined && not === undefined) return;
@@ -195,7 +201,9 @@ function validateCombined(check: Check, schema: Schema, value: Json, path: strin
   if (not !== undefined && tried(not).errors.length === 0) check.errors.push(must("not validate the schema (not)"));
 }
 
-/** Calls `visit` for each list and object in a value that has a schema. Keys of maps are in brackets. */
+/**
+ * Calls `visit` for each list and object within a value that has a schema. In the paths, map keys appear in brackets.
+ */
 export function visitValues(
   schema: Schema,
   value: Json,
@@ -217,7 +225,10 @@ export function visitValues(
   }
 }
 
-/** Elements of sets, and keys of other lists with keys, must not come twice (apiserver/schema/listtype). */
+/**
+ * Checks that lists of type `set` have no duplicate elements, and that lists of type `map` have no duplicate keys
+ * (apiserver/schema/listtype).
+ */
 export function validateLists(schema: Schema, value: Json, path: string, errors: Errors): void {
   visitValues(schema, value, path, (list, items, at) => {
     const kind = list["x-kubernetes-list-type"];

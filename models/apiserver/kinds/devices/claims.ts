@@ -71,7 +71,7 @@ function validateSelectors(selectors: Place): void {
   }
 }
 
-/** validateDeviceConfiguration. */
+/** Validates a device configuration, which needs an opaque driver name and parameters (validateDeviceConfiguration). */
 function validateConfiguration(config: Place): void {
   const opaque = config.at("opaque");
   if (!opaque.isSet) {
@@ -83,7 +83,10 @@ function validateConfiguration(config: Place): void {
   else opaque.at("parameters").missing();
 }
 
-/** What a driver gets or reports is a small JSON object (validateRawExtension). */
+/**
+ * Checks that the data which a driver receives or reports is a JSON object within the size limit
+ * (validateRawExtension).
+ */
 function validateData(data: Place): void {
   data.holding(JSON.stringify(data.value)).maxBytes(BYTES_MAX);
   if (typeof data.value !== "object" || Array.isArray(data.value))
@@ -107,7 +110,7 @@ function validateReference(reference: Place, names: readonly string[]): void {
     );
 }
 
-/** validateDeviceClaim. */
+/** Validates the requests, constraints and configurations of a device claim (validateDeviceClaim). */
 function validateDevices(devices: Place): void {
   const names = requestNames(devices);
   for (const request of limited(devices.at("requests"), ITEMS_MAX, byName)) {
@@ -142,7 +145,10 @@ function validateDevices(devices: Place): void {
   }
 }
 
-/** validateExactDeviceRequest, validateDeviceSubRequest. */
+/**
+ * Validates the device class, selectors, allocation mode and count of a device request or subrequest
+ * (validateExactDeviceRequest, validateDeviceSubRequest).
+ */
 function validateRequest(request: Place): void {
   request.at("deviceClassName").requireValid(dnsSubdomain);
   validateSelectors(request.at("selectors"));
@@ -168,7 +174,10 @@ function allocatedIn(status: Place): readonly string[] {
   return status.at("allocation").at("devices").at("results").items.map(deviceId);
 }
 
-/** What a driver has reported of a device goes with the device's allocation (dropDeallocatedStatusDevices). */
+/**
+ * Removes a device's entry from a claim's `status.devices` when the device is deallocated
+ * (dropDeallocatedStatusDevices).
+ */
 function withoutDeallocated(claim: KubeObject, old: KubeObject): KubeObject {
   const status = top(claim).at("status");
   const gone = allocatedIn(top(old).at("status")).filter((id) => !allocatedIn(status).includes(id));
@@ -180,7 +189,10 @@ function withoutDeallocated(claim: KubeObject, old: KubeObject): KubeObject {
   return mappedAt(claim, "status", ({ devices: _, ...rest }) => (devices.length === 0 ? rest : { ...rest, devices }));
 }
 
-/** Only an allocated claim has consumers and devices, and its allocation can only be removed (validateResourceClaimStatusUpdate). */
+/**
+ * Validates a status update of a ResourceClaim. Only an allocated claim can have consumers and device statuses, and an
+ * existing allocation can be removed but not changed (validateResourceClaimStatusUpdate).
+ */
 function validateClaimStatus(claim: Place, old: Place): void {
   const status = claim.at("status");
   const [consumers, allocation] = [status.at("reservedFor"), status.at("allocation")];
@@ -203,7 +215,10 @@ function validateClaimStatus(claim: Place, old: Place): void {
   else validateAllocation(allocation, requestNames(claim.at("spec").at("devices")));
 }
 
-/** validateNetworkDeviceData. */
+/**
+ * Validates the interface name, hardware address and IPs that a driver reports for a network device
+ * (validateNetworkDeviceData).
+ */
 function validateNetworkData(data: Place): void {
   data.at("interfaceName").maxBytes(256);
   data.at("hardwareAddress").maxBytes(128);
@@ -221,7 +236,10 @@ function validateDevice(device: Place): void {
     );
 }
 
-/** validateAllocationResult. */
+/**
+ * Validates the allocated devices, their configurations and the node selector in a claim's allocation
+ * (validateAllocationResult).
+ */
 function validateAllocation(allocation: Place, names: readonly string[]): void {
   for (const result of limited(allocation.at("devices").at("results"), ITEMS_MAX)) {
     validateReference(result.at("request"), names);

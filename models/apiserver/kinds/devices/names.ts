@@ -1,9 +1,12 @@
-/** Checks that the kinds of resource.k8s.io share (kubernetes pkg/apis/resource/validation). */
+/** Validation helpers that the kinds of resource.k8s.io share (kubernetes pkg/apis/resource/validation). */
 import { validateDriverName } from "../common.ts";
 import { dnsSubdomain, matching, qualifiedName } from "../names.ts";
 import type { Place } from "../place.ts";
 
-/** The items of a list that is not too long, each with a `key` of its own if one is named (validateSlice, validateSet). */
+/**
+ * Checks that a list has at most `most` items and, if `key` is given, that their keys are unique. Returns the items, or
+ * none if the list is too long (validateSlice, validateSet).
+ */
 export function limited(list: Place, most: number, key?: (item: Place) => string): readonly Place[] {
   if (!list.maxItems(most)) return [];
   const seen = new Set<string>();
@@ -14,7 +17,7 @@ export function limited(list: Place, most: number, key?: (item: Place) => string
 export const byName = (item: Place): string => item.at("name").text;
 export const byText = (item: Place): string => item.text;
 
-/** DNS subdomains with slashes between them (validatePoolName). */
+/** Checks that a pool name consists of DNS subdomains separated by slashes (validatePoolName). */
 export function validatePoolName(name: Place): void {
   name.requireValid((text) => text.split("/").flatMap(dnsSubdomain));
   name.maxBytes(253);
@@ -26,7 +29,10 @@ const identifier = matching(
   ["my_name", "MY_NAME", "MyName"],
 );
 
-/** The name of an attribute or a capacity: an identifier, perhaps after a domain (validateQualifiedName). */
+/**
+ * Checks that the name of an attribute or a capacity is an identifier with an optional domain prefix
+ * (validateQualifiedName).
+ */
 export function validateAttributeName(name: Place): void {
   const parts = name.text.split("/").map((part) => name.holding(part));
   if (parts.length > 2) return;
@@ -38,7 +44,10 @@ export function validateAttributeName(name: Place): void {
   id.maxBytes(32);
 }
 
-/** Conditions for success and for failure come together, and differ (validateDeviceBindingParameters). */
+/**
+ * Checks that `bindingConditions` and `bindingFailureConditions` are either both set or both empty, and do not overlap
+ * (validateDeviceBindingParameters).
+ */
 export function validateBindingConditions(owner: Place): void {
   const [good, bad] = [owner.at("bindingConditions"), owner.at("bindingFailureConditions")];
   for (const condition of [...limited(good, 4, byText), ...limited(bad, 4, byText)]) condition.check(qualifiedName);

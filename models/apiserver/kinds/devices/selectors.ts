@@ -1,10 +1,13 @@
-/** Checks the CEL that selects devices (pkg/apis/resource/validation, validateCELSelector). The models have no CEL. */
+/**
+ * Validates the CEL expressions that select devices (pkg/apis/resource/validation, validateCELSelector). The models do
+ * not implement CEL, so a compiler is passed in.
+ */
 import { utf8Length } from "../../../machinery/base64.ts";
 import type { KubeObject } from "../../../machinery/kinds/index.ts";
 import type { FieldError, Strategy } from "../../strategy.ts";
 import { type Place, top } from "../place.ts";
 
-/** The highest cost of an expression, or why it cannot be compiled. */
+/** Compiles a CEL device selector. Returns its maximum cost, or the compilation error. */
 export type SelectorCompiler = (expression: string) => { readonly cost: number } | string;
 
 export const SELECTOR_BYTES_MAX = 10 * 1024;
@@ -19,7 +22,7 @@ function selectingParts(object: KubeObject, errors: FieldError[]): readonly Plac
   return requests.flatMap((request) => [request.at("exactly"), ...request.at("firstAvailable").items]);
 }
 
-/** The strategy of a kind of resource.k8s.io, which also compiles the selectors that clients send. */
+/** Extends the strategy of a resource.k8s.io kind, so that it also compiles the CEL selectors that clients send. */
 export function withCompiledSelectors(strategy: Strategy, compile: SelectorCompiler): Strategy {
   return {
     ...strategy,

@@ -1,4 +1,7 @@
-/** ResourceSlices (kubernetes pkg/apis/resource). The values of a capacity's request policy are not compared. */
+/**
+ * The rules for ResourceSlices (kubernetes pkg/apis/resource). Validation does not compare the values in a capacity's
+ * request policy.
+ */
 import type { NodeSelector } from "../../../machinery/kinds/index.ts";
 import { type KindRules, specChanged } from "../base.ts";
 import { validateDriverName } from "../common.ts";
@@ -41,7 +44,7 @@ export const RESOURCE_SLICE: KindRules = {
 const ONLY_ONE = "only one of `sharedCounters` or `devices` is allowed";
 const NODE_FIELDS = ["nodeName", "nodeSelector", "allNodes"];
 
-/** validateResourceSliceSpec. */
+/** Validates the spec of a ResourceSlice, including its driver, pool and node selection (validateResourceSliceSpec). */
 function validateSlice(spec: Place): void {
   validateDriverName(spec.at("driver"));
   const pool = spec.at("pool");
@@ -67,7 +70,7 @@ function validateSlice(spec: Place): void {
   for (const set of limited(spec.at("sharedCounters"), 8, byName)) validateCounters(set, "name");
 }
 
-/** Exactly one of these fields says which nodes have the devices. */
+/** Checks that exactly one of the fields in `names` is set. That field says which nodes have the devices. */
 function validateNodes(owner: Place, names: readonly string[]): void {
   const given = owner.present(...names).filter((name) => {
     const field = owner.at(name);
@@ -90,11 +93,14 @@ function validateCounters(owner: Place, name: string): void {
     for (const [key] of counters.entries) counters.holding(key).check(dnsLabel);
 }
 
-/** A numeric part of a pre-release has no leading zero. */
+/** Matches a semantic version. Numeric pre-release identifiers must not have a leading zero. */
 const SEMVER =
   /^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}(-(?!([^+]*\.)?0\d+(\.|\+|$))[\da-zA-Z-]+(\.[\da-zA-Z-]+)*)?(\+[\da-zA-Z-]+(\.[\da-zA-Z-]+)*)?$/;
 
-/** validateDevice. */
+/**
+ * Validates one device of a ResourceSlice: its name, attributes, capacities, taints, counters and binding conditions
+ * (validateDevice).
+ */
 function validateDevice(device: Place): void {
   device.at("name").check(dnsLabel);
   const [attributes, capacities] = [device.at("attributes"), device.at("capacity")];
@@ -122,7 +128,10 @@ function validateDevice(device: Place): void {
   validateBindingConditions(device);
 }
 
-/** Only a device that claims can share says how much each may request (validateRequestPolicy). */
+/**
+ * Validates the request policy of a capacity, which limits how much each claim may request. Only a device that allows
+ * multiple allocations can have one (validateRequestPolicy).
+ */
 function validatePolicy(policy: Place, isShared: boolean): void {
   const [kind, other] = policy.present("validValues", "validRange");
   if (policy.isSet && !isShared) policy.forbid("allowMultipleAllocations must be true");

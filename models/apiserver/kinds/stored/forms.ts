@@ -9,11 +9,14 @@ import { type Field, type FieldType, type Struct, structNamed, structOfKind } fr
 import { DISABLED, type Fields, ON_DECODE, ON_ENCODE } from "./structs.ts";
 import { canonicalValue, parseError } from "./values.ts";
 
-/** What a walk over an object does, and what it has found. */
+/**
+ * The options of a recursive traversal that converts an object to its canonical or encoded form, and the problems that
+ * it has found.
+ */
 interface Walk {
   readonly encodes: boolean;
   readonly dropsDisabled: boolean;
-  /** The steps to the present value. */
+  /** The field names and list indexes that lead to the current value. */
   readonly path: (string | number)[];
   readonly unknown: string[];
   readonly unparsed: string[];
@@ -26,7 +29,7 @@ export interface Canonical {
   readonly unknown: readonly string[];
   /** Go's messages about quantities and times that it cannot parse. */
   readonly unparsed: readonly string[];
-  /** Whether it has a field of a feature gate that is off. */
+  /** Whether the object has a field whose feature gate is off. */
   readonly hasDisabled: boolean;
 }
 
@@ -42,7 +45,7 @@ export function withoutDisabled(object: KubeObject): KubeObject {
   return objectIn(object, walkOf(false, true));
 }
 
-/** The object as a client reads it, whoever has written it. */
+/** Returns the encoded form of an object: the JSON that a client reads, no matter who has written the object. */
 export function encoded(object: KubeObject): KubeObject {
   return objectIn(object, walkOf(true, false));
 }
@@ -71,7 +74,10 @@ function objectIn(object: KubeObject, walk: Walk): KubeObject {
   return named({ ...object, metadata } as unknown as Fields, walk);
 }
 
-/** The models rely on a name, even on an empty one. */
+/**
+ * Gives an object in canonical form an empty `metadata.name` if it has none, because the models expect the field to
+ * exist.
+ */
 function named(fields: Fields, { encodes }: Walk): KubeObject {
   const object = fields as unknown as KubeObject;
   if (encodes || object.metadata?.name !== undefined) return object;
@@ -109,7 +115,10 @@ function structIn(struct: Struct, given: Fields, walk: Walk): Fields {
   return fields;
 }
 
-/** A value of the wrong type stays as it is: decoding.ts reports it. Undefined: Go writes null. */
+/**
+ * Converts one value to its canonical or encoded form. A value of the wrong type is returned unchanged, because
+ * decoding.ts reports it. Returns undefined where Go would write null.
+ */
 function valueIn(type: FieldType, value: Json, owner: Struct, walk: Walk, isInMap = false): Json | undefined {
   switch (type.kind) {
     case "basic": {
@@ -137,7 +146,10 @@ function itemIn(type: FieldType, item: Json | undefined, step: string | number, 
   return value ?? null;
 }
 
-/** Whether the field is as good as missing. Protobuf, in which objects are stored, has no empty lists or maps. */
+/**
+ * Whether a field is dropped because its value is empty. Objects are stored as protobuf, which cannot represent empty
+ * lists or maps.
+ */
 function isOmitted({ type, isPointer, omitted }: Field, value: Json, { encodes }: Walk): boolean {
   if (isPointer || type.kind === "struct") return false;
   // The models rely on lists that Go never omits.
@@ -147,7 +159,7 @@ function isOmitted({ type, isPointer, omitted }: Field, value: Json, { encodes }
   return type.name !== "IntOrString" && type.name !== "any" && value === zeroOf(type);
 }
 
-/** What Go writes for a field that has no value and is not omitted. */
+/** Returns the zero value that Go writes for a field that has no value and is not omitted. */
 function emptyField({ type, isPointer }: Field, walk: Walk): Json {
   if (isPointer || (type.kind === "basic" && type.name === "bytes")) return null;
   return type.kind === "struct" ? (structIn(type.of, {}, walk) as Json) : zeroOf(type);
@@ -179,7 +191,7 @@ interface SpecialFields {
   readonly solid: readonly Field[];
 }
 
-/** Each entry depends on nothing but the tables of types. */
+/** Caches the defaulted and always-written fields of each struct. The entries depend only on the static type tables. */
 const SPECIAL = new Map<Struct, SpecialFields>();
 
 function specialFieldsOf(struct: Struct): SpecialFields {
@@ -200,10 +212,10 @@ function pathOf({ path }: Walk): string {
 }
 
 /**
- * An object whose parts are those of the old one wherever a client cannot tell them apart. So a client's write changes
- * nothing that a component or a manifest has stored in another notation.
+ * Returns `value`, with each part taken from `old` if the two look the same to a client. This keeps a client's write
+ * from changing values that a component or a manifest has stored in another notation.
  *
- * @param seen the encoded forms of the object and of the old one
+ * @param seen the encoded forms of the new and the old object
  */
 export function keepingUnchanged<T>(value: T, old: unknown, seen: readonly [unknown, unknown]): T {
   const [now, before] = seen;

@@ -1,6 +1,7 @@
 /**
- * What the server does to a struct wherever it appears: defaults and conversions that no model relies on, and fields of
- * feature gates that are off. Structs have their names in OpenAPI, without `io.k8s.api.`.
+ * Rules that the server applies to a struct wherever it appears: defaults and conversions that no model relies on, and
+ * the removal of fields whose feature gates are off. Structs are identified by their OpenAPI names, without the prefix
+ * `io.k8s.api.`.
  */
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { pullPolicyFor } from "../pod-defaults.ts";
@@ -20,7 +21,10 @@ function fill(defaults: Fields): Rule {
   };
 }
 
-/** An older field with one value goes with a newer list. If they disagree, the older one counts (core/v1 conversion.go). */
+/**
+ * Creates a rule that keeps a legacy single-value field consistent with the first item of the list that replaced it. If
+ * they disagree, the legacy field wins (core/v1 conversion.go).
+ */
 function firstOf(single: string, list: string, key?: string): Rule {
   return (fields) => {
     const [first] = (fields[list] ?? []) as readonly Json[];
@@ -32,7 +36,7 @@ function firstOf(single: string, list: string, key?: string): Rule {
   };
 }
 
-/** The rules for a struct that has been read (the files defaults.go and conversion.go of pkg/apis). */
+/** The rules that are applied to a struct after it is decoded (the files defaults.go and conversion.go of pkg/apis). */
 export const ON_DECODE = table<Rule>({
   "core.v1.PodSpec": (spec) => {
     if (spec["serviceAccount"] === undefined) return;
@@ -54,14 +58,17 @@ export const ON_DECODE = table<Rule>({
   "discovery.v1.EndpointPort": fill({ name: "" }),
 });
 
-/** The rules for a struct that is written. */
+/** The rules that are applied to a struct when it is encoded for a client. */
 export const ON_ENCODE = table<Rule>({
   "core.v1.PodSpec": (spec) => {
     if (spec["serviceAccountName"] !== undefined) spec["serviceAccount"] = spec["serviceAccountName"];
   },
 });
 
-/** The fields that the server drops (the functions dropDisabledFields of pkg/registry and pkg/api). */
+/**
+ * The fields that the server drops because their feature gates are off, by struct (the functions dropDisabledFields of
+ * pkg/registry and pkg/api).
+ */
 export const DISABLED = table<readonly string[]>({
   "core.v1.Lifecycle": ["stopSignal"],
   "core.v1.PodSpec": ["schedulingGroup"],

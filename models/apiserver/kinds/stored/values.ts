@@ -1,4 +1,4 @@
-/** The texts that Go parses and writes again in one form: quantities, times and bytes. */
+/** Normalizes the strings that Go parses and serializes again in a canonical form: quantities, times and bytes. */
 import { daysInMonth } from "../../../machinery/formats.ts";
 import type { Json, Quantity } from "../../../machinery/kinds/index.ts";
 import { canonicalQuantity, quantityError } from "../../../machinery/quantity.ts";
@@ -16,10 +16,11 @@ export function parseError(type: string, value: Json): string | null {
 }
 
 /**
- * A value as Go writes it again. Undefined: it is the zero time, which Go writes as null. A value that cannot be parsed
- * stays as it is.
+ * Returns a value as Go serializes it after parsing it. Returns undefined for the zero time, which Go writes as null. A
+ * value that cannot be parsed is returned unchanged.
  *
- * @param isResource whether a quantity is in a list of resources, and so rounded to thousandths (SetDefaults_ResourceList)
+ * @param isResource whether a quantity is in a resource list, where it is rounded to thousandths
+ *   (SetDefaults_ResourceList)
  */
 export function canonicalValue(type: string, value: Json, isResource: boolean): Json | undefined {
   switch (type) {
@@ -37,7 +38,10 @@ export function canonicalValue(type: string, value: Json, isResource: boolean): 
   }
 }
 
-/** The time in UTC, in whole seconds or with six decimals. Null: the text is no such time (meta/v1 time.go). */
+/**
+ * Converts a timestamp to UTC, in whole seconds for Time or with six decimals for MicroTime. Returns null if the text
+ * is not a valid time of that type (meta/v1 time.go).
+ */
 function inUtc(type: keyof typeof LAYOUTS, text: string): string | null {
   const match = TIME.exec(text);
   if (match === null) return null;

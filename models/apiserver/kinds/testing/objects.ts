@@ -49,7 +49,7 @@ const clusterScoped = (object: KubeObject): KubeObject => {
   return { ...object, metadata };
 };
 
-/** One object of each kind. */
+/** A valid example object for each kind. */
 export const OBJECTS: readonly KubeObject[] = [
   POD,
   DEPLOYMENT,

@@ -108,7 +108,10 @@ function* ofTemplate(template: Place): Warnings {
   if (grace.number < 0) yield `${grace.path}: must be >= 0; negative values are invalid and will be treated as 1`;
 }
 
-/** Whether the key is that of a container's annotation, and the container lacks the field that has replaced it. */
+/**
+ * Whether `key` is a container's per-container annotation, and that container does not set the security context field
+ * that has replaced the annotation.
+ */
 function isOnlyAnnotated(spec: Place, key: string, prefix: string, field: string): boolean {
   return containersAt(spec).some(
     (one) => key === prefix + one.at("name").text && !one.at("securityContext").at(field).isSet,
@@ -121,7 +124,7 @@ export function* oldSourceWarnings(volume: Place): Warnings {
     yield `${volume.path}.${name === "storageos" ? "storageOS" : name}: ${OLD_VOLUMES[name]}`;
 }
 
-/** The warnings about a label of nodes that a selector names in this field. */
+/** Yields a warning if the selector key at `key` is a deprecated node label. */
 function* oldLabel(key: Place): Warnings {
   const advice = OLD_LABELS.get(key.text);
   if (advice !== undefined) yield `${key.path}: ${key.text} is ${advice}`;
@@ -148,7 +151,7 @@ function* ofScheduling(spec: Place): Warnings {
     if (!term.at("labelSelector").isSet) yield `${term.path}.labelSelector: ${NO_POD}`;
 }
 
-/** The fields of a list's items whose text an earlier item also has. */
+/** Returns the `field` of each list item whose value duplicates that of an earlier item. */
 function repeated(list: Place, field: string): readonly Place[] {
   const fields = list.items.map((item) => item.at(field));
   return fields.filter(({ text }, index) => fields.findIndex((other) => other.text === text) < index);

@@ -40,7 +40,10 @@ export type Stub = (from: ProcessId, message: AnyTypes["message"]) => AnyTypes["
 const SERVER = "api-1";
 const LATENCY_US = 1_000;
 
-/** Machines of several kinds and a small API server `api-1`, in one virtual time. Every message takes a millisecond. */
+/**
+ * A test harness that runs state machines of several kinds and a small API server, `api-1`, on one virtual clock. Every
+ * message takes a millisecond.
+ */
 export class NetworkBench {
   readonly api: FakeApi;
   readonly notes: string[] = [];
@@ -80,7 +83,7 @@ export class NetworkBench {
     this.#take(id, state, effects);
   }
 
-  /** Stops a process. Its messages still arrive. */
+  /** Stops a process. Messages that it has already sent are still delivered. */
   crash(id: ProcessId): void {
     const process = this.#process(id);
     process.isUp = false;

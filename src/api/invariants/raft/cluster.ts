@@ -7,7 +7,10 @@ import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { ObservedMember } from "./member.ts";
 import type { CheckedStatus, RaftReader } from "./status.ts";
 
-/** The part of a monitor that is told about members. A start is a boot in a blank state, and then a step. */
+/**
+ * The callbacks of a monitor that observes Raft members. A process start is reported as a boot in a blank state,
+ * followed by a step.
+ */
 export interface MemberMonitor<T extends MachineTypes> extends Pick<Monitor<T>, "pending" | "exemptions"> {
   onBoot?(member: ObservedMember<T>): void;
   onChange?(member: ObservedMember<T>, before: MemberState): void;
@@ -15,12 +18,15 @@ export interface MemberMonitor<T extends MachineTypes> extends Pick<Monitor<T>, 
   onStatus?(member: ObservedMember<T>, status: CheckedStatus, previous: ObservedMember<T>["reported"]): void;
 }
 
-/** A property of a user's Raft. */
+/** A property of a user's Raft implementation. */
 export interface MemberProperty extends Omit<RaftProperty, "monitor"> {
   monitor<T extends MachineTypes>(members: readonly ObservedMember<T>[], context: MonitorContext<T>): MemberMonitor<T>;
 }
 
-/** A property of the model. It must read only the fields that {@link ObservedMember} has, and no inputs. */
+/**
+ * Adapts a property of the built-in Raft model to a user's Raft. The property must read only the fields that
+ * {@link ObservedMember} has, and no inputs.
+ */
 export function fromModel(property: RaftProperty): MemberProperty {
   return {
     ...property,
@@ -36,12 +42,15 @@ export function fromModel(property: RaftProperty): MemberProperty {
 
 const NO_INPUT: Input<RaftTypes<unknown>> = { kind: "timer", name: "", now: 0, wall: 0 };
 
-/** The properties for the simulator. In each run, the first of them feeds all. */
+/**
+ * Converts member properties into properties for the simulator. In each run, the first one reads the members and passes
+ * the changes to all of them.
+ */
 export function observeRaft<T extends MachineTypes>(
   reader: RaftReader<T>,
   properties: readonly MemberProperty[],
 ): readonly Property<T>[] {
-  // Each monitor of a program has a list of its own, with the same processes in it.
+  // Identify a run by its first process, because each monitor of a program gets its own array of the same processes.
   const byFirstProcess = new WeakMap<object, ObservedCluster<T>>();
   return properties.map((property) => ({
     ...property,
@@ -66,7 +75,7 @@ class ObservedCluster<T extends MachineTypes> {
   readonly members: ObservedMember<T>[] = [];
   readonly monitors: MemberMonitor<T>[] = [];
   readonly #reader: RaftReader<T>;
-  /** The services of a program are not in it. */
+  /** The observed member for each process. A program's services are not included. */
   readonly #byProcess: ReadonlyMap<ProcessView<T>, ObservedMember<T>>;
 
   constructor(reader: RaftReader<T>, processes: readonly ProcessView<T>[]) {

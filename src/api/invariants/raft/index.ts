@@ -20,8 +20,9 @@ import { snapshotSituation, snapshotsAreCommitted, statesAgree } from "./snapsho
 import { type RaftOption, raftReader } from "./status.ts";
 
 /**
- * A correct member may lose a term that it has not stored yet, and may show term 0 while it reads its disk. But it has
- * stored a term before it leads it.
+ * The property that a member's term never decreases while it runs. Across a restart, it only requires terms that the
+ * member has led: a correct member may lose a term that it has not stored yet, and may show term 0 while it reads its
+ * disk, but it stores a term before it leads in it.
  */
 const termsNeverGoBack: MemberProperty = {
   id: "raft/monotonic-terms",
@@ -61,7 +62,11 @@ const leaderChanges: MemberProperty = {
   },
 };
 
-/** @param isElection whether a later election must follow, as Leader Completeness needs */
+/**
+ * Creates a `sometimes` property that is reached when an entry is committed.
+ *
+ * @param isElection whether an election must follow the commit, as is needed to test Leader Completeness
+ */
 function commitSituation(id: string, source: string, isElection: boolean): MemberProperty {
   return {
     id: `raft/sometimes/${id}`,
@@ -82,9 +87,10 @@ function commitSituation(id: string, source: string, isElection: boolean): Membe
 }
 
 /**
- * The properties of a user's Raft. If one step violates several, the first is reported.
+ * Returns the properties for a user's Raft. If one step violates several, the first in the list is reported.
  *
- * @param canFailOver whether there are faults and several processes, so that a campaign must see a leader replaced
+ * @param canFailOver whether there are faults and several processes, in which case a campaign must see a leader
+ *   replaced
  */
 export function raftInvariants<T extends MachineTypes>(
   option: RaftOption<T>,

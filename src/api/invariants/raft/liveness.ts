@@ -1,6 +1,6 @@
 /**
- * Liveness of a user's Raft. The model's own properties demand more than the paper does: a no-op in each term, and
- * followers that name their leader.
+ * The liveness properties of a user's Raft. The model's own liveness properties cannot be reused, because they demand
+ * more than the paper does: a no-op in each term, and followers that name their leader.
  */
 import type { MachineTypes, Micros } from "../../../../models/kernel/index.ts";
 import type { Index } from "../../../../models/raft/types.ts";
@@ -15,9 +15,12 @@ import type { ObservedMember } from "./member.ts";
 import { membershipOf } from "./membership.ts";
 import { type CheckedStatus, lastIndexOf } from "./status.ts";
 
-/** How long after the heal some process must have had a status. */
+/** The time after the heal within which at least one process must have reported a status. */
 const FIRST_STATUS_US: Micros = 5_000_000;
-/** How long the target follows the log of a leader. A leader may append for ever, so the target stops at last. */
+/**
+ * How long the replication target keeps advancing with a leader's log. It is fixed after that, because a leader may
+ * append forever.
+ */
 const TARGET_MOVES_US: Micros = 2_000_000;
 
 export const leaderIsFollowed: MemberProperty = {
@@ -33,7 +36,7 @@ export const leaderIsFollowed: MemberProperty = {
     }),
 };
 
-/** What all members must have. */
+/** The replication target: the log index and commit index that all members must reach. */
 interface Target {
   readonly term: number;
   readonly sinceUs: Micros;
@@ -65,18 +68,24 @@ export const logsConverge: MemberProperty = {
   },
 };
 
-/** A member may keep stale entries beyond the end of the leader's log, until the leader appends there. */
+/**
+ * Describes how a member falls short of the target, or returns null if it has reached it. A member may keep stale
+ * entries beyond the end of the leader's log, until the leader appends there.
+ */
 function lackOf(status: CheckedStatus, leader: CheckedStatus, { lastIndex, commitIndex }: Target): string | null {
   if (lastIndexOf(status) < lastIndex) return `has the entries up to index ${lastIndexOf(status)} of ${lastIndex}`;
   const [own, wanted] = [status, leader].map(({ log, firstIndex }) => log[lastIndex - firstIndex]?.term);
   if (own !== undefined && wanted !== undefined && own !== wanted)
     return `has an entry of term ${own} at index ${lastIndex}, and the leader one of term ${wanted}`;
-  // What a member has compacted is committed, also if it has forgotten its commit index in a restart.
+  // Compacted entries count as committed, even if the member has forgotten its commit index in a restart.
   const committed = Math.max(status.commitIndex, status.firstIndex - 1);
   return committed < commitIndex ? `has committed index ${committed} of ${commitIndex}` : null;
 }
 
-/** A monitor that waits until all running members have a status and one of them leads, and then asks `pending`. */
+/**
+ * Creates a monitor that waits until all running members have a status and one of them is the leader, and then calls
+ * `pending`.
+ */
 function withLeader<T extends MachineTypes>(
   members: readonly ObservedMember<T>[],
   context: MonitorContext<T>,

@@ -8,48 +8,52 @@ import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { identityOf } from "../functions.ts";
 import type { CheckedStatus, RaftLogEntry } from "./status.ts";
 
-/** A log may count from 0. */
+/** The empty log. Its `prevIndex` is -1, because a user's log may start at index 0. */
 const EMPTY_LOG: Log = { prevIndex: -1, prevTerm: UNREPORTED_TERM, entries: emptyVector() };
 
 function stateOf(role: MemberState["role"], currentTerm: Term, log: Log, commitIndex: Index): MemberState {
-  // Only properties that read no other field are used for users.
+  // The cast is safe: only properties that read no other field are applied to a user's Raft.
   return { role, currentTerm, log, commitIndex, lastApplied: commitIndex, snapshot: null } as MemberState;
 }
 
-/** The state in which each start of a process begins. */
+/** The initial member state after each start of a process. */
 const BLANK = stateOf("follower", 0, EMPTY_LOG, -1);
 
-/** An entry with the user's command, from which it was made. */
+/** A log entry together with the user's original command, from which it was created. */
 type ShownEntry = Entry & { readonly given: unknown };
 
 /**
- * A step is seen before its writes reach the disk, and a crash may undo it. That is harmless where other members had to
- * agree, but the only voter of a cluster elects itself and commits alone. So two things count only later:
+ * A member of a user's Raft, as the properties see it. A step is observed before its writes reach the disk, and a crash
+ * may undo it. That is harmless where other members had to agree, but a cluster's only voter elects itself and commits
+ * alone. So two things are counted late:
  *
  * - A leader's commit of an entry counts from the step after the one that appended the entry.
- * - Until another member has reached a leader's term, its uncommitted entries are hidden, and a restart undoes its
- *   election.
+ * - Until another member has reached a leader's term, the leader's uncommitted entries are hidden, and a restart undoes
+ *   its election.
  */
 export class ObservedMember<T extends MachineTypes> {
   readonly id: string;
   readonly index: number;
   readonly host: string;
   readonly process: ProcessView<T>;
-  /** The last status of the running process. Undefined: it has not started. Null: it is no member. */
+  /** The last status of the running process. Undefined if it has not started yet; null if it is not a member. */
   reported: CheckedStatus | null | undefined;
   state = BLANK;
   readonly durable = { log: EMPTY_LOG };
-  /** Counts the restarts that followed an election which another member has seen. */
+  /** The number of restarts that came after this member won an election that another member has seen. */
   incarnation = 0;
-  /** The highest term of such an election before the last restart. The member must have stored that term. */
+  /**
+   * The highest term that this member led before its last restart, counting only elections that another member has
+   * seen. The member must have stored that term.
+   */
   ledBeforeRestart: Term = -1;
-  /** The highest term in which it was seen, in any of its starts; -1: it has never had a status. */
+  /** The highest term that this member has reported, across restarts; -1 if it has never had a status. */
   highestTerm: Term = -1;
   readonly #all: readonly ObservedMember<T>[];
   #lastLed: Term = -1;
-  /** The user's last index at the previous step. */
+  /** The last log index that the member reported in the previous step. */
   #lastIndex: Index = -1;
-  /** Whether `state` leaves out something that is reported. */
+  /** Whether `state` still hides part of the reported status. */
   #isBehind = false;
 
   /** @param all the members of the run, this one included */
@@ -68,7 +72,7 @@ export class ObservedMember<T extends MachineTypes> {
     return this.process.apart === true;
   }
 
-  /** The same object, for the properties of the model. */
+  /** This object, cast to the member type that the properties of the Raft model expect. */
   get view(): Member {
     return this as unknown as Member;
   }
@@ -84,7 +88,7 @@ export class ObservedMember<T extends MachineTypes> {
     this.state = BLANK;
   }
 
-  /** Takes the status after a step. `state` stays the same object if nothing has changed. */
+  /** Updates the member with its status after a step. `state` stays the same object if nothing has changed. */
   update(reported: CheckedStatus | null | undefined): void {
     const isSame = reported === this.reported && !this.#isBehind;
     this.reported = reported;
@@ -103,7 +107,7 @@ export class ObservedMember<T extends MachineTypes> {
 
     const before = this.state;
     const log = logOf(before.log, firstIndex, entries, length);
-    // A commit says nothing without its entry, which may be compacted already.
+    // A commit cannot be checked without its entry, which may already be compacted.
     const commitIndex = commit >= firstIndex ? commit : Math.min(before.commitIndex, firstIndex - 1);
     if (role !== before.role || term !== before.currentTerm || log !== before.log || commitIndex !== before.commitIndex)
       this.state = stateOf(role, term, log, commitIndex);
@@ -114,7 +118,9 @@ export class ObservedMember<T extends MachineTypes> {
   }
 }
 
-/** The first `length` entries as a log. It shares with the previous log what has not changed, as the model's does. */
+/**
+ * Converts the first `length` entries to a log. As in the model, unchanged entries are shared with the previous log.
+ */
 function logOf(previous: Log, firstIndex: Index, entries: readonly RaftLogEntry[], length: number): Log {
   const prevIndex = firstIndex - 1;
   const known = (i: number) => {

@@ -1,4 +1,4 @@
-/** Who belongs to a user's Raft whose membership changes. */
+/** Determines the current members of a user's Raft whose membership changes. */
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { currentLeader } from "../../../../properties/raft/quorum.ts";
 import { joinNames, quoteValue } from "../../../engine/narration/text.ts";
@@ -7,13 +7,16 @@ import type { MemberProperty } from "./cluster.ts";
 import type { ObservedMember } from "./member.ts";
 import { type CheckedStatus, lastIndexOf } from "./status.ts";
 
-/** The members of which liveness is demanded, and those among them that vote. */
+/** The members to which the liveness properties apply, and the voters among them. */
 export interface Membership<T extends MachineTypes> {
   readonly members: readonly ObservedMember<T>[];
   readonly voters: readonly ObservedMember<T>[];
 }
 
-/** A removed member may never learn of it. So the leader's configuration counts, or else that of the longest log. */
+/**
+ * Returns the current membership according to the leader's configuration, or else that of the member with the longest
+ * log. A member's own view does not count, because it may never learn that it was removed.
+ */
 export function membershipOf<T extends MachineTypes>(all: readonly ObservedMember<T>[]): Membership<T> {
   const counted = all.filter(({ reported }) => reported !== null);
   const configured = counted.filter(({ reported }) => reported?.voters?.length);
@@ -51,7 +54,8 @@ function changeOfVoters(
     required: true,
     monitor: (_members, context) => ({
       onStatus(_member, status, previous) {
-        // A follower also changes its configuration when it starts, or drops entries.
+        // Count only a leader's changes, because a follower's configuration also changes when it starts or drops
+        // entries.
         if (previous?.role === "leader" && isReached(previous, status)) context.reach();
       },
     }),

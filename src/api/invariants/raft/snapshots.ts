@@ -6,7 +6,10 @@ import { truncate } from "../../../engine/narration/text.ts";
 import { identityOf } from "../functions.ts";
 import type { MemberProperty } from "./cluster.ts";
 
-/** Log Matching cannot compare what a snapshot has replaced, so the state machines are compared. */
+/**
+ * The property that members have the same state machine at the same applied index. It is needed because Log Matching
+ * cannot compare entries that a snapshot has replaced.
+ */
 export const statesAgree: MemberProperty = {
   id: "raft/states-agree",
   kind: "always",
@@ -17,7 +20,7 @@ export const statesAgree: MemberProperty = {
     return {
       onStatus({ id, state }, { applied, firstIndex }) {
         const { index } = applied!;
-        // A crash may still undo what an only voter has applied in this step.
+        // A crash may still undo the entries that a sole voter has applied in this step.
         if (index > Math.max(state.commitIndex, firstIndex - 1)) return;
         const identity = identityOf(applied!.state);
         const first = firstAt.get(index);
@@ -43,7 +46,7 @@ export const snapshotsAreCommitted: MemberProperty = {
       const own = { term, member, isSnapshot };
       const first = firstAt.get(index);
       if (first === undefined) firstAt.set(index, own);
-      // State Machine Safety compares two entries.
+      // Check only pairs that involve a snapshot. State Machine Safety already compares pairs of entries.
       else if (first.term !== term && (isSnapshot || first.isSnapshot)) {
         const [one, other] = [own, first].map(
           (seen) =>
@@ -64,7 +67,11 @@ export const snapshotsAreCommitted: MemberProperty = {
   },
 };
 
-/** @param isInstalled whether the snapshot must end in an entry that the member did not have */
+/**
+ * Creates a `sometimes` property that is reached when a member has a new snapshot.
+ *
+ * @param isInstalled whether the snapshot must end in an entry that the member did not have
+ */
 export function snapshotSituation(id: string, source: string, isInstalled: boolean): MemberProperty {
   return {
     id: `raft/sometimes/${id}`,

@@ -1,4 +1,4 @@
-/** The one function that users of their own Raft supply, and the check of what it returns. */
+/** The status function that users supply for their own Raft, and the validation of its result. */
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { isObject } from "../../../engine/checkers/plain-data.ts";
 import { quoteValue } from "../../../engine/narration/text.ts";
@@ -6,46 +6,63 @@ import type { RunningProcess } from "../../properties.ts";
 import { hasExited } from "../exited.ts";
 import { guardFunction, propertyMistake } from "../functions.ts";
 
-/** What a member of a Raft cluster knows about elections. */
+/** The election state of a Raft member. */
 export interface ElectionStatus {
-  /** Its current term. */
+  /** The member's current term. */
   readonly term: number;
-  /** A learner or a pre-candidate is a `follower`. */
+  /** The member's role. Report a learner or a pre-candidate as a `follower`. */
   readonly role: "leader" | "candidate" | "follower";
 }
 
 /** An entry in the log of a member. */
 export interface RaftLogEntry {
   readonly term: number;
-  /** Left out: it follows from `firstIndex`. */
+  /** The entry's index. By default, it is derived from `firstIndex`. */
   readonly index?: number;
-  /** Its content, as plain data that is the same on all members. Left out: it has none, like a no-op. */
+  /**
+   * The entry's content, as plain data that is the same on all members. Omit it for an entry without content, such as a
+   * no-op.
+   */
   readonly command?: unknown;
 }
 
-/** What a member of a Raft cluster knows. */
+/** The state of a Raft member: its term, role, log and commit index. */
 export interface RaftStatus extends ElectionStatus {
   /** The entries that are not compacted, in order. */
   readonly log: readonly RaftLogEntry[];
-  /** The index of `log[0]`, or of the next entry if the log is empty. Left out: the `index` of `log[0]`, or else 1. */
+  /**
+   * The index of `log[0]`, or of the next entry if the log is empty. Defaults to the `index` of `log[0]`, or else 1.
+   */
   readonly firstIndex?: number;
-  /** The index of the last entry that it knows to be committed. */
+  /** The index of the last entry that the member knows to be committed. */
   readonly commitIndex: number;
 }
 
 /** The status of a member of a Raft with snapshots, or with changes of membership. */
 export interface ExtendedRaftStatus extends RaftStatus {
-  /** With `snapshots`: the last entry that its latest snapshot covers; null if it has none. */
+  /**
+   * With the option `snapshots`: the last entry that the member's latest snapshot covers, or null if it has no
+   * snapshot.
+   */
   readonly snapshot?: { readonly index: number; readonly term: number } | null;
-  /** With `snapshots`: the last entry that it has applied, and its state machine then, as plain data or a checksum. */
+  /**
+   * With the option `snapshots`: the index of the last applied entry, and the state machine at that index, as plain
+   * data or a checksum.
+   */
   readonly applied?: { readonly index: number; readonly state: unknown };
-  /** With `membership`: the processes that vote in its configuration; in a joint one, those of both halves. */
+  /**
+   * With the option `membership`: the voters in the member's configuration. For a joint configuration, list those of
+   * both halves.
+   */
   readonly voters?: readonly string[];
-  /** With `membership`: the processes that only get the log. Left out: none. */
+  /** With the option `membership`: the processes that receive the log but do not vote. Defaults to none. */
   readonly learners?: readonly string[];
 }
 
-/** Reads the status of a running process. Undefined: it has not started yet. Null: it is no member. */
+/**
+ * Reads the status of a running process. Returns undefined if the process has not started yet, and null if it is not a
+ * member.
+ */
 export type StatusReader<T extends MachineTypes, Status> = (node: RunningProcess<T>) => Status | null | undefined;
 
 /**
@@ -61,12 +78,12 @@ export type RaftOption<T extends MachineTypes> =
       readonly membership?: boolean;
     };
 
-/** A status that was checked. Without a log, it has an empty one. */
+/** A validated Raft status. If the user reports no log, `log` is empty. */
 export interface CheckedStatus extends Required<RaftStatus> {
   readonly snapshot: NonNullable<ExtendedRaftStatus["snapshot"]> | null;
-  /** Null without `snapshots`. */
+  /** The last applied index and state, or null unless the option `snapshots` is set. */
   readonly applied: NonNullable<ExtendedRaftStatus["applied"]> | null;
-  /** Null without `membership`. */
+  /** The voters, or null unless the option `membership` is set. */
   readonly voters: readonly string[] | null;
   readonly learners: readonly string[];
 }
@@ -75,16 +92,19 @@ export function lastIndexOf({ firstIndex, log }: CheckedStatus): number {
   return firstIndex + log.length - 1;
 }
 
-/** What a status has. */
+/** The optional parts that a user's Raft status includes. */
 interface Parts {
   readonly hasLog: boolean;
   readonly hasSnapshots: boolean;
   readonly hasMembership: boolean;
 }
 
-/** The option `raft`, ready for use. */
+/** The option `raft` in normalized form, with a function that reads and validates a status. */
 export interface RaftReader<T extends MachineTypes> extends Parts {
-  /** Throws ConditionError if the user's function throws, or returns anything but a status. */
+  /**
+   * Reads and validates the status of a process. Throws ConditionError if the user's function throws, or returns
+   * anything but a status.
+   */
   readonly read: StatusReader<T, CheckedStatus>;
 }
 
@@ -93,7 +113,7 @@ const ENTRY_FIELDS: readonly string[] = ["term", "index", "command"] satisfies (
 const NO_LOG = { log: [], firstIndex: 1, commitIndex: 0 };
 const NOT_EXTENDED = { snapshot: null, applied: null, voters: null, learners: [] };
 
-/** The forms of the option `raft`, for messages. */
+/** The accepted forms of the option `raft`, for error messages. */
 export const RAFT_OPTION_FORMS =
   "a function such as (node) => ({ term, role, log, commitIndex }), { withoutLog: FUNCTION }, or { status: FUNCTION, snapshots: true, membership: true }";
 
@@ -130,7 +150,7 @@ const isCount = (value: unknown, least = 0): value is number => Number.isInteger
 const wrong = (field: string, expected: string, value: unknown) =>
   `${field} is ${value === undefined ? "missing" : quoteValue(value)}: expected ${expected}`;
 
-/** The status, or what is wrong with it. */
+/** Validates a Raft status. Returns the checked status, or an error message. */
 function checkStatus(status: unknown, parts: Parts): CheckedStatus | string {
   if (!isObject(status)) return wrong("the whole value", "an object with term and role", status);
   const { term, role, log, commitIndex } = status;
@@ -175,7 +195,8 @@ function entryError(entry: unknown, position: number, index: number): string | n
   if (!isObject(entry)) return wrong(`log[${position}]`, "{ term, command }", entry);
   if (!isCount(entry["term"])) return wrong(`log[${position}].term`, "an integer from 0", entry["term"]);
   if ((entry["index"] ?? index) !== index) return wrong(`log[${position}].index`, String(index), entry["index"]);
-  // Ignoring a field could hide a difference, and comparing it could report one that is local to a member.
+  // Reject unknown fields: ignoring one could hide a difference, and comparing it could report data that is local to a
+  // member.
   for (const field in entry)
     if (!ENTRY_FIELDS.includes(field))
       return `log[${position}] has the field ${quoteValue(field)}: map each entry to { term, command }, with all that must be the same on every member in command`;

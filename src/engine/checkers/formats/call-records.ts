@@ -10,7 +10,7 @@ import {
 } from "./events.ts";
 import type { TimestampReader } from "./timestamps.ts";
 
-/** The names that fields of a record may have, in lower case and without underscores. */
+/** The accepted names for each field of a call record, in lower case and without underscores. */
 const NAMES = {
   process: ["process", "client", "clientid", "thread", "worker", "session"],
   f: ["f", "op", "operation", "method", "command"],
@@ -30,7 +30,7 @@ const FIELD_OF = new Map<string, Field>(
   Object.entries(NAMES).flatMap(([field, names]) => names.map((name) => [name, field as Field] as const)),
 );
 
-/** The fields of a record by their usual names, or null if it does not say when a call began. */
+/** Maps the fields of a record to their canonical names. Returns null if the record has no start time. */
 export function recordFields(fields: Readonly<Record<string, unknown>>): ReadonlyMap<Field, unknown> | null {
   const found = new Map<Field, unknown>();
   for (const [name, value] of Object.entries(fields)) {
@@ -38,7 +38,7 @@ export function recordFields(fields: Readonly<Record<string, unknown>>): Readonl
     if (field !== undefined && !found.has(field)) found.set(field, value);
   }
   if (!found.has("start")) return null;
-  // Porcupine's operations have a request and an answer of any shape.
+  // Porcupine's operations have an input and an output of arbitrary shape.
   const input = fields["Input"] ?? fields["input"];
   if (isObject(input)) {
     const request = Object.entries(input).map(([name, value]) => [name.toLowerCase(), value] as const);
@@ -53,10 +53,10 @@ export function recordFields(fields: Readonly<Record<string, unknown>>): Readonl
 }
 
 /**
- * The two events of a call that has one record: who called, what, when, and with which answer. Without an end, or with
- * an error, its outcome is unknown.
+ * Converts a record that describes a whole call (caller, operation, times and response) into its invocation and
+ * completion events. If the record has no end time or has an error, the outcome of the call is unknown.
  *
- * @param call A number that no other record has.
+ * @param call A number that is unique to this record.
  */
 export function eventsOfRecord(
   fields: ReadonlyMap<Field, unknown>,

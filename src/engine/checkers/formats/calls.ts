@@ -10,21 +10,24 @@ import {
 
 /** A recorded call: its two events, and their positions in the history. */
 export interface RecordedCall {
-  /** The process, with a mark for each of its open calls: a client may continue after an unanswered call. */
+  /**
+   * The process name, with one apostrophe appended for each of its other open calls. A client may continue after an
+   * unanswered call, so it can have several.
+   */
   readonly process: string;
-  /** How many calls were invoked before. */
+  /** The number of calls that were invoked before this one. */
   readonly number: number;
   readonly invocation: HistoryEvent;
-  /** Its type is `ok`, `fail` or `info`. */
+  /** The event that completes the call. Its type is `ok`, `fail` or `info`. */
   readonly completion: HistoryEvent;
   readonly invokedAt: number;
-  /** Infinity: the outcome is unknown. */
+  /** The position of the completion in the history, or Infinity if the outcome is unknown. */
   readonly returnedAt: number;
 }
 
 /** The counts, lines and errors of a history. */
 export interface CallCounts {
-  /** By position of an event: its line. */
+  /** The line number of each event, indexed by the event's position in the history. */
   readonly lines: readonly number[];
   readonly operations: number;
   readonly failed: number;
@@ -32,13 +35,16 @@ export interface CallCounts {
   readonly unanswered: number;
   /** The lines of invocations to which the file has no answer at all. */
   readonly open: readonly number[];
-  /** Errors of lines; if there are none, those of calls. */
+  /** The errors in individual lines or, if there are none, the errors from pairing invocations with completions. */
   readonly flaws: readonly HistoryError[];
 }
 
 type OpenCall = Omit<RecordedCall, "completion" | "returnedAt">;
 
-/** Pairs invocations with answers, and visits the calls by answer. Open calls come last, with an unknown outcome. */
+/**
+ * Pairs invocations with their completions, and visits the calls in order of completion. Calls that never complete come
+ * last, with an unknown outcome.
+ */
 export function joinCalls(events: EventStream, notation: Notation, visit: (call: RecordedCall) => void): CallCounts {
   const name = (text: string) => formatName(text, notation);
   const lines: number[] = [];
@@ -105,7 +111,10 @@ export function joinCalls(events: EventStream, notation: Notation, visit: (call:
   };
 }
 
-/** Names for callers that make one call at a time: the process's own, or that with marks while it is taken. */
+/**
+ * Allocates caller names so that each name has at most one open call. A call gets the name of its process, with
+ * apostrophes appended if that name is in use.
+ */
 class FreeNames {
   readonly #free = new Map<string, string[]>();
   readonly #taken = new Map<string, number>();

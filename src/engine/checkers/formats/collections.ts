@@ -12,15 +12,15 @@ export interface CollectionViolation {
 
 interface Step {
   readonly at: number;
-  /** Returns a string if the step shows a violation. */
+  /** Feeds this step to the checker. Returns a message if the step exposes a violation. */
   readonly take: () => unknown;
   readonly line: number;
 }
 
-/** The operations of each kind. */
+/** The names of the operations on each kind of collection. */
 export const COLLECTIONS = { set: ["add", "read"], queue: ["enqueue", "dequeue", "drain"] } as const;
 
-/** Takes the calls of a set or a queue, and replays them in their order for the checker. */
+/** Collects the calls on a set or a queue, and replays them in order to the checker. */
 export class CollectionCalls {
   readonly flaws: HistoryError[] = [];
   readonly #kind: keyof typeof COLLECTIONS;
@@ -28,7 +28,7 @@ export class CollectionCalls {
   readonly #steps: Step[] = [];
   readonly #set = new SetChecker();
   readonly #queue = new QueueChecker();
-  /** Whether the history shows what is in it at the end: a set was read, or a queue was emptied. */
+  /** Whether the history shows the final content of the collection: the set was read, or the queue was drained. */
   isComplete = false;
 
   constructor(kind: keyof typeof COLLECTIONS, notation: Notation) {

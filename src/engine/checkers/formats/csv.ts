@@ -4,12 +4,12 @@ import type { Edn } from "./edn.ts";
 import { type EventStream, historyError } from "./events.ts";
 import { TimestampReader } from "./timestamps.ts";
 
-/** A file is parsed in pieces of about this many characters, so that a reader can stop early and hold little. */
+/** The approximate number of characters to parse at a time, so that a reader can stop early and uses little memory. */
 const PIECE_LENGTH = 65_536;
 
 /**
- * Reads a table with one call per record: see {@link eventsOfRecord}. The first line has the names of the fields,
- * between commas, semicolons or tabs. Integers are numbers, empty fields are nothing, and everything else is text.
+ * Reads a CSV table with one call per record: see {@link eventsOfRecord}. The first line has the field names, separated
+ * by commas, semicolons or tabs. Integers are read as numbers, empty fields as absent, and everything else as strings.
  */
 export function* readCsv(text: string): EventStream {
   const clock = new TimestampReader();
@@ -41,13 +41,16 @@ export function isCsvHeader(line: string): boolean {
   return fields?.has("f") === true && fields.has("process");
 }
 
-/** The delimiter that a header has most of. */
+/** Returns the delimiter (comma, semicolon or tab) that occurs most often in a header line. */
 function delimiterOf(header: string): string {
   const count = (delimiter: string) => header.split(delimiter).length;
   return [",", ";", "\t"].reduce((best, other) => (count(other) > count(best) ? other : best));
 }
 
-/** The records of a text, one for each empty line too. Null: a record whose quotes are wrong, and nothing follows. */
+/**
+ * Yields the CSV records of a text, including one for each empty line. For a record with invalid quoting, yields null
+ * and stops.
+ */
 function* recordsOf(text: string, delimiter: string): Generator<string[] | null> {
   for (let [from, length] = [0, PIECE_LENGTH]; from < text.length; ) {
     const end = text.indexOf("\n", from + length) + 1 || text.length;
@@ -62,7 +65,7 @@ function* recordsOf(text: string, delimiter: string): Generator<string[] | null>
       on_skip: (error) => void errors.push(error!),
     });
     const [error] = errors;
-    // The piece may end within quotes.
+    // The chunk may end inside a quoted field. If so, retry with a longer chunk.
     if (error?.code === "CSV_QUOTE_NOT_CLOSED" && end < text.length) length = 2 * (end - from);
     else if (error !== undefined) return yield* [...records.slice(0, Number(error["records"])), null];
     else {

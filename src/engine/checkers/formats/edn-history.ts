@@ -41,7 +41,8 @@ export function* readEdnHistory(text: string, warn: WarningSink): EventStream {
       if (!(error instanceof EdnSyntaxError)) throw error;
       const { line, message } = error;
       if (line === cutLine && reader.rest() === "") warn(line, TRUNCATED_LINE);
-      // Old versions of Clojure print objects in ways that nobody can read.
+      // Ignore syntax errors in the lines of the nemesis, because old versions of Clojure print objects in a form that
+      // cannot be parsed.
       else if (!/:process\s+:nemesis\b/.test(lineText(line)))
         yield { line, field: null, message: mixedFormatError(lineText(line), "edn") ?? message };
       reader.skipToNextMap();
@@ -54,7 +55,7 @@ export function* readEdnHistory(text: string, warn: WarningSink): EventStream {
       const other = mixedFormatError(lineText(form.line), "edn");
       const message = other ?? `expected a map such as ${EXAMPLE}, not ${truncate(printEdn(form), 40)}`;
       yield { line: form.line, field: null, message };
-      // Report one error for a line that is no map, not one for each form on it.
+      // Report one error for a line that is not a map, instead of one for each form on it.
       if (form.kind !== "map" && form.kind !== "tagged") reader.skipToNextMap();
     }
   }

@@ -7,13 +7,13 @@
 export type Edn = { readonly line: number } & (
   | { readonly kind: "nil" }
   | { readonly kind: "boolean"; readonly value: boolean }
-  /** Any number of digits, without a plus sign or leading zeros. */
+  /** An integer of any size, as text without a plus sign or leading zeros. */
   | { readonly kind: "whole"; readonly text: string }
   /** A number with a fraction or an exponent. */
   | { readonly kind: "fraction"; readonly text: string }
   | { readonly kind: "string"; readonly value: string }
   | { readonly kind: "character"; readonly name: string }
-  /** Without its colon. */
+  /** A keyword. `name` does not include the colon. */
   | { readonly kind: "keyword"; readonly name: string }
   | { readonly kind: "symbol"; readonly name: string }
   | { readonly kind: "list" | "vector" | "set"; readonly items: readonly Edn[] }
@@ -21,7 +21,7 @@ export type Edn = { readonly line: number } & (
   | { readonly kind: "tagged"; readonly tag: string; readonly value: Edn }
 );
 
-/** The text is not EDN. `line` is where that shows. */
+/** Thrown when a text is not valid EDN. `line` is the line on which the error was detected. */
 export class EdnSyntaxError extends Error {
   override readonly name = "EdnSyntaxError";
   readonly line: number;
@@ -200,7 +200,7 @@ export class EdnReader {
       return { line, kind: "fraction", text: `##${this.#token()}` };
     }
     if (char === '"') {
-      // A regular expression of Clojure, whose escapes are its own.
+      // A Clojure regular expression literal, whose escape rules differ from those of strings.
       const [pattern] = /^"(?:[^"\\]|\\[\s\S])*"/.exec(this.#text.slice(this.#at + 1)) ?? [""];
       if (pattern === "") throw this.#expected('a " that closes this pattern', line);
       this.#moveTo(this.#at + 1 + pattern.length);
@@ -266,7 +266,7 @@ export class EdnReader {
     return form;
   }
 
-  /** White space, commas and comments. */
+  /** Skips white space, commas and comments. */
   #skipSpace(): void {
     for (; this.#at < this.#text.length; this.#at++) {
       const code = this.#text.charCodeAt(this.#at);
@@ -302,7 +302,7 @@ function isDelimiter(code: number): boolean {
   }
 }
 
-/** Whether a text is a number in its only notation: digits, without a sign or a zero in front. */
+/** Whether a text is a non-negative integer in canonical form: only digits, with no sign or leading zero. */
 function isPlainNumber(text: string): boolean {
   if (text.charCodeAt(0) === 48) return text.length === 1;
   for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) < 48 || text.charCodeAt(i) > 57) return false;
@@ -314,7 +314,10 @@ function isSpace(code: number): boolean {
   return code < 128 ? code === 32 || code === 44 || (code >= 9 && code <= 13) : SPACE.test(String.fromCharCode(code));
 }
 
-/** The same text for the same number: 12.5 and 12.50 are equal, and 1.0 is not the integer 1. */
+/**
+ * Formats a floating-point number canonically, so that 12.5 and 12.50 give the same text, and 1.0 differs from the
+ * integer 1.
+ */
 function fractionText(value: number): string {
   return Number.isInteger(value) && Math.abs(value) < 1e21 ? `${value}.0` : String(value);
 }
@@ -325,7 +328,7 @@ function radixOf(prefix: string): number {
   return /^0[xX]$/.test(prefix) ? 16 : Number(prefix.slice(0, -1));
 }
 
-/** The number with these digits; null: the base does not have them. */
+/** Parses the digits in the given base. Returns null if a digit is not valid in that base. */
 function parseInteger(digits: string, radix: number): bigint | null {
   let value = 0n;
   for (const digit of digits) {
@@ -340,7 +343,7 @@ function parseInteger(digits: string, radix: number): bigint | null {
 export type Notation = "edn" | "json";
 
 /**
- * A value as text: the same text for equal values, and a different one for all others. As in Clojure, the order of a
+ * Prints a value canonically: two values give the same text exactly if they are equal. As in Clojure, the order of a
  * map or a set does not matter, and a list equals a vector with the same items.
  */
 export function printEdn(value: Edn, notation: Notation = "edn"): string {

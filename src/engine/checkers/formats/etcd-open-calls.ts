@@ -2,7 +2,9 @@ import type { TxnOp } from "../../../../models/store/types.ts";
 import type { Call } from "../history.ts";
 import type { EtcdOp, EtcdResult } from "../models/etcd-report.ts";
 
-/** The revisions at which reads found keys with their values. Reads of past revisions count too. */
+/**
+ * Records, for each key and value that a read returned, the revision that wrote it. Includes reads of past revisions.
+ */
 export class SeenValues {
   readonly #revisions = new Map<string, number>();
 
@@ -12,7 +14,10 @@ export class SeenValues {
     this.#revisions.set(name, known === modRevision ? known : 0);
   }
 
-  /** Null: no read found the value, or reads name several revisions. */
+  /**
+   * Returns the revision that reads reported for the key and value of a put. Returns null if no read saw the value, or
+   * if reads reported different revisions.
+   */
   revisionOf(put: Put): number | null {
     return this.#revisions.get(nameOf(put)) || null;
   }
@@ -47,14 +52,18 @@ export function narrowOpenCalls(calls: readonly Call<EtcdOp>[], seen: SeenValues
     if (call.returnedAt !== Number.POSITIVE_INFINITY) return call;
     const createdRevision = created[i] ?? null;
     if (createdRevision === null) return { ...call, op: { ...call.op, takenRevisions } };
-    // Positions of events are integers, so each call gets one of its own just before the deadline.
+    // Event positions are integers, so use fractions to give each call a distinct return position just before the
+    // deadline.
     const deadline = Math.max(deadlines.get(createdRevision)!, call.invokedAt + 1);
     const returnedAt = deadline - 1 / 2 + i / (2 * calls.length);
     return { ...call, op: { ...call.op, createdRevision }, returnedAt };
   });
 }
 
-/** For each revision: the first answer that has it, or a later one. Infinity: there is none. */
+/**
+ * Maps each revision to the position of the first response that reports this revision or a later one, or to Infinity if
+ * there is no such response.
+ */
 function deadlinesOf(calls: readonly Call<EtcdOp>[], revisions: ReadonlySet<number>): ReadonlyMap<number, number> {
   const answers = calls
     .map(({ op, returnedAt }) => ({

@@ -7,10 +7,10 @@ import type { Edn } from "./edn.ts";
 import { narrowOpenCalls, SeenValues } from "./etcd-open-calls.ts";
 import { type HistoryError, historyError } from "./events.ts";
 
-/** An object of a report. Go writes null for an empty list, and may leave empty fields out. */
+/** A JSON object in an etcd report. Go writes null for an empty list, and may omit empty fields. */
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Leases have no end here: the report has an event for each that was revoked. */
+/** A placeholder TTL. Leases never expire in this model, because the report has an event for each revoked lease. */
 const TTL_US = 1_000_000;
 
 /** Reads the reports of etcd's robustness tests (`client-N/operations.json`), in which long values are hashes. */
@@ -62,7 +62,10 @@ export class EtcdReader {
   }
 }
 
-/** Null: the request says nothing about what etcd holds. Undefined: it is none. */
+/**
+ * Converts a request in an etcd report into a request of the store model. Returns null if the request cannot be checked
+ * against etcd's current state (a defragmentation, or a read of a past revision), and undefined if its type is unknown.
+ */
 function requestOf(input: Fields): StoreModelRequest | null | undefined {
   switch (input["Type"]) {
     case "txn": {
@@ -76,7 +79,7 @@ function requestOf(input: Fields): StoreModelRequest | null | undefined {
     }
     case "range": {
       const range = object(input["Range"]);
-      // Such a read may be answered from the past.
+      // Skip a read at an explicit revision, because it may return past data.
       return number(range["Revision"]) > 0 ? null : rangeOf(range);
     }
     case "leaseGrant":
@@ -146,7 +149,7 @@ const list = (value: unknown): readonly Fields[] => (Array.isArray(value) ? valu
 const text = (value: unknown): string => (typeof value === "string" ? value : "");
 const number = (value: unknown): number => (typeof value === "number" ? value : 0);
 
-/** The value as JavaScript has it. */
+/** Converts an EDN value into a plain JavaScript value. */
 function plain(value: Edn | null): unknown {
   switch (value?.kind) {
     case "string":

@@ -14,20 +14,26 @@ export interface HistoryEvent {
   readonly type: EventType;
   /** The name of the operation, such as `read`. */
   readonly f: string;
-  /** Null: the field is left out. */
+  /** The key of the operation, or null if the event has no such field. */
   readonly key: Edn | null;
   readonly value: Edn | null;
   /** Whether the event says why the operation failed or was not answered. */
   readonly hasReason: boolean;
-  /** When it happened, counted from any moment; null: the order of the lines decides. */
+  /**
+   * The time of the event, relative to an arbitrary origin. Null if the order of the lines determines the order of
+   * events.
+   */
   readonly time: number | null;
-  /** The same for both events of a call; null: an answer belongs to the open call of its process. */
+  /**
+   * An id that the invocation and the completion of a call share. If it is null, a completion belongs to the open call
+   * of its process.
+   */
   readonly call: number | null;
 }
 
 /** An error in a history file, and where it is. */
 export interface HistoryError {
-  /** From 1; null for the file as a whole. */
+  /** The line number, starting at 1. Null if the error concerns the whole file. */
   readonly line: number | null;
   readonly field: "process" | "type" | "f" | "key" | "value" | "error" | "index" | "time" | null;
   /** Says what was expected. */
@@ -51,7 +57,7 @@ export function historyError(line: number, field: HistoryError["field"], message
   return { line, field, message };
 }
 
-/** The name of a process, which is an integer or a string; null: the value is neither. */
+/** Returns the name of a process, given as an integer or a string. Returns null for any other value. */
 export function processNameOf(value: Edn | null): string | null {
   if (value?.kind === "whole") return value.text;
   return value?.kind === "string" ? value.value : null;
@@ -77,10 +83,13 @@ export class IndexOrderCheck {
   }
 }
 
-/** The fields of an event in EDN or JSON. Null: the field is left out. */
+/** The fields of an event in EDN or JSON. A missing field is null. */
 export type EventFields = Record<"index" | "process" | "type" | "f" | "key" | "value" | "error", Edn | null>;
 
-/** The event with these fields, or their errors. Types and operations are keywords in EDN, and strings in JSON. */
+/**
+ * Builds an event from its fields, or returns the errors in them. Event types and operation names are keywords in EDN,
+ * and strings in JSON.
+ */
 export function decodeEvent(
   { index, process, type, f, key, value, error }: EventFields,
   { line, time }: Pick<HistoryEvent, "line" | "time">,
@@ -116,7 +125,7 @@ export function isNil(value: Edn | null): boolean {
   return value === null || value.kind === "nil";
 }
 
-/** A value in a message: shortened, or `nothing` if it is left out. */
+/** Formats a value for an error message, truncating it if it is long. A missing value becomes `nothing`. */
 export function formatValue(value: Edn | null, notation: Notation): string {
   return value === null ? "nothing" : truncate(printEdn(value, notation));
 }
@@ -130,7 +139,10 @@ export function isEventType(name: unknown): name is EventType {
   return typeof name === "string" && EVENT_TYPES.includes(name);
 }
 
-/** Transactions need no name: histories for Elle may leave it out. */
+/**
+ * Whether a value looks like a transaction: a non-empty vector of vectors. Histories for Elle may omit the operation
+ * name of a transaction.
+ */
 export function isTransaction(value: Edn | null): boolean {
   return value?.kind === "vector" && value.items.length > 0 && value.items.every(({ kind }) => kind === "vector");
 }

@@ -1,6 +1,9 @@
 import { type EventStream, type HistoryError, type HistoryEvent, isHistoryError } from "./events.ts";
 
-/** Whether values are `[key value]`, as in `jepsen.independent`. Reads show it: `[7 nil]` instead of `nil`. */
+/**
+ * Whether the values of a history are `[key value]` pairs, as in `jepsen.independent`. The invocations of reads reveal
+ * this: they have `[7 nil]` instead of `nil`.
+ */
 export function hasIndependentKeys(events: EventStream): boolean {
   let isCasOfPairs = false;
   for (const event of events) {
@@ -15,7 +18,7 @@ export function hasIndependentKeys(events: EventStream): boolean {
   return isCasOfPairs;
 }
 
-/** Moves the keys of `[key value]` to where other histories have them. */
+/** Splits the `[key value]` pair of each event into the separate `key` and `value` fields that other histories have. */
 export function* withKeys(events: EventStream): EventStream {
   for (const event of events) yield isHistoryError(event) ? event : withKey(event);
 }
@@ -24,7 +27,7 @@ function withKey(event: HistoryEvent): HistoryEvent | HistoryError {
   const { value } = event;
   const [key, held, more] = value?.kind === "vector" ? value.items : [];
   if (key !== undefined && held !== undefined && more === undefined) return { ...event, key, value: held };
-  // Reasons stand in place of the value.
+  // An `info` or `fail` event has an error reason in place of its value.
   if (event.type === "info" || event.type === "fail") return { ...event, value: null };
   return { line: event.line, field: "value", message: "expected [key value], as the other values are" };
 }

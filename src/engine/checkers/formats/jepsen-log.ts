@@ -15,15 +15,21 @@ import { JEPSEN_LOGGER, mixedFormatError } from "./lines.ts";
 import { forEachLine, unterminatedLine } from "./text.ts";
 
 const EXAMPLE = '"0 :invoke :write 3"';
-/** Process, type, operation, and the rest of the line: from its beginning, or after the prefix of a logger. */
+/**
+ * Matches the process, type, operation and rest of a log line. `BARE` matches from the start of the line, and `LOGGED`
+ * after the prefix of a logger.
+ */
 const BARE = /^\s*(\d+|:\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$/;
 const LOGGED = new RegExp(String.raw`^.*?${JEPSEN_LOGGER.source}(\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$`);
 
-/** The beginning of an operation after its logger, which also logs other things. */
+/**
+ * Matches the start of an operation after the logger's prefix. The same logger also writes messages that are not
+ * operations.
+ */
 const LOGGED_OPERATION = new RegExp(String.raw`${JEPSEN_LOGGER.source}(?:\d+\b|\S+\s+:)`);
-/** The beginning of an operation without a logger, even of one with a wrong process or type. */
+/** Matches the start of an operation on a line without a logger prefix, even if its process or type is invalid. */
 const BARE_OPERATION = /^(?:(?:\d+|:nemesis)\s+:|[^\s:{[(]\S*\s+:(?:invoke|ok|fail|info)\s+:)/;
-/** The first operation, and whether a logger wrote it. */
+/** Finds the first operation in a text. Group 1 is set if the line has a logger prefix. */
 const OPERATION = new RegExp(
   String.raw`(${JEPSEN_LOGGER.source})|^[ \t]*(?:\d+|:nemesis)[ \t]+:(?:invoke|ok|fail|info)\b`,
   "m",
@@ -52,7 +58,10 @@ export function* readJepsenLog(text: string, warn: WarningSink): EventStream {
   }
 }
 
-/** The event on a last line without a line feed. Its value may be the beginning of that which its call has. */
+/**
+ * Repairs the event on a last line that has no line feed, and so may be truncated. If its integer value is a prefix of
+ * the value of its invocation, uses the invocation's value. Any other integer value causes a warning.
+ */
 function completeLastEvent(event: HistoryEvent, text: string, warn: WarningSink): HistoryEvent {
   const { line, process, type, value } = event;
   if (type !== "ok" || value?.kind !== "whole") return event;
@@ -67,7 +76,7 @@ function completeLastEvent(event: HistoryEvent, text: string, warn: WarningSink)
   return event;
 }
 
-/** The event on a line, or what is wrong with it; null: it is the nemesis's. */
+/** Parses one log line into an event or an error. Returns null for a line of the nemesis. */
 function readLine(content: string, line: number): HistoryEvent | HistoryError | null {
   const match = BARE.exec(content) ?? LOGGED.exec(content);
   if (match === null)

@@ -1,17 +1,26 @@
 /** An object of a JSON text. */
 export interface JsonObject {
   readonly line: number;
-  /** Null: this is no JSON; `text` says what is there instead. */
+  /** The parsed fields, or null if the text at this position is not valid JSON. `text` then holds the invalid text. */
   readonly fields: Readonly<Record<string, unknown>> | null;
-  /** From the object's first brace to its last; without fields, up to the end of the line. */
+  /**
+   * The source text, from the object's opening brace to its closing brace. If parsing failed, the text up to the end of
+   * the line.
+   */
   readonly text: string;
-  /** Why the text is no JSON; null: the file ends before the object does. */
+  /**
+   * The reason why the text is not valid JSON, or an empty string if there is no parser error. Null if the file ends in
+   * the middle of the object.
+   */
   readonly problem: string | null;
   /** A field that the object has twice, or null. JSON.parse would silently take the last one. */
   readonly repeated: string | null;
 }
 
-/** Prefixes an integer that is too long for a number, and is read as a string. No text contains this unescaped. */
+/**
+ * The prefix that marks a string as an integer too long for a JavaScript number. JSON text never contains this
+ * character unescaped.
+ */
 export const LONG_NUMBER = "\0";
 const DIGITS_EXACT = 15;
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
@@ -39,7 +48,7 @@ export function* jsonObjects(text: string): Generator<JsonObject> {
     const content = text.slice(at, end);
     const parsed = found === null ? null : parse(content, found.longNumbers);
     if (parsed === null || typeof parsed === "string") {
-      // Without a valid end, the next line is the best place to go on.
+      // The object has no valid end, so resume parsing on the next line.
       const next = endOfLine(text, at);
       yield { line, fields: null, text: text.slice(at, next), problem: parsed, repeated: null };
       at = next;
@@ -57,7 +66,10 @@ function endOfLine(text: string, at: number): number {
   return end < 0 ? text.length : end;
 }
 
-/** Finds the brace that closes an object, and counts what matters on the way; null: there is none. */
+/**
+ * Finds the closing brace of the object that starts at `from`. Also counts its line feeds and fields, and detects
+ * numbers too long to parse exactly. Returns null if the object is not closed.
+ */
 function extentOf(
   text: string,
   from: number,
@@ -80,7 +92,7 @@ function extentOf(
   return null;
 }
 
-/** The object, or why the text is none. */
+/** Parses a JSON object. Returns an error message if the text is invalid. */
 function parse(content: string, longNumbers: boolean): Readonly<Record<string, unknown>> | string {
   const exact = longNumbers
     ? content.replace(TOKENS, (token) =>

@@ -1,6 +1,6 @@
 import { isCsvHeader } from "./csv.ts";
 
-/** The formats of histories. Their lines show which is which. */
+/** The supported formats of history files. The format of a file is detected from its content. */
 export type HistoryFormat = "jepsen-log" | "edn" | "json-lines" | "csv";
 
 const NAMES: Readonly<Record<HistoryFormat, string>> = {
@@ -11,8 +11,8 @@ const NAMES: Readonly<Record<HistoryFormat, string>> = {
 };
 
 /**
- * The logger of Jepsen's operations, up to its message: `jepsen.util`, or `jepsen.print` in newer versions. Settings
- * and stack traces have these names too, as parts of longer ones.
+ * Matches the name of the logger of Jepsen's operations, up to the start of the message: `jepsen.util`, or
+ * `jepsen.print` in newer versions. It must not match the longer names that contain these in settings and stack traces.
  */
 export const JEPSEN_LOGGER = /\bjepsen\.(?:util|print)(?:[ \t]+-|:)?[ \t]+/;
 

@@ -1,15 +1,18 @@
 import { type EventStream, type HistoryError, type HistoryEvent, historyError, isHistoryError } from "./events.ts";
 
 /**
- * How events with the same time are ordered: `sequential` keeps the calls of a process apart; `overlapping` lets all
- * calls overlap that may have. The truth is somewhere between.
+ * The way to order events that have the same timestamp. With `sequential`, the calls of one process never overlap. With
+ * `overlapping`, all calls overlap that may have overlapped. The real order lies between these extremes.
  */
 export type TieBreak = "sequential" | "overlapping";
 
 /** How many events are read between two calls of `onProgress`. */
 const EVENTS_PER_PROGRESS = 1 << 13;
 
-/** Passes events on until the time goes back: then the lines are not in the order in which things happened. */
+/**
+ * Yields events until a timestamp decreases, and then sets `found.timeGoesBack`: the lines are not in chronological
+ * order.
+ */
 export function* untilTimeGoesBack(
   events: EventStream,
   found: { timeGoesBack: boolean },
@@ -79,7 +82,10 @@ function breakTies(events: readonly HistoryEvent[], ordered: HistoryEvent[]): nu
   return rounds;
 }
 
-/** Puts all invocations of one time before all answers. Each call gets a number, because a process may now have two. */
+/**
+ * Among events with the same timestamp, puts all invocations before all completions. Gives each call an id, because a
+ * process may then have two open calls.
+ */
 function overlapped(ordered: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const open = new Map<string, number>();
   let calls = 0;

@@ -8,13 +8,16 @@ import { REGISTER_MODELS, type RegisterModelName, RegisterReader } from "./regis
 import { type InvalidHistory, type ParsedCalls, READING_OPTIONS, type ReadingOptions, readCalls } from "./source.ts";
 import { TransactionReader } from "./transactions.ts";
 
-/** The models whose histories are searched for an order that explains the answers. */
+/** The names of the models that are checked by searching for an order of the calls that explains the responses. */
 export type SearchModelName = RegisterModelName | "etcd" | "txn";
 
 export interface ReadOptions extends ReadingOptions {
-  /** The first value of each register, as the file would write it; null: nothing. */
+  /** The initial value of each register, in the notation of the file. Null if registers start empty. */
   readonly initial: string | null;
-  /** Whether a cas that fails without a reason found another value. Otherwise it just had no effect, as in Jepsen. */
+  /**
+   * Whether a cas that fails without an error reason must have found a different value. If false, such a cas just had
+   * no effect, as in Jepsen.
+   */
   readonly strictCas: boolean;
 }
 
@@ -23,13 +26,19 @@ const READ_OPTIONS: ReadOptions = { ...READING_OPTIONS, initial: null, strictCas
 /** Turns calls into operations of a model. */
 export interface OperationReader<State, Op> {
   readonly flaws: readonly HistoryError[];
-  /** The operation. Null if the call had no effect, was a read without an answer, or added an error to `flaws`. */
+  /**
+   * Converts a call into an operation of the model. Returns null if the call had no effect, was an unanswered read, or
+   * was invalid, in which case the reader records a validation error.
+   */
   read(call: RecordedCall): Op | null;
   /** The model, which may depend on the operations that were read. */
   model(): SequentialModel<State, Op>;
-  /** The calls, with what the whole history shows about those without an answer. Left out: they stay as they are. */
+  /**
+   * Returns the calls with the unanswered ones constrained by what the rest of the history shows. By default, the calls
+   * stay unchanged.
+   */
   narrow?(calls: readonly Call<Op>[]): readonly Call<Op>[];
-  /** Which answers were left out although they could be wrong; null: none. */
+  /** Describes the responses that were skipped although they could be wrong. Returns null if there are none. */
   unchecked?(): string | null;
 }
 
@@ -39,7 +48,7 @@ export interface ParsedHistory<State = unknown, Op = unknown>
   readonly model: SequentialModel<State, Op>;
   /** The calls to be checked, in the order of their invocations. */
   readonly calls: readonly Call<Op>[];
-  /** Which answers the calls leave out although they could be wrong; null: none. */
+  /** A description of the responses that `calls` omits although they could be wrong. Null if there are none. */
   readonly unchecked: string | null;
 }
 
@@ -74,7 +83,10 @@ export function readHistory(
   return { ...rest, model: { ...reader.model(), name: model }, calls, unchecked: reader.unchecked?.() ?? null };
 }
 
-/** A value as the user writes it on the command line: in the notation of the file, or any other text for itself. */
+/**
+ * Parses a value from the command line in the notation of the history file. Text that is not valid in that notation is
+ * taken as a literal string.
+ */
 export function parseGivenValue(text: string, notation: Notation): Edn {
   try {
     if (notation === "json" && !/^-?\d+$/.test(text)) return ednOf(JSON.parse(text), 1);
@@ -82,7 +94,7 @@ export function parseGivenValue(text: string, notation: Notation): Edn {
     const value = reader.next();
     if (value !== null && value.kind !== "symbol" && reader.rest().trim() === "") return value;
   } catch {
-    // It stands for itself.
+    // The text does not parse, so treat it as a literal string.
   }
   return { line: 1, kind: "string", value: text };
 }

@@ -10,7 +10,7 @@ type RegisterAction = "read" | "write" | "delete" | "append" | "cas" | "acquire"
 /** The operations that a model has in histories. */
 interface ModelOperations {
   readonly deeds: Readonly<Record<string, RegisterAction>>;
-  /** Whether there must be keys. A store may answer "" for one that it does not have. */
+  /** Whether the model is a key-value store, whose calls must have a key. A store may return "" for a missing key. */
   readonly isStore: boolean;
 }
 
@@ -29,7 +29,7 @@ export const REGISTER_MODELS = {
 
 export type RegisterModelName = keyof typeof REGISTER_MODELS;
 
-/** The notation of an empty text. */
+/** The empty string, as it is printed in EDN and JSON. */
 const EMPTY = '""';
 
 /** Turns calls into operations on registers. */
@@ -40,10 +40,10 @@ export class RegisterReader {
   readonly #strictCas: boolean;
   readonly #initial: Edn | null;
   readonly #deletions: { value: string | null }[] = [];
-  /** Whether a read was answered with nothing. */
+  /** Whether any read returned nil. */
   #sawNothing = false;
 
-  /** @param initial the first value of each register; null: nothing */
+  /** @param initial the initial value of each register, or null if registers start empty */
   constructor(of: ModelOperations, notation: Notation, strictCas: boolean, initial: Edn | null) {
     this.#of = of;
     this.#notation = notation;
@@ -51,7 +51,10 @@ export class RegisterReader {
     this.#initial = initial;
   }
 
-  /** If a store never answers nothing, it answers an empty text where nothing is. */
+  /**
+   * Returns the sequential model for the calls read so far. If a store never returned nil, assumes that it returns the
+   * empty string for a missing key.
+   */
   model(): SequentialModel<string | null, MultiRegisterOp> {
     const nothing = this.#of.isStore && !this.#sawNothing ? EMPTY : null;
     for (const deletion of this.#deletions) deletion.value = nothing;
@@ -71,7 +74,8 @@ export class RegisterReader {
     const key = isNil(invocation.key) ? null : printEdn(invocation.key!, this.#notation);
     if (action === "read") {
       if (completion.type !== "ok") return null;
-      // A record of a whole call has the answer here, and so has what Knossos writes.
+      // The invocation of a read may carry the result: single-record calls and Knossos's output put it there. Reject
+      // any other value.
       if (invocation.call === null && !isNil(value) && printEdn(value!) !== printEdn(completion.value ?? value!)) {
         const where = `what ${name} is answered stands in its ${formatName("ok", this.#notation)}`;
         return this.#reject(line, "value", `expected ${this.#nil()}, not ${this.#format(value)}: ${where}`);
@@ -116,14 +120,14 @@ export class RegisterReader {
     return { kind: "cas", name, key, from: this.#text(from), to: this.#text(to), ok };
   }
 
-  /** The notation of a value; null: it is nothing. */
+  /** Prints a value in the notation of the file. Returns null for nil. */
   #text(value: Edn): string | null {
     return value.kind === "nil" ? null : printEdn(value, this.#notation);
   }
 
   /**
-   * Whether the answer repeats the key or the value of the call, or has none. What came of a call may stand there, too,
-   * such as `true`, or a reason if the type is not `ok`.
+   * Whether the completion's key or value is absent or equals that of the invocation. Also accepts a result such as
+   * `true`, or an error reason if the type is not `ok`. Otherwise records a validation error.
    */
   #repeats({ invocation, completion }: RecordedCall, field: "key" | "value"): boolean {
     const [asked, answered] = [invocation[field], completion[field]];

@@ -11,7 +11,7 @@ import { detectFormat, type HistoryFormat, JEPSEN_LOGGER } from "./lines.ts";
 import { sortByTime, type TieBreak, untilTimeGoesBack } from "./order.ts";
 import { decodeLeniently, decodeText } from "./text.ts";
 
-/** How much of a file shows its format. */
+/** The number of characters at the start of a file from which its format is detected. */
 const BEGINNING = 2_000;
 
 /** A warning about a file that was still checked. */
@@ -22,7 +22,7 @@ export interface HistoryWarning {
 
 export interface ReadingOptions {
   readonly ties: TieBreak;
-  /** Called now and then. An exception from it ends the reading. */
+  /** Called periodically while reading. Throwing from it aborts the read. */
   readonly onProgress: () => void;
 }
 
@@ -40,7 +40,7 @@ export interface ParsedCalls<Visitor> extends Omit<CallCounts, "flaws" | "open">
   readonly kind: "read";
   readonly format: HistoryFormat;
   readonly notation: Notation;
-  /** Has taken all calls. */
+  /** The visitor, after it has visited all calls. */
   readonly visitor: Visitor;
   /** Whether the order depends on events that have the same time: see {@link TieBreak}. */
   readonly tied: boolean;
@@ -61,8 +61,8 @@ const READERS = {
 } satisfies Record<HistoryFormat, (text: string, warn: WarningSink) => EventStream>;
 
 /**
- * Reads the calls in a file. Its beginning shows the format, and every line must be valid. Events are in the order of
- * their lines, or of their times if these go back.
+ * Reads the calls in a history file. Detects the format from the start of the file, and requires every line to be
+ * valid. Events keep the order of their lines, unless a timestamp decreases: then they are sorted by time.
  */
 export function readCalls<Visitor extends CallVisitor>(
   bytes: Uint8Array,
@@ -105,7 +105,10 @@ interface Source {
   readonly events: (warn: WarningSink) => EventStream;
 }
 
-/** The events of a file, which can be read again and again, or why there are none. */
+/**
+ * Decodes a file into a source of events that can be iterated repeatedly. Returns an error if the file cannot be read
+ * as a history.
+ */
 function sourceOf(bytes: Uint8Array): Source | HistoryError {
   const text = decodeText(bytes);
   if (typeof text === "string") return sourceOfText(text);

@@ -12,7 +12,7 @@ export function decodeText(bytes: Uint8Array): string | HistoryError {
     return withLineFeeds(text);
   } catch {
     if (isUtf16) return notText(null);
-    // In UTF-8, no other character contains the byte of a line feed, so each line can be checked alone.
+    // In UTF-8, the line feed byte never occurs inside another character, so each line can be validated separately.
     for (let [line, from] = [1, 0]; ; line++) {
       const end = bytes.indexOf(0x0a, from);
       try {
@@ -27,8 +27,8 @@ export function decodeText(bytes: Uint8Array): string | HistoryError {
 }
 
 /**
- * The text of a file that is UTF-8 except for some bytes, such as an error message in a code page of Windows. Each of
- * these bytes becomes its character in Latin-1, so that different values stay different. Null: the file is binary.
+ * Decodes a file that is UTF-8 except for some invalid bytes, such as an error message in a Windows code page. Decodes
+ * each invalid byte as Latin-1, so that different values stay different. Returns null if the file is binary.
  */
 export function decodeLeniently(bytes: Uint8Array): string | null {
   if (bytes.includes(0)) return null;
@@ -60,7 +60,10 @@ export function decodeLeniently(bytes: Uint8Array): string | null {
   return withLineFeeds(lines.join(""));
 }
 
-/** Some programs end lines with a carriage return only. */
+/**
+ * Converts carriage returns to line feeds if the text has no line feed, because some programs end lines with a carriage
+ * return only.
+ */
 function withLineFeeds(text: string): string {
   return text.includes("\n") ? text : text.replaceAll("\r", "\n");
 }
@@ -80,7 +83,7 @@ export function* forEachLine(text: string): Generator<{ readonly line: number; r
   }
 }
 
-/** The number of the last line if it has no line feed, so that it may be cut short; otherwise 0. */
+/** Returns the number of the last line if it has no line feed, and so may be truncated. Otherwise returns 0. */
 export function unterminatedLine(text: string): number {
   if (text.endsWith("\n")) return 0;
   let line = 1;

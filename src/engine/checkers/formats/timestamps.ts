@@ -1,13 +1,13 @@
 import { LONG_NUMBER } from "./json-objects.ts";
 
 /**
- * Reads times in any unit: numbers, or text such as `2026-05-02T10:11:12.101Z`. They become numbers that count from the
- * first time of the file, so that nanoseconds since 1970 stay exact.
+ * Parses timestamps: numbers in any unit, or dates such as `2026-05-02T10:11:12.101Z`. Returns them relative to the
+ * first timestamp of the file, so that nanoseconds since 1970 keep their precision.
  */
 export class TimestampReader {
   #first: number | bigint | null = null;
 
-  /** The time; null: the value is none. */
+  /** Parses a timestamp, relative to the first one. Returns null if the value is not a timestamp. */
   at(value: unknown): number | null {
     const time = typeof value === "number" ? value : typeof value === "string" ? timeOf(value) : null;
     if (time === null) return null;
@@ -18,10 +18,13 @@ export class TimestampReader {
   }
 }
 
-/** `2026-05-02T10:11:12.101Z`, with a space, a comma or an offset such as `+02:00` if need be. */
+/**
+ * Matches a date such as `2026-05-02T10:11:12.101Z`. Also accepts a space for the `T`, a decimal comma, and an offset
+ * such as `+02:00`.
+ */
 const DATE = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9})\d*)?\s*(?:Z|([+-])(\d\d):?(\d\d))?$/;
 
-/** The number that a text has, or its date in nanoseconds. */
+/** Parses a text as a number, or as a date, which it converts to nanoseconds. Returns null if the text is neither. */
 function timeOf(text: string): number | bigint | null {
   if (text.startsWith(LONG_NUMBER)) return BigInt(text.slice(1));
   if (/^-?\d+(\.\d+)?$/.test(text)) return Number.isSafeInteger(Math.trunc(Number(text))) ? Number(text) : BigInt(text);
@@ -33,7 +36,10 @@ function timeOf(text: string): number | bigint | null {
   return BigInt(minutes * 60 + second!) * 1_000_000_000n + BigInt((match[7] ?? "").padEnd(9, "0"));
 }
 
-/** Days of the Gregorian calendar from a fixed day on. Years begin in March here, so that leap days come last. */
+/**
+ * Counts the days from a fixed origin to a date in the Gregorian calendar. The calculation starts each year in March,
+ * so that leap days come last.
+ */
 function daysUntil(year: number, month: number, day: number): number {
   const years = month < 3 ? year - 1 : year;
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);

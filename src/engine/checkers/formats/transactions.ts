@@ -15,8 +15,8 @@ const KINDS: Readonly<Record<string, "read" | "write" | "append">> = {
 };
 
 /**
- * Takes calls whose values are transactions: lists of `[:r key value]`, and `[:w key value]` or `[:append key value]`.
- * The answer has the values that were read.
+ * Collects calls whose values are transactions into a transaction log. A transaction is a list of `[:r key value]`, and
+ * `[:w key value]` or `[:append key value]`. The completion of a call has the values that were read.
  */
 export class TransactionCalls {
   readonly flaws: HistoryError[] = [];
@@ -25,7 +25,7 @@ export class TransactionCalls {
   readonly #initial: string | number | null;
   #hasRegisters = false;
 
-  /** @param initial the first value of each register; null: nothing */
+  /** @param initial the initial value of each register, or null if registers start empty */
   constructor(notation: Notation, initial: Edn | null) {
     this.#notation = notation;
     this.#initial = initial === null ? null : this.#valueOf(initial);
@@ -57,7 +57,10 @@ export class TransactionCalls {
     return value.kind === "nil" || (this.#initial !== null && this.#valueOf(value) === this.#initial);
   }
 
-  /** Small numbers stand for themselves, because they need less memory than text. */
+  /**
+   * Converts a value to its form in the log: small integers stay numbers, which use less memory, and all other values
+   * become text.
+   */
   #valueOf(value: Edn): string | number {
     return value.kind === "whole" && value.text.length < 10 ? Number(value.text) : printEdn(value, this.#notation);
   }
@@ -96,7 +99,10 @@ interface RecordedOperation {
   readonly value: Edn;
 }
 
-/** The operations of a transaction: with their answers, if it has any. */
+/**
+ * Parses the operations of a transaction: from its completion, which includes the results, if that has them, and
+ * otherwise from its invocation.
+ */
 function operationsOf(
   { invocation, completion }: RecordedCall,
   notation: Notation,

@@ -1,23 +1,30 @@
-/** A set of numbers below this fits into the bits of one number. */
+/**
+ * The number of bits in an inline bit set. A set whose elements are all below this is stored in the bits of a single
+ * number.
+ */
 export const INLINE_BITS = 32;
 
 /**
- * Represents each set of small numbers by one number. The empty set is 0, and equal sets have equal numbers.
+ * Represents each set of small integers by a single number. The empty set is 0, and equal sets have equal numbers.
  *
- * If all elements are below {@link INLINE_BITS}, the number has the elements as bits. Otherwise it is the index of a
- * row of bits that is stored here, once for each distinct set.
+ * If all elements are below {@link INLINE_BITS}, the number is a bit mask of the elements. Otherwise it is an index
+ * into a pool of bit arrays, which stores each distinct set once.
  */
 export class BitSets {
   readonly narrow: boolean;
   private readonly words: number;
   private pool: Int32Array;
   private count = 1;
-  /** Open addressing; 0 is free, else the number of a set. The empty set is not in it. */
+  /**
+   * A hash table of the pooled sets, with open addressing. An entry is the number of a set, or 0 if it is free. The
+   * empty set is not stored.
+   */
   private table: Int32Array;
 
   /**
-   * @param size All elements are below this.
-   * @param narrow Up to this size, a number has the elements as bits. At most {@link INLINE_BITS}; tests use less.
+   * @param size The exclusive upper bound of the elements.
+   * @param narrow The largest `size` for which a set is stored inline as a bit mask. At most {@link INLINE_BITS}; tests
+   *   use less.
    */
   constructor(size: number, narrow: number) {
     this.narrow = size <= narrow;
@@ -60,7 +67,7 @@ export class BitSets {
     return size;
   }
 
-  /** The set with this element added or removed. */
+  /** Returns the set with `element` toggled: added if it was absent, and removed if it was present. */
   private flip(set: number, element: number): number {
     const { words } = this;
     if ((this.count + 1) * words > this.pool.length) {
@@ -75,7 +82,10 @@ export class BitSets {
     return this.numberOfLast();
   }
 
-  /** The number of the set that was written behind the last one in the pool. Keeps it there if it is new. */
+  /**
+   * Interns the candidate set that was just written past the end of the pool. Returns the number of an equal set if
+   * there is one, and otherwise adds the candidate to the pool.
+   */
   private numberOfLast(): number {
     const { words, pool } = this;
     const last = this.count * words;
@@ -101,7 +111,7 @@ export class BitSets {
     return true;
   }
 
-  /** 0 for the empty set. */
+  /** Hashes a pooled set. The empty set hashes to 0. */
   private hash(set: number): number {
     let hash = 0;
     for (let i = 0; i < this.words; i++) {

@@ -3,10 +3,13 @@ import { type IndexedPartition, OVERWRITES, READS, TOTAL } from "./indexed-parti
 import { SEEN, UNSEEN } from "./search.ts";
 
 /**
- * Shows that a partition is not linearizable: the order that got furthest, and why none of the next calls can follow.
+ * Builds the counterexample for a partition that is not linearizable: the longest valid order found, and the reason why
+ * each remaining candidate cannot come next.
  *
- * @param choices The calls that took effect, without reads, which take effect as soon as they can: see `search.ts`.
- * @param refuted A call that fits into no linearization, and the state that it needs. It may be further ahead.
+ * @param choices The calls that the search linearized. Reads are omitted, because they take effect as soon as they can:
+ *   see `search.ts`.
+ * @param refuted A call that fits into no linearization, and the state that it needs. It may come later in the history
+ *   than the point where the search got stuck.
  */
 export function buildEvidence<State, Op>(
   model: SequentialModel<State, Op>,
@@ -46,7 +49,10 @@ function noRoom<State, Op>(model: SequentialModel<State, Op>, state: unknown): s
   return `at no time while it was open can the state be ${model.describeState(state as State)}`;
 }
 
-/** The order of calls that follows from the choices, and by rank whether a call is in it. */
+/**
+ * Replays the choices of a search into a full order of calls, including reads. `done` marks, by rank (position in
+ * response order), the calls that are in the order.
+ */
 function orderOf<State, Op>(
   model: SequentialModel<State, Op>,
   calls: readonly Call<Op>[],
@@ -54,10 +60,16 @@ function orderOf<State, Op>(
   choices: readonly number[],
 ): { done: Uint8Array; order: number[] } {
   const { ranks, callOf, opOf, opEffects, reads, readStart, strayCallOf, strayOpOf, updates, updateStart } = problem;
-  /** Calls whose effect was seen, each with those that took effect unseen just before it. */
+  /**
+   * The linearized calls. `unseen` lists the calls that took effect just before each one, and were overwritten by it
+   * before any read.
+   */
   const order: { call: number; unseen: number[] }[] = [];
   const done = new Uint8Array(ranks);
-  /** By rank of a free call: where in the order it may take effect unseen. */
+  /**
+   * Maps the rank of each free call (one whose effect may have been overwritten unread) to the index in `order` before
+   * which it can take effect unseen.
+   */
   const places = new Map<number, number>();
   let frontier = 0;
   let state = model.initial;

@@ -2,7 +2,10 @@ import type { Call, OperationEffect, SequentialModel } from "../history.ts";
 import { INLINE_BITS } from "./bit-sets.ts";
 import type { PartitionEvents } from "./timeline.ts";
 
-/** Effects as numbers. From {@link TOTAL} on an operation is possible in every state. */
+/**
+ * Numeric codes for the kinds of operation effect. An operation with a code of {@link TOTAL} or higher is possible in
+ * every state.
+ */
 export const OTHER = 0;
 export const READS = 1;
 export const TOTAL = 2;
@@ -28,42 +31,61 @@ export interface IndexedPartition {
   readonly key: string | null;
   /** How many calls were answered. */
   readonly ranks: number;
-  /** By rank: the index of the call in the history. */
+  /** The index in the history of each answered call, indexed by rank (position in response order). */
   readonly callOf: Int32Array;
-  /** By rank: the number of its operation. */
+  /** The operation of each answered call, as an index into `ops`. Indexed by rank (position in response order). */
   readonly opOf: Int32Array;
-  /** By rank: its slot. No two calls that are open at the same answer share one. */
+  /**
+   * The slot (bit position in sets of open calls) of each answered call, indexed by rank. Calls that are open at the
+   * same response have different slots.
+   */
   readonly slotOf: Int32Array;
   readonly slots: number;
-  /** Ranks of open calls that are no reads, sorted; those open at the answer of rank f begin at `updateStart[f]`. */
+  /**
+   * For each response, the sorted ranks of the non-read calls that are open at that time. The lists are concatenated:
+   * the list for the response of rank f starts at `updateStart[f]`.
+   */
   readonly updates: Int32Array;
   readonly updateStart: Int32Array;
-  /** For each of `updates`: the place of the one before it with the same operation, or -1. */
+  /**
+   * For each entry of `updates`, the index of the previous entry in the same list that has an equal operation, or -1.
+   */
   readonly twins: Int32Array;
-  /** Ranks of open reads, in the order of invocation; those open at the answer of rank f begin at `readStart[f]`. */
+  /**
+   * For each response, the ranks of the reads that are open at that time, in order of invocation. The lists are
+   * concatenated: the list for the response of rank f starts at `readStart[f]`.
+   */
   readonly reads: Int32Array;
   readonly readStart: Int32Array;
-  /** By rank: how many calls were invoked before this one. */
+  /** For each answered call, by rank, the number of calls that were invoked before its invocation. */
   readonly invokedBefore: Int32Array;
-  /** By rank: how many calls were invoked before its answer. */
+  /** For each answered call, by rank, the number of calls that were invoked before its response. */
   readonly invokedBeforeReturn: Int32Array;
-  /** By stray: its index in the history, its operation, and the stray before it with the same operation, or -1. */
+  /**
+   * For each stray (unanswered call): its index in the history, its operation, and the previous stray with an equal
+   * operation, or -1.
+   */
   readonly strayCallOf: Int32Array;
   readonly strayOpOf: Int32Array;
   readonly strayTwins: Int32Array;
-  /** By rank: how many strays were invoked before its answer. */
+  /** For each answered call, by rank, the number of strays (unanswered calls) that were invoked before its response. */
   readonly straysAt: Int32Array;
-  /** By rank: the slots of open calls that are possible in every state, as bits. Only for slots below INLINE_BITS. */
+  /**
+   * For each response, by rank, a bit mask of the slots of the open calls that are possible in every state. Covers only
+   * slots below INLINE_BITS.
+   */
   readonly totals: Int32Array;
-  /** By rank: how many open calls and strays neither read nor overwrite. */
+  /**
+   * For each response, by rank, the number of open or unanswered calls that neither only read nor overwrite the state.
+   */
   readonly modifiersAt: Int32Array;
-  /** By number: the operations. */
+  /** The distinct operations, indexed by operation number. */
   readonly ops: readonly unknown[];
-  /** By number: its effect, see {@link EFFECTS}. */
+  /** The effect code of each operation, indexed by operation number. See {@link EFFECTS}. */
   readonly opEffects: Uint8Array;
 }
 
-/** Numbers the calls of a partition. */
+/** Converts the calls of a partition into the numeric tables that the search uses. */
 export function indexPartition<State, Op>(
   model: SequentialModel<State, Op>,
   calls: readonly Call<Op>[],
@@ -203,7 +225,10 @@ function numberOps<State, Op>(
   return { ops, opOfEvent, opEffects };
 }
 
-/** How long the lists of open calls are. A call is open at its own answer, and at all answers that come before that. */
+/**
+ * Computes the total lengths of the per-response lists of open updates and open reads. A call is open at every response
+ * from its invocation up to and including its own.
+ */
 function sizesOf(
   events: readonly number[],
   ranks: readonly number[],

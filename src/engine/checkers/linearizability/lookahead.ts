@@ -3,15 +3,15 @@ import type { BitSets } from "./bit-sets.ts";
 import { type IndexedPartition, OVERWRITES, READS } from "./indexed-partition.ts";
 import type { TransitionCache } from "./transitions.ts";
 
-/** How many of the next calls that need a certain state are checked. */
+/** The number of upcoming calls that the lookahead checks, counting only calls that need one specific state. */
 const AHEAD = 24;
 /** The number of the initial state. */
 const INITIAL = 0;
 const NONE = 0x7fffffff;
 
 /**
- * Finds configurations that lead nowhere: a later call needs another state than the present one, and no remaining call
- * can make it. The model says what operations need and make.
+ * Detects search configurations that are dead ends: an upcoming call needs a state other than the current one, and no
+ * remaining call can produce that state. Relies on the model's `needs` and `mayMake`.
  */
 export class Lookahead {
   private readonly model: SequentialModel<unknown, unknown>;
@@ -19,15 +19,24 @@ export class Lookahead {
   private readonly transitions: TransitionCache;
   private readonly windows: BitSets;
   private readonly strays: BitSets;
-  /** By operation: the number of the state that it needs, or -1. */
+  /** For each operation, the number of the only state in which it is possible, or -1 if there are several. */
   private readonly needOf: Int32Array;
-  /** Ranks of calls that need a certain state, and by rank how many of them come before. */
+  /**
+   * `needy` lists the ranks of the calls that need one specific state. `needyBefore[rank]` counts those with a lower
+   * rank.
+   */
   private readonly needy: Int32Array;
   private readonly needyBefore: Int32Array;
-  /** Ranks of calls other than reads, by invocation; and by rank how many were invoked before its answer. */
+  /**
+   * `updates` lists the ranks of all calls other than reads, in order of invocation. `updatesBefore[rank]` counts those
+   * invoked before the response of that rank.
+   */
   private readonly updates: Int32Array;
   private readonly updatesBefore: Int32Array;
-  /** By place in `needy`: the call that was last found to make the state, as its rank or `~stray`. */
+  /**
+   * For each entry of `needy`, a cache of the call last found to produce the needed state: its rank, or `~stray` for an
+   * unanswered call.
+   */
   private readonly makers: Int32Array;
 
   constructor(
@@ -67,11 +76,12 @@ export class Lookahead {
   }
 
   /**
-   * A call that fits into no linearization, and the state that it needs; null: none was found, though there may be one.
+   * Looks for a call that fits into no linearization, and returns it with the state that it needs. Returns null if it
+   * finds none, although one may still exist.
    *
-   * Some call must make the needed state, and no other may overwrite it with a different state before the call takes
-   * effect. So the maker must be answered after the invocation of the latest such overwrite that ended before the call
-   * began, and invoked before the call is answered.
+   * Some call must produce the needed state, and no other call may overwrite it with a different state before the call
+   * takes effect. So the producer must be answered after the invocation of the latest such overwrite that ended before
+   * the call began, and must be invoked before the call is answered.
    */
   refuted(): { readonly rank: number; readonly state: unknown } | null {
     const latest = this.latestOverwrites();
@@ -86,7 +96,10 @@ export class Lookahead {
     return null;
   }
 
-  /** Two per rank: of the overwrites answered earlier, the one invoked last, and the last that makes another state. */
+  /**
+   * Returns two entries per rank, chosen from the overwriting calls that were answered earlier: the call invoked last,
+   * and the last-invoked call that writes a different state from that one. An entry is -1 if there is no such call.
+   */
   private latestOverwrites(): Int32Array {
     const { ranks, opOf, opEffects, invokedBefore } = this.problem;
     const latest = new Int32Array(2 * (ranks + 1)).fill(-1);
@@ -106,7 +119,7 @@ export class Lookahead {
     return latest;
   }
 
-  /** The state that an overwriting call makes; -1: there is no call. */
+  /** Returns the number of the state that an overwriting call produces, or -1 if `rank` is negative (no call). */
   private writtenBy(rank: number): number {
     return rank < 0 ? -1 : this.transitions.next(INITIAL, this.problem.opOf[rank]!);
   }
@@ -124,7 +137,9 @@ export class Lookahead {
     return low;
   }
 
-  /** Whether a configuration certainly leads to no linearization. False: perhaps it does. */
+  /**
+   * Returns true if a search configuration certainly cannot lead to a linearization. False means that it still might.
+   */
   isHopeless(frontier: number, settled: number, used: number, state: number, strays: number): boolean {
     const { problem, needy, needOf } = this;
     const { opOf, slotOf, invokedBefore, invokedBeforeReturn } = problem;

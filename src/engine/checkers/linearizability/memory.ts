@@ -7,7 +7,7 @@ export class MemoryBudget {
     this.bytesMax = bytesMax;
   }
 
-  /** Reserves some bytes. False if too few are left; then none are reserved. */
+  /** Reserves `bytes` from the budget. If too few are left, reserves nothing and returns false. */
   take(bytes: number): boolean {
     if (this.bytes + bytes > this.bytesMax) return false;
     this.bytes += bytes;

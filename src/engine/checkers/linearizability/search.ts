@@ -9,27 +9,40 @@ import { DOMINATED, FULL, VisitedSet } from "./visited.ts";
 /** The result of a search so far. */
 export type SearchProgress = "running" | "linearizable" | "notLinearizable" | "outOfMemory";
 
-/** Choices that are no calls: the free call at the frontier takes effect unseen, or must be tried like others. */
+/**
+ * Special choices for a free call at the frontier (a call whose effect may already have been overwritten unread).
+ * `UNSEEN`: the call took effect unseen. `SEEN`: the call must still take effect, and is tried like any other.
+ */
 export const UNSEEN = 0x7fffffff;
 export const SEEN = 0x7ffffffe;
 
-/** Each frame of the stack has a configuration, and says which successors were tried. */
+/**
+ * The layout of a frame of the search stack: its size, then the offsets of its fields. A frame holds a configuration,
+ * and records which successors were tried.
+ */
 const FRAME = 9;
 const FRONTIER = 0;
 const SETTLED = 1;
 const USED = 2;
 const STATE = 3;
 const STRAYS = 4;
-/** The next successor: a place in `problem.updates`, followed by the strays. */
+/**
+ * The frame field for the next successor to try: an index into `problem.updates`. Values past the open updates select
+ * the strays (unanswered calls).
+ */
 const CURSOR = 5;
 /** Which group of successors is being tried: one of the TURN constants. */
 const TURN = 6;
 /**
- * Whether the last effect is still unread. If a stray had it that made no call free, this is the state before; if
- * another call had it that is possible in every state, this is {@link CALL}; otherwise {@link READ}.
+ * The frame field that says whether the effect of the last chosen call is still unread. If it is unread and came from a
+ * stray (an unanswered call) that made no call free, the field holds the state before that stray. If it is unread and
+ * came from another call that is possible in every state, the field is {@link CALL}. Otherwise it is {@link READ}.
  */
 const UNREAD = 7;
-/** The last choice, apart from reads: a rank, `~stray`, {@link UNSEEN} or {@link SEEN}. */
+/**
+ * The frame field for the choice that led to this configuration, not counting reads: the rank of an answered call,
+ * `~stray` for an unanswered call, {@link UNSEEN} or {@link SEEN}.
+ */
 const CHOICE = 8;
 
 const READ = -1;
@@ -43,7 +56,10 @@ const NO_MEMORY = 3;
 
 /** Tuning of a search. Tests use other values. */
 export interface SearchOptions {
-  /** Sets of up to this size are stored as bits. At most {@link INLINE_BITS}; tests use less. */
+  /**
+   * The largest element range for which a set is stored inline as a bit mask. At most {@link INLINE_BITS}; tests use
+   * less.
+   */
   readonly narrow: number;
   /** After this many dead ends, the search merges states and looks ahead. Before that, it would not be worth the cost. */
   readonly deadEndsEasy: number;
@@ -51,33 +67,39 @@ export interface SearchOptions {
 
 export const SEARCH_OPTIONS: SearchOptions = { narrow: INLINE_BITS, deadEndsEasy: 512 };
 
-/** A cursor after all successors. */
+/** A cursor value past all successors, so that none is left to try. */
 const END = 0x7fffffff;
 
-/** The call at the frontier is free: the search first lets it take effect unseen, and then tries it like others. */
+/**
+ * The phases for a frontier call that is free (its effect may already have been overwritten unread). The search first
+ * assumes that it took effect unseen, and then tries it like any other call.
+ */
 const TURN_UNSEEN = 0;
 const TURN_SEEN = 1;
-/** A read is at the frontier: the search first tries the calls that make it possible, then the rest. */
+/**
+ * The phases for a frontier call that is a read. The search first tries the calls that make the read possible, and then
+ * the rest.
+ */
 const TURN_FITTING = 2;
 const TURN_REST = 3;
 const TURN_ALL = 4;
 
 /**
- * Looks for a linearization of the calls of one partition, depth first. It can be stopped and continued.
+ * Searches depth first for a linearization of the calls of one partition. The search can be paused and resumed.
  *
- * A call may take effect when all calls that were answered before its invocation have (Wing and Gong 1993). The search
- * never visits a configuration twice (Lowe 2017). It also relies on these rules:
+ * A call may take effect once all calls that were answered before its invocation have taken effect (Wing and Gong
+ * 1993). The search never visits a configuration twice (Lowe 2017). It also relies on these rules:
  *
- * - **A configuration does not grow with the history.** It has the first answered call that must still take effect (the
- *   frontier), the open calls that need not any more (settled), the unanswered calls that have taken effect (strays),
- *   and the state.
+ * - **A configuration does not grow with the history.** It consists of the first answered call that must still take
+ *   effect (the frontier), the open calls that no longer need to (settled), the unanswered calls that have taken effect
+ *   (strays), and the state.
  * - **Reads take effect as soon as they can.** If a read is possible now, but a linearization has other calls before
  *   it, the read can move in front of them. It changes no state, and everything that must precede it already does.
  * - **Effects that are overwritten before anyone reads them are not searched.** When a call overwrites the state, every
  *   open call that is possible in every state could have taken effect unseen just before it. Such calls are *free*:
  *   settled, but not used up, because they may also take effect later, and be seen. When a free call is at the
- *   frontier, the search decides which it is. (If the frontier itself could be made free, it is better to let it take
- *   effect just before.)
+ *   frontier, the search decides between these two cases. (If the frontier itself could be made free, it is better to
+ *   let it take effect just before.)
  * - **A stray need not take effect.** The search skips strays that neither change the state nor make a call free. It
  *   also skips a call after a stray if that call leads to the same state without the stray.
  * - **Fewer used calls are better.** Configurations that differ only in strays and used calls are searched once
@@ -85,8 +107,8 @@ const TURN_ALL = 4;
  * - **Among calls with equal operations, the one that was answered first takes effect first**; among strays, the one
  *   that was invoked first. In any linearization, the two could change places.
  *
- * Each rule skips a configuration only if the search visits another one that has no more calls left. So if there is a
- * linearization, the search finds one, by induction on the number of calls left.
+ * A rule skips a configuration only if the search visits another one that has no more calls left than the skipped one.
+ * So if there is a linearization, the search finds one, by induction on the number of calls left.
  */
 export class LinearizabilitySearch {
   readonly problem: IndexedPartition;
@@ -94,10 +116,13 @@ export class LinearizabilitySearch {
   private readonly transitions: TransitionCache;
   private readonly memory: MemoryBudget;
   private readonly visited: VisitedSet;
-  /** Sets of slots, and of strays. */
+  /** The bit set stores: `windows` for sets of open calls (by slot), and `strays` for sets of unanswered calls. */
   private readonly windows: BitSets;
   private readonly strays: BitSets;
-  /** Set after many dead ends, if the model supports looking ahead. */
+  /**
+   * The lookahead that prunes dead ends. Null until the search has hit many dead ends, or if the model does not support
+   * it.
+   */
   private lookahead: Lookahead | null = null;
   /** A call that fits into no linearization, and the state that it needs; null: none was found. */
   refuted: { readonly rank: number; readonly state: unknown } | null = null;
@@ -109,12 +134,15 @@ export class LinearizabilitySearch {
   /** The furthest configuration so far: its frontier, and how many open calls are settled. */
   private bestFrontier = -1;
   private bestSettled = -1;
-  /** Where that is on the stack; -1: `furthest` has it. And how much of `furthest` still equals the stack. */
+  /**
+   * `bestDepth` is the stack depth of the furthest configuration, or -1 once its choices are copied into `furthest`.
+   * `shared` is the number of leading choices in `furthest` that still match the stack.
+   */
   private bestDepth = -1;
   private shared = 0;
   private steps = 0;
   private wideBytes = 0;
-  /** The result of {@link settle}: a configuration, and whether a read took effect. */
+  /** The outputs of {@link settle}: the resulting configuration, and whether a read took effect. */
   private frontier = 0;
   private settled = 0;
   private used = 0;
@@ -137,12 +165,15 @@ export class LinearizabilitySearch {
     this.stack = new Int32Array(FRAME * 64);
   }
 
-  /** Steps of the model so far, including those whose result was remembered. */
+  /** The number of model steps so far, including those answered from the cache. */
   get stepsTaken(): number {
     return this.steps;
   }
 
-  /** Whether the search has skipped hopeless configurations. Then {@link way} may not be the longest way. */
+  /**
+   * Whether the search has used lookahead to prune configurations. If so, {@link way} may not return the longest valid
+   * order.
+   */
   get lookedAhead(): boolean {
     return this.lookahead !== null;
   }
@@ -195,7 +226,10 @@ export class LinearizabilitySearch {
     return "notLinearizable";
   }
 
-  /** Visits the next successor of a configuration whose frontier must still take effect. */
+  /**
+   * Pushes the next untried successor of the configuration at stack offset `top`, whose frontier call must still take
+   * effect. Returns a result code such as `PUSHED` or `EXHAUSTED`.
+   */
   private tryNext(top: number): number {
     const { problem, transitions, windows, strays: straySets, stack } = this;
     const { opOf, slotOf, opEffects, updates, updateStart, twins, strayOpOf, strayTwins, straysAt } = problem;
@@ -261,7 +295,8 @@ export class LinearizabilitySearch {
       let nextUnread = READ;
       if (this.frontier === frontier && !this.read) {
         nextUnread = stray >= 0 && !frees ? state : opEffects[op]! >= TOTAL ? CALL : READ;
-        // Calls that would overwrite this effect are skipped, and there are no others.
+        // Prune a dead end: the search never overwrites an unread effect, and all remaining candidates would overwrite
+        // it.
         if (nextUnread !== READ && problem.modifiersAt[frontier] === 0 && !this.isFurther()) continue;
       }
       const nextStrays = stray >= 0 ? straySets.add(strays, stray) : strays;
@@ -274,7 +309,10 @@ export class LinearizabilitySearch {
     }
   }
 
-  /** Visits the next successor of a configuration with a free call at the frontier. */
+  /**
+   * Pushes the next untried successor of a configuration whose frontier call is free, that is, may already have taken
+   * effect unseen. First assumes that it did, and then that it did not.
+   */
   private decideFree(top: number): number {
     const { stack, problem } = this;
     const frontier = stack[top + FRONTIER]!;
@@ -302,7 +340,10 @@ export class LinearizabilitySearch {
     return EXHAUSTED;
   }
 
-  /** Looks ahead from now on, if the model supports it. True: this shows at once that there is no linearization. */
+  /**
+   * Enables lookahead, if the model supports it. Returns true if the lookahead immediately proves that there is no
+   * linearization.
+   */
   private lookAhead(): boolean {
     const { model, problem, transitions, windows, strays } = this;
     if (model.needs === undefined || model.mayMake === undefined) return false;
@@ -311,14 +352,20 @@ export class LinearizabilitySearch {
     return this.refuted !== null;
   }
 
-  /** Whether the settled configuration leads nowhere. One that got further than all before is kept as evidence. */
+  /**
+   * Whether the lookahead proves that the configuration just computed by `settle` is a dead end. Returns false for a
+   * configuration that got further than all earlier ones, because the counterexample needs it.
+   */
   private isHopeless(state: number, strays: number): boolean {
     return (
       this.lookahead?.isHopeless(this.frontier, this.settled, this.used, state, strays) === true && !this.isFurther()
     );
   }
 
-  /** The settled calls, together with all open calls that are possible in every state. */
+  /**
+   * Returns the set `settled` plus all open calls that are possible in every state. After an overwrite, those calls may
+   * have taken effect unseen.
+   */
   private free(settled: number, frontier: number): number {
     const { problem, windows } = this;
     if (windows.narrow) return settled | problem.totals[frontier]!;
@@ -332,8 +379,8 @@ export class LinearizabilitySearch {
   }
 
   /**
-   * Lets all reads take effect that are possible in a new state. Then moves the frontier to the first call that has not
-   * taken effect or is free. The result is in `frontier`, `settled`, `used` and `read`.
+   * Linearizes all open reads that are possible in the new state. Then advances the frontier to the first call that has
+   * not taken effect or is free. Stores the result in the fields `frontier`, `settled`, `used` and `read`.
    */
   private settle(frontier: number, settled: number, used: number, state: number): void {
     const { transitions, windows } = this;
@@ -353,7 +400,8 @@ export class LinearizabilitySearch {
       }
       let done = true;
       const start = readStart[frontier]!;
-      // Backwards, because reads that were open at an earlier frontier were already tried in this state.
+      // Iterate backwards and stop early, because reads that were open at an earlier frontier were already tried in
+      // this state.
       for (let i = readStart[frontier + 1]! - 1; i >= start; i--) {
         const rank = reads[i]!;
         if (invokedBefore[rank]! < invokedFrom) break;
@@ -372,7 +420,8 @@ export class LinearizabilitySearch {
   }
 
   /**
-   * Whether a call must wait for an open one that has the same operation and is answered earlier.
+   * Whether a call must wait for another open call that has an equal operation and is answered earlier. Equal
+   * operations are only tried in response order.
    *
    * @param free Whether the call itself is settled.
    */
@@ -380,19 +429,19 @@ export class LinearizabilitySearch {
     const { slotOf, updates, twins } = this.problem;
     for (let place = twin; place >= 0; place = twins[place]!) {
       const slot = slotOf[updates[place]!]!;
-      // A free call does not take the place of one that must take effect.
+      // A call that must still take effect does not wait for an equal call that is free, and so need not take effect.
       if (!this.windows.has(used, slot) && (free || !this.windows.has(settled, slot))) return true;
     }
     return false;
   }
 
-  /** Whether the settled configuration is further than all before. */
+  /** Whether the configuration just computed by `settle` has linearized more of the history than any earlier one. */
   private isFurther(): boolean {
     if (this.frontier !== this.bestFrontier) return this.frontier > this.bestFrontier;
     return this.windows.size(this.settled) > this.bestSettled;
   }
 
-  /** Puts the settled configuration on the stack. False: there is not enough memory. */
+  /** Pushes the configuration just computed by `settle` onto the stack. Returns false if there is not enough memory. */
   private push(state: number, strays: number, unread: number, choice: number): boolean {
     const { problem, frontier } = this;
     this.depth++;

@@ -4,19 +4,25 @@ import type { Call, SequentialModel } from "../history.ts";
 export interface PartitionEvents {
   /** The key; null: the model has no partitions. */
   readonly key: string | null;
-  /** For an invocation the index of the call in the history, and for an answer `~index`. */
+  /**
+   * The events in order. An invocation is stored as the index of its call in the history, and a response as `~index`.
+   */
   readonly events: number[];
-  /** For each invocation in `events`: the rank of its answer among all answers; -1: there is none. */
+  /**
+   * For each invocation in `events`, the rank of its response (its position among all responses), or -1 if the call was
+   * never answered.
+   */
   readonly ranks: number[];
   /** How many calls were answered. */
   answers: number;
 }
 
 /**
- * Puts invocations and answers into one order, one list for each partition. Reads without an answer say nothing, and
- * are left out.
+ * Groups the invocations and responses by partition, and sorts each group by time. Omits unanswered reads, which
+ * constrain nothing.
  *
- * Throws an Error if this is no history: times are equal, out of order or no numbers, or calls of a process overlap.
+ * Throws an Error if the history is malformed: times are equal, out of order or not numbers, or calls of one process
+ * overlap.
  */
 export function partitionEvents<State, Op>(
   model: SequentialModel<State, Op>,

@@ -2,29 +2,35 @@ import type { SequentialModel } from "../history.ts";
 import { OVERWRITES, READS, TOTAL } from "./indexed-partition.ts";
 import type { MemoryBudget } from "./memory.ts";
 
-/** The operation is not possible in this state. */
+/** The result of a transition whose operation is not possible in the given state. */
 export const ILLEGAL = -1;
 
-/** Roughly how many bytes a state takes here, without its identity. */
+/** The approximate number of bytes that the cache uses per state, not counting the state's identity. */
 const STATE_BYTES = 160;
 const CACHE_LENGTH_MAX = 1 << 18;
 
-/** Numbers the states of a model, and remembers what operations lead to. Most pairs are computed once. */
+/**
+ * Assigns numbers to the states of a model, and caches the next state for each pair of state and operation. Most pairs
+ * are computed only once.
+ */
 export class TransitionCache {
   private readonly model: SequentialModel<unknown, unknown>;
   private readonly ops: readonly unknown[];
   private readonly opEffects: Uint8Array;
   private readonly memory: MemoryBudget;
   private readonly states: unknown[] = [];
-  /** By operation that overwrites: the state that it always leads to. */
+  /** For each overwriting operation, the number of the state that it always produces. */
   private readonly written: number[] = [];
   private readonly numbers = new Map<string | number, number>();
-  /** Three words each: state + 1, operation, next state. A new entry replaces the one in its place. */
+  /**
+   * A direct-mapped cache with three words per entry: state + 1, operation, next state. A new entry evicts the one at
+   * its index.
+   */
   private cache: Int32Array;
   private misses = 0;
   private merger: { merge(state: unknown): unknown } | undefined;
   private bytes: number;
-  /** Whether the memory is too small for the states. */
+  /** Whether the memory budget has run out for storing states. */
   full = false;
 
   constructor(
@@ -48,7 +54,7 @@ export class TransitionCache {
   /** The number of the state after an operation, or {@link ILLEGAL}. The initial state is number 0. */
   next(state: number, op: number): number {
     const { cache } = this;
-    // Places have no gaps between states, so nothing is replaced while there is room for all pairs.
+    // The index is dense (`state * ops + op`), so no entry is evicted as long as the cache has room for all pairs.
     const place = ((Math.imul(state, this.ops.length) + op) & (cache.length / 3 - 1)) * 3;
     if (cache[place] === state + 1 && cache[place + 1] === op) return cache[place + 2]!;
     const next = this.compute(state, op);
@@ -59,7 +65,10 @@ export class TransitionCache {
     return next;
   }
 
-  /** From now on, operations that build on the state lead to one state for all that the history cannot tell apart. */
+  /**
+   * Enables state merging, if the model supports it. From then on, operations that depend on the previous state map all
+   * states that the history cannot distinguish to a single state.
+   */
   mergeStates(): void {
     this.merger = this.model.mergeStates?.(this.ops);
     if (this.merger !== undefined) this.cache.fill(0);
@@ -110,7 +119,10 @@ export class TransitionCache {
     return number;
   }
 
-  /** Replaces the cache by a larger, empty one; false: it is large enough, or there is no memory. */
+  /**
+   * Replaces the cache with a larger, empty one. Returns false if the cache is at its maximum size, or there is not
+   * enough memory.
+   */
   private growCache(): boolean {
     const { length, byteLength } = this.cache;
     if (length / 3 >= CACHE_LENGTH_MAX || !this.memory.take(3 * byteLength)) return false;

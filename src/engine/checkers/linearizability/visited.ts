@@ -8,7 +8,10 @@ const STATE = 2;
 const USED = 3;
 const STRAYS = 4;
 const MORE = 5;
-/** Words of a further pair: used, strays, and the place of the next pair. */
+/**
+ * The number of words in an overflow entry: the set of used calls, the set of strays (unanswered calls), and the index
+ * of the next entry.
+ */
 const PAIR = 3;
 const LENGTH_MAX = 1 << 26;
 
@@ -18,21 +21,25 @@ export const DOMINATED = 1;
 export const FULL = 2;
 
 /**
- * The configurations that the search has visited: frontier, settled, used, strays and state (see `search.ts`).
+ * The configurations that the search has visited. A configuration consists of frontier, settled, used, strays and state
+ * (see `search.ts`).
  *
- * A configuration is dominated by another one that is equal apart from having used up fewer calls: everything that can
- * follow the first can also follow the second. So for each frontier, settled and state, only the smallest pairs of used
- * and strays are kept.
+ * A configuration is dominated by another that is identical except that it has used up fewer calls: every continuation
+ * of the first is also a continuation of the second. So for each combination of frontier, settled and state, only the
+ * minimal (used, strays) pairs are kept.
  */
 export class VisitedSet {
   private readonly memory: MemoryBudget;
   private readonly windows: BitSets;
   private readonly strays: BitSets;
-  /** Open addressing, {@link WORDS} each: frontier + 1, settled, state, used, strays, and where further pairs are. */
+  /**
+   * A hash table with open addressing. Each entry has {@link WORDS} words: frontier + 1, settled, state, used, strays,
+   * and the index of the first overflow pair in `more`.
+   */
   private table: Int32Array;
   private mask: number;
   private count = 0;
-  /** Further pairs of used and strays, from place 1 on; 0 ends a chain. */
+  /** Overflow storage: linked lists of additional (used, strays) pairs. Indexes start at 1, and 0 ends a list. */
   private more: Int32Array;
   private moreCount = 1;
 
@@ -80,7 +87,10 @@ export class VisitedSet {
     this.table = this.more = new Int32Array(0);
   }
 
-  /** Adds a pair, unless there is a smaller one. Replaces a larger one. */
+  /**
+   * Adds a (used, strays) pair to the table entry at `at`, unless a stored pair is a subset of it. Replaces a stored
+   * pair that is a superset of it.
+   */
   private addPair(at: number, used: number, strays: number): number {
     const { table, more } = this;
     if (this.within(table[at + USED]!, table[at + STRAYS]!, used, strays)) return DOMINATED;

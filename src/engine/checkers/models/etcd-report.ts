@@ -9,23 +9,25 @@ export interface EtcdResult {
   readonly deleted: number;
 }
 
-/** A request to etcd, and the noted answer; null: it is unknown. */
+/** A request to etcd and its recorded response. `answer` is null if the response is unknown. */
 export interface EtcdOp {
   readonly request: StoreModelRequest;
   readonly answer: {
-    /** Null: the answer did not say it reliably. */
+    /** The store's revision according to the response, or null if the response does not report it reliably. */
     readonly revision: number | null;
     readonly isRefused: boolean;
     readonly succeeded: boolean;
     readonly results: readonly EtcdResult[];
   } | null;
-  /** Without an answer: the revision that the call created, because a read found its value there. */
+  /**
+   * For an unanswered call, the revision that it must have created, because a read found its value at that revision.
+   */
   readonly createdRevision?: number;
-  /** Without an answer: revisions that other calls created. */
+  /** For an unanswered call, the revisions that it cannot have created, because other calls did. */
   readonly takenRevisions?: ReadonlySet<number>;
 }
 
-/** {@link storeModel}, with the answers as etcd's robustness tests note them. */
+/** A variant of {@link storeModel} for responses in the form in which etcd's robustness tests record them. */
 export const etcdModel: SequentialModel<StoreModelState, EtcdOp> = {
   name: "etcd",
   initial: storeModel.initial,
@@ -34,7 +36,8 @@ export const etcdModel: SequentialModel<StoreModelState, EtcdOp> = {
       const after = createdRevision === state.revision + 1 ? applyRequest(state, request).state : state;
       return after.revision > state.revision ? after : undefined;
     }
-    // Most calls are not possible at most revisions.
+    // Reject early if the response's revision is neither the current nor the next one. This rules out most calls in
+    // most states.
     const revision = answer?.revision ?? null;
     if (revision !== null && revision !== state.revision && revision !== state.revision + 1) return undefined;
     const { state: after, response } = applyRequest(state, request);

@@ -6,7 +6,10 @@ export type KvOp =
   | { readonly kind: "get"; readonly key: string; readonly value: string | undefined }
   | { readonly kind: "put" | "append"; readonly key: string; readonly value: string };
 
-/** The keys with a value that is not empty, as a sorted list. Usually there is only one. */
+/**
+ * The state of the key-value model: a linked list of the keys with non-empty values, sorted by key. It usually has only
+ * one entry.
+ */
 export type KvState = { readonly key: string; readonly value: string; readonly rest: KvState } | null;
 
 /** A store of strings. A missing key has the empty string. Keys do not affect each other. */
@@ -46,7 +49,10 @@ export const kvModel: SequentialModel<KvState, KvOp> = {
   },
 };
 
-/** If no get returns a value or a continuation of it, no get is possible until the next put. All such values are alike. */
+/**
+ * Returns a function that merges all unobservable values into one. A value is unobservable if it is not a prefix of any
+ * get's result: no get is then possible until the next put, so all such values are equivalent.
+ */
 function mergeStates(ops: readonly KvOp[]): { merge(state: KvState): KvState } {
   const answers = ops.flatMap(({ kind, value }) => (kind === "get" ? (value ?? []) : [])).sort();
   const isRead = (prefix: string) => {

@@ -2,13 +2,13 @@ import type { SequentialModel } from "../history.ts";
 import { type CasRegisterOp, casRegisterModel, describeValue, identityOfAnswer } from "./register.ts";
 
 /**
- * An operation on one of many registers. Values are notations of any data, such as `3` or `"x"`; null is nothing, which
- * deletes when it is written.
+ * An operation on one of many registers. Values are the printed form of any data, such as `3` or `"x"`. Null means no
+ * value, and writing null deletes the value.
  */
 export type MultiRegisterOp = (CasRegisterOp | { readonly kind: "append"; readonly value: string }) & {
   /** The operation's name in the history, such as `put`. */
   readonly name: string;
-  /** Null: the history has no keys. */
+  /** The key of the register, or null if the history has no keys. */
   readonly key: string | null;
 };
 
@@ -46,14 +46,17 @@ export const multiRegisterModel: SequentialModel<string | null, MultiRegisterOp>
   describeState: describeValue,
 };
 
-/** The notation of a text with more text at its end. Any other value counts as its notation. */
+/**
+ * Appends one printed (quoted) string to another, and returns the printed result. A state that is not a string is
+ * treated as the string of its printed form.
+ */
 function appended(state: string | null, more: string): string {
   if (state === null) return more;
   const held = state.startsWith('"') ? state : JSON.stringify(state);
   return held.slice(0, -1) + more.slice(1);
 }
 
-/** A key without the quotes of its notation. */
+/** Returns a printed key as plain text, without its quotes if it is a string. */
 export function nameOfKey(key: string): string {
   return key.startsWith('"') ? (JSON.parse(key) as string) : key;
 }

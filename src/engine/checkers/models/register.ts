@@ -17,7 +17,10 @@ export type CasRegisterOp =
       readonly ok: boolean | undefined;
     };
 
-/** A register with compare-and-set. It is nil at first. A cas that failed found another value. */
+/**
+ * The model of a register with compare-and-set, initially nil. A failed cas means that the register held a different
+ * value.
+ */
 export const casRegisterModel: SequentialModel<string | null, CasRegisterOp> = {
   name: "cas-register",
   initial: null,
@@ -67,12 +70,12 @@ export const casRegisterModel: SequentialModel<string | null, CasRegisterOp> = {
 /** A register without compare-and-set. */
 export const registerModel: SequentialModel<string | null, RegisterOp> = { ...casRegisterModel, name: "register" };
 
-/** Different for nil and for every string. */
+/** Returns a Map key for a register value, which is distinct for nil and for each string. */
 export function identityOfValue(value: string | null): string | number {
   return value === null ? 0 : value;
 }
 
-/** Different for an unknown answer, nil, and every string. */
+/** Returns a key for the result of a read, which is distinct for an unknown result, for nil, and for each string. */
 export function identityOfAnswer(value: string | null | undefined): string {
   return value === undefined ? "?" : value === null ? "0" : `=${value}`;
 }
@@ -81,7 +84,7 @@ export function describeValue(value: string | null): string {
   return value ?? "nil";
 }
 
-/** `write(3)`, `read() = 4`, `read() = ?`. */
+/** Formats a register operation, as in `write(3)`, `read() = 4`, or `read() = ?` for an unknown result. */
 export function describeRegisterOp(op: RegisterOp): string {
   if (op.kind === "write") return `write(${describeValue(op.value)})`;
   return `read() = ${op.value === undefined ? "?" : describeValue(op.value)}`;

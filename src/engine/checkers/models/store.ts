@@ -32,7 +32,7 @@ import { samePlainData } from "../plain-data.ts";
 /** The requests that the model supports. */
 export type StoreModelRequest = WriteRequest | RangeRequest;
 
-/** A call of a store, and its answer; null: the answer is unknown. */
+/** A request to the store and its response. `response` is null if it is unknown. */
 export interface StoreOp {
   readonly request: StoreModelRequest;
   readonly response: StoreResponse | null;
@@ -46,7 +46,7 @@ export interface StoreModelState {
   readonly kvs: OrderedMap<KeyValue>;
   /** The keys at each revision up to this one: `history[i]` is revision `i + 1`. */
   readonly history: Vector<OrderedMap<KeyValue>>;
-  /** By the lease's id, as text. */
+  /** The set of existing leases, keyed by the lease id as a string. */
   readonly leases: OrderedMap<true>;
   /** Two checksums of all changes up to this revision, and one of the leases. They identify the state. */
   readonly changesSum: number;
@@ -54,7 +54,10 @@ export interface StoreModelState {
   readonly leasesSum: number;
 }
 
-/** Errors that follow from what the store holds. Others only say that a member could not answer. */
+/**
+ * The error codes that follow from the store's content, and that the model can therefore check. Other codes only mean
+ * that a member could not answer.
+ */
 const ANSWERS: readonly ErrorCode[] = [
   "compacted",
   "futureRevision",
@@ -63,10 +66,13 @@ const ANSWERS: readonly ErrorCode[] = [
   "leaseTtlTooLarge",
 ];
 
-/** etcd, lease.MaxLeaseTTL: 9,000,000,000 seconds. */
+/** The maximum TTL of a lease: 9,000,000,000 seconds (etcd, lease.MaxLeaseTTL). */
 const LEASE_TTL_MAX_US = 9e15;
 
-/** Whether a response says what the store holds. */
+/**
+ * Whether a response depends on the store's content, as opposed to an error that only means that the member could not
+ * answer.
+ */
 export function isAnswer(response: StoreResponse): boolean {
   return response.kind !== "error" || ANSWERS.includes(response.code);
 }
@@ -135,7 +141,10 @@ export const storeModel: SequentialModel<StoreModelState, StoreOp> = {
   },
 };
 
-/** The effect of a request, and its answer. Also tells properties which answer was expected. */
+/**
+ * Applies a request to the model, and returns the new state and the response. Properties also use this to find the
+ * expected response.
+ */
 export function applyRequest(
   state: StoreModelState,
   request: StoreModelRequest,
@@ -185,7 +194,10 @@ function refuse(state: StoreModelState, code: ErrorCode): { state: StoreModelSta
   return { state, response: { kind: "error", code, leaderHint: null } };
 }
 
-/** Whether a client was told what the model expects. A granted lease may be longer than requested. */
+/**
+ * Whether the response that a client got matches the one that the model expects. A granted lease may have a longer TTL
+ * than requested.
+ */
 export function matchesResponse(expected: StoreResponse, actual: StoreResponse): boolean {
   if (expected.kind === "error") return actual.kind === "error" && actual.code === expected.code;
   if (expected.kind === "leaseGrant")
@@ -257,7 +269,7 @@ function revokeLease(state: StoreModelState, id: number): { state: StoreModelSta
   };
 }
 
-/** The state with these keys: at the next revision if they have changed. */
+/** Returns the state with `kvs` as its content. Advances to the next revision if the content changed. */
 function withKvs(state: StoreModelState, kvs: OrderedMap<KeyValue>): StoreModelState {
   if (kvs === state.kvs) return state;
   const revision = state.revision + 1;
@@ -274,7 +286,7 @@ function withKvs(state: StoreModelState, kvs: OrderedMap<KeyValue>): StoreModelS
   };
 }
 
-/** The checksums of all changes, including those of one more revision. */
+/** Returns the two checksums of all changes, updated with the revision that changes the content to `after`. */
 function sumsAfter(
   { kvs, changesSum, changesSumOther }: StoreModelState,
   after: OrderedMap<KeyValue>,
@@ -305,7 +317,7 @@ function rangeRefusal(state: StoreModelState, { revision }: RangeRequest): Error
   return revision < state.compactRevision ? "compacted" : null;
 }
 
-/** The answer to a range request at the revision `seen`, where the keys are `kvs`. */
+/** Computes the response to a range request, when the store is at revision `seen` and has the content `kvs`. */
 function readRange(
   kvs: OrderedMap<KeyValue>,
   { history }: StoreModelState,
@@ -325,7 +337,10 @@ function readRange(
   };
 }
 
-/** The store at an earlier revision, as if nothing had been compacted since; undefined: there was no such revision. */
+/**
+ * Returns the store's state at an earlier revision, ignoring compaction. Returns undefined if there was no such
+ * revision.
+ */
 export function stateAtRevision(state: StoreModelState, revision: Revision): StoreModelState | undefined {
   const kvs = at(state.history, revision - 1);
   return kvs === undefined ? undefined : copyWith(state, { revision, kvs, compactRevision: 0 });

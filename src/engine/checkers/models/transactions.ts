@@ -1,6 +1,6 @@
 import type { SequentialModel } from "../history.ts";
 
-/** The operations of a transaction, in their order. Values are notations; null is nothing. */
+/** The operations of a transaction, in order. Values are in their printed form, and null means no value. */
 export type TransactionOp = readonly {
   readonly kind: "read" | "write" | "append";
   readonly key: string;
@@ -9,10 +9,11 @@ export type TransactionOp = readonly {
 }[];
 
 /**
- * A store whose transactions take effect at once: strict serializability. Lists are the notations of their elements.
+ * Returns the model of a store whose transactions take effect atomically, which checks strict serializability. A list
+ * is stored in its printed form, such as `[1 2]`.
  *
- * @param initial what each key has at first
- * @param separator what stands between the elements of a list
+ * @param initial the initial value of every key
+ * @param separator the text between the elements of a printed list
  */
 export function transactionModel(
   initial: string | null,
@@ -48,7 +49,7 @@ export function transactionModel(
   };
 }
 
-/** The notation of a list with one more element. */
+/** Appends an element to a list in printed form, such as `[1 2]`. A null list is empty. */
 function appended(list: string | null, element: string, separator: string): string {
   return list === null ? `[${element}]` : `${list.slice(0, -1)}${separator}${element}]`;
 }

@@ -25,17 +25,20 @@ import { type ProofLine, proofOf } from "./proof.ts";
 import type { SearchedLevel } from "./schedule.ts";
 import { searchWriteOrder } from "./write-order.ts";
 
-/** Something that went wrong: one example of its kind. */
+/** An isolation anomaly in a history. Only one example of each kind is reported. */
 export interface Anomaly {
   readonly kind: AnomalyKind;
-  /** The transactions in question. */
+  /** The numbers of the transactions involved in the anomaly. */
   readonly transactions: readonly number[];
-  /** The key and the version that it is about; for a cycle, each step has its own. */
+  /** The key and the version that the anomaly concerns. In a cycle, each edge has its own version instead. */
   readonly key: number | null;
   readonly version: number | null;
-  /** Each transaction comes before the next one, and the last before the first. */
+  /**
+   * The dependency cycle, or an empty list if the anomaly is not a cycle. Each edge orders one transaction before the
+   * next, and the last edge leads back to the first transaction.
+   */
   readonly cycle: readonly CycleEdge[];
-  /** For a result of the search: why each order of the writes fails. */
+  /** For an anomaly that the search for a write order found: the proof that every order of the writes fails. */
   readonly proof?: readonly ProofLine[];
 }
 
@@ -45,13 +48,13 @@ export interface IsolationVerdict {
   readonly level: IsolationLevel | null;
   /** The strongest level that allows the anomalies. Levels above `level`, up to this one, are undecided. */
   readonly levelMax: IsolationLevel | null;
-  /** Why the weakest of these levels is undecided; null: there is no such level. */
+  /** The reason why the weakest undecided level could not be decided, or null if no level is undecided. */
   readonly reason: string | null;
-  /** One example of each kind that was found. */
+  /** The anomalies found, with one example of each kind. */
   readonly anomalies: readonly Anomaly[];
 }
 
-/** The rules from the weakest level to the strongest. */
+/** The kinds of dependency cycle that each isolation level forbids, from the weakest level to the strongest. */
 const RULES = [
   { kinds: WW, isAdjacentAllowed: true },
   { kinds: WW | WR, isAdjacentAllowed: true },
@@ -60,14 +63,17 @@ const RULES = [
   { kinds: ALL_EDGES, isAdjacentAllowed: true },
 ] as const;
 
-/** The levels that depend on the order of writes, strongest first. Weaker ones allow any order that fits the reads. */
+/**
+ * The isolation levels that need a search for an order of the writes, strongest first, each with the anomaly to report
+ * if there is no such order. Weaker levels allow any order that is consistent with the reads.
+ */
 const SEARCHED = [
   ["strict-serializable", "no-realtime-order"],
   ["serializable", "no-serial-order"],
   ["snapshot-isolation", "no-snapshot-order"],
 ] as const satisfies readonly (readonly [SearchedLevel, AnomalyKind])[];
 
-/** Steps of the search for a level that was not demanded: a base, and more for each transaction. */
+/** The step limit for searching a level other than the requested one: a base amount, plus an amount per transaction. */
 const SIDE_STEPS = 20_000_000;
 const SIDE_STEPS_EACH = 500;
 
@@ -100,7 +106,7 @@ export function checkIsolation(
       if (reason === null || isAsStrong(level, demanded)) reason = result.reason;
       continue;
     }
-    // This proof also refutes the stronger levels, so it replaces theirs.
+    // A proof against this level also refutes the stronger levels, so it replaces their proofs.
     anomalies = [...certain, { kind, ...proofOf(result.conflict, log.versions), key: null, version: null, cycle: [] }];
     levelMax = ISOLATION_LEVELS[ISOLATION_LEVELS.indexOf(level) - 1]!;
     reason = null;
@@ -108,7 +114,7 @@ export function checkIsolation(
   return { level: isAsStrong(levelMax, "read-committed") ? "read-committed" : levelMax, levelMax, reason, anomalies };
 }
 
-/** The anomalies that show without a search. */
+/** Finds the anomalies that can be detected without searching for an order of the writes. */
 function findAnomalies(log: TransactionLog, graph: Graph): readonly Anomaly[] {
   const found = new Map<AnomalyKind, Anomaly>();
   const add = (anomaly: Anomaly) => {
@@ -131,7 +137,10 @@ const LOCAL_KINDS = {
   repeatedElement: "repeated-element",
 } as const;
 
-/** A cycle for each rule that forbids one. The last rule forbids all cycles, and usually finds none. */
+/**
+ * Returns one dependency cycle for each isolation rule that the graph violates. Tries the strictest rule first, because
+ * it forbids all cycles and usually finds none.
+ */
 function cyclesOf(graph: Graph): readonly (readonly CycleEdge[])[] {
   const last = findCycle(graph, RULES[RULES.length - 1]!);
   if (last === null) return [];
@@ -153,19 +162,22 @@ function kindOf(cycle: readonly CycleEdge[], { hasLists, versions }: Transaction
   }
   if (antiDependencies === 1) return "G-single";
   if (antiDependencies > 1) return isAdjacent ? "G2" : "G-nonadjacent";
-  // Such a step rests on a read that missed a write, which read committed allows.
+  // A `WW_AFTER_READ` edge depends on a read that missed a write. Read committed allows that, so such a cycle is not G0
+  // or G1c.
   const missed = count(WW_AFTER_READ);
   if (missed === cycle.length && new Set(cycle.map(({ version }) => versions[version]!.key)).size === 1)
     return "lost-update";
   if (missed > 0) return missed === 1 ? "G-single" : "G-nonadjacent";
-  // The order of writes to registers is inferred from reads.
+  // A write cycle on registers counts as G1c, not G0, because the order of their writes is inferred from reads.
   return count(WR) > 0 || !hasLists ? "G1c" : "G0";
 }
 
 /** Reads of values that were never committed, or that nobody wrote. */
 function* wrongReads(log: TransactionLog): Generator<Anomaly> {
   const { reads, inconsistentReads, versions, transactions, keys, hasLists } = log;
-  /** By version: what is wrong with it, whoever reads it. */
+  /**
+   * Returns the anomaly that any read of this version constitutes (nobody wrote it, or its writer aborted), or null.
+   */
   const wrongWith = (version: number): AnomalyKind | null => {
     const { writer } = versions[version]!;
     if (writer === NO_WRITER) return "garbage-read";
@@ -199,7 +211,10 @@ function* futureReads({ futureReads, versions }: TransactionLog): Generator<Anom
   }
 }
 
-/** Reads of a list that has an element, but not before it the element that the same transaction appended earlier. */
+/**
+ * Finds list reads that contain an element, but not preceded by the element that the same transaction appended before
+ * it.
+ */
 function* reorderedAppends({ keys, versions, reads, inconsistentReads }: TransactionLog): Generator<Anomaly> {
   const isSeen = new Uint8Array(versions.length);
   for (const [key, { longest }] of keys.entries())

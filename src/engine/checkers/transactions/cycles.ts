@@ -1,17 +1,22 @@
 import { type Graph, ON, RW, RW_IN_TIME } from "./graph.ts";
 
-/** Which reasons count, and whether two of the kind RW may follow each other. */
+/**
+ * Defines the cycles to search for. `kinds` is a bit mask of the edge kinds to follow, and `isAdjacentAllowed` says
+ * whether two read-write (RW) edges may be consecutive.
+ */
 export interface CycleRule {
   readonly kinds: number;
   readonly isAdjacentAllowed: boolean;
 }
 
-/** One transaction comes before another. */
+/**
+ * An edge in a dependency cycle: transaction `from` must come before transaction `to`, for the reason given by `kind`.
+ */
 export interface CycleEdge {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
-  /** The version that this is about, or -1. */
+  /** The version that causes the dependency, or -1 if there is none. */
   readonly version: number;
 }
 
@@ -19,10 +24,11 @@ export interface CycleEdge {
 const EDGES_MAX = 20_000_000;
 
 /**
- * A short cycle that a rule allows; null: there is none, which is certain.
+ * Returns a short dependency cycle that matches the rule. Returns null only if there is no such cycle.
  *
- * A place in the search is a node, and whether the last reason was RW: twice the node's number, plus one if so. So the
- * search for cycles without adjacent RWs is the same as for all others.
+ * The search runs over places. A place is a node plus a flag for whether the last edge was RW, encoded as twice the
+ * node's number, plus one if the flag is set. This lets the same search find cycles without adjacent RW edges, and all
+ * other cycles.
  */
 export function findCycle(graph: Graph, rule: CycleRule): readonly CycleEdge[] | null {
   const component = smallestComponent(graph, rule);
@@ -40,7 +46,10 @@ export function findCycle(graph: Graph, rule: CycleRule): readonly CycleEdge[] |
   return best;
 }
 
-/** The place that an edge leads to; -1: the rule forbids it. */
+/**
+ * Returns the place (twice the target node, plus one after an RW edge that may not be followed by another) that an edge
+ * leads to. Returns -1 if the rule forbids the edge.
+ */
 function follow({ to, kind }: Graph, rule: CycleRule, place: number, edge: number): number {
   const why = kind[edge]!;
   if (why === ON) return 2 * to[edge]! + (place & 1);
@@ -49,7 +58,10 @@ function follow({ to, kind }: Graph, rule: CycleRule, place: number, edge: numbe
   return (place & 1) === 1 ? -1 : 2 * to[edge]! + 1;
 }
 
-/** The smallest set of places that can all reach each other (Tarjan 1972); null: there are only single ones. */
+/**
+ * Returns the smallest strongly connected component with more than one place (Tarjan 1972), or null if there is none. A
+ * place is a node plus a flag for whether the last edge was RW.
+ */
 function smallestComponent(graph: Graph, rule: CycleRule): readonly number[] | null {
   const { first, nodes, transactions } = graph;
   const order = new Int32Array(2 * nodes);
@@ -73,7 +85,7 @@ function smallestComponent(graph: Graph, rule: CycleRule): readonly number[] | n
         const next = follow(graph, rule, place, cursor[place]!++);
         if (next < 0) continue;
         if (order[next] === 0) enter(next);
-        // The order of places whose component is complete is negative.
+        // Skip places whose component is already complete. They have a negative `order`.
         else if (order[next]! > 0 && order[next]! < low[place]!) low[place] = order[next]!;
         continue;
       }
@@ -91,13 +103,16 @@ function smallestComponent(graph: Graph, rule: CycleRule): readonly number[] | n
   return smallest;
 }
 
-/** The same cycle, from the transaction that was answered first. */
+/** Rotates a cycle so that it starts at the transaction that was answered first. */
 export function rotateToEarliest<S extends CycleEdge>(cycle: readonly S[]): readonly S[] {
   const start = cycle.reduce((first, { from }, i) => (from < cycle[first]!.from ? i : first), 0);
   return [...cycle.slice(start), ...cycle.slice(0, start)];
 }
 
-/** The shortest way back to a place. Auxiliary nodes add nothing to its length. */
+/**
+ * Finds the shortest cycle through `start` by breadth-first search, and counts the edges examined. Auxiliary nodes do
+ * not count toward the length.
+ */
 function shortestFrom(
   graph: Graph,
   rule: CycleRule,
@@ -105,13 +120,13 @@ function shortestFrom(
   within: ReadonlySet<number>,
   lengthMax: number,
 ): { readonly steps: readonly CycleEdge[] | null; readonly edges: number } {
-  /** By place: the place before it, and the edge between them. */
+  /** Maps each place that the search has reached to its predecessor and the edge from that predecessor. */
   const reached = new Map<number, readonly [place: number, edge: number]>();
   let edges = 0;
   let layer = [start];
   for (let length = 1; layer.length > 0 && length < lengthMax; length++) {
     const next: number[] = [];
-    // Auxiliary nodes join the layer while it is visited.
+    // Auxiliary nodes are appended to the current layer during the loop, because they add no length.
     for (const place of layer) {
       for (let edge = graph.first[place >>> 1]!; edge < graph.first[(place >>> 1) + 1]!; edge++) {
         edges++;

@@ -18,7 +18,7 @@ interface Write {
   readonly version: number;
 }
 
-/** How many writes that overlap in time are compared with each other. */
+/** The size of the window of concurrent writes to a key that are compared pairwise to infer their order. */
 const OVERLAPS_MAX = 16;
 
 /**
@@ -42,7 +42,10 @@ export function dependenciesOf(log: TransactionLog): Graph {
   return graph.build();
 }
 
-/** By key, the versions whose order no read shows: all of a register, and each transaction's last unread append. */
+/**
+ * Returns, for each key, the versions whose order no read reveals. For a register, this is the final write of each
+ * transaction. For a list, it is each transaction's last append that nobody read.
+ */
 export function unorderedVersions(log: TransactionLog): readonly number[][] {
   const { keys, versions, hasLists } = log;
   if (!hasLists) return finalVersions(log);
@@ -59,10 +62,10 @@ function writesOf({ versions }: TransactionLog, list: readonly number[]): Write[
   return list.map((version) => ({ writer: versions[version]!.writer, version }));
 }
 
-/** By key: the last write of each transaction that certainly happened. */
+/** Returns, for each key, the last write to it of each transaction that certainly took effect. */
 function finalVersions(log: TransactionLog): readonly number[][] {
   const { keys, versions, transactions, reads, hasLists } = log;
-  // A transaction with one write that was read has made all its writes.
+  // If any write of a transaction was read, then the transaction took effect, with all of its writes.
   const hasHappened = transactions.map(({ outcome }) => outcome === "committed");
   const happens = (version: number) => {
     const { writer } = versions[version]!;
@@ -111,7 +114,7 @@ function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonl
   const { keys, reads, versions } = log;
   const all = keys.map((_, key) => new KeyWriters(graph, writes[key]!));
   const byWriter = keys.map((_, key) => new Map(writes[key]!.map((write) => [write.writer, write])));
-  /** By version: the writes of those who had read it. */
+  /** Maps each version to the writes to the same key by the transactions that read that version. */
   const later = new Map<number, Write[]>();
   for (const { transaction, key, found } of reads) {
     const write = found === NOTHING ? undefined : byWriter[key]!.get(transaction);
@@ -142,8 +145,9 @@ function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonl
 }
 
 /**
- * With real-time order, a write that began after another had ended makes the later version, so readers of the earlier
- * version come before it. And if a version was read after another write had ended, that write came first.
+ * Adds the edges that real-time order implies for the writes to one key. A write that began after another ended creates
+ * the later version, so readers of the earlier version come before it. If a version was read after another write ended,
+ * that other write came first.
  */
 function timesOfWrites(
   { transactions, versions }: TransactionLog,
@@ -154,7 +158,7 @@ function timesOfWrites(
   if (list.length < 2) return;
   const at = ({ writer }: Write) => transactions[writer]!;
   const byStart = [...list].sort((a, b) => at(a).invokedAt - at(b).invokedAt);
-  /** By place: which of the writes from there on ended first, and which second. */
+  /** For each index in `byStart`, the two writes from that index on that ended earliest. */
   const soonest: (readonly [Write | null, Write | null])[] = Array(byStart.length + 1);
   soonest[byStart.length] = [null, null];
   for (let i = byStart.length - 1; i >= 0; i--) {
@@ -186,7 +190,7 @@ function timesOfWrites(
     }
 }
 
-/** The first place in a sorted list whose number is greater. */
+/** Returns the index of the first item in a sorted list for which `of(item)` is greater than `number`. */
 function firstAfter<T>(sorted: readonly T[], number: number, of: (item: T) => number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
@@ -197,7 +201,10 @@ function firstAfter<T>(sorted: readonly T[], number: number, of: (item: T) => nu
   return low;
 }
 
-/** Puts each transaction before all that began after its end. One node stands for all that had ended at some time. */
+/**
+ * Adds real-time edges, which order each transaction before all that began after it ended. To limit the number of
+ * edges, one auxiliary node represents all transactions that had ended by a given time.
+ */
 function timeOrder({ transactions }: TransactionLog, graph: GraphBuilder): void {
   const events: number[] = [];
   for (const [i, { outcome, invokedAt, returnedAt }] of transactions.entries()) {

@@ -8,7 +8,7 @@ import type { ProofLine } from "./proof.ts";
 type NameOf = (transaction: number) => string;
 
 /**
- * An anomaly in sentences. Transactions are named T1, T2 and so on, in the order of `anomaly.transactions`.
+ * Explains an anomaly in sentences. Transactions are named T1, T2 and so on, in the order of `anomaly.transactions`.
  *
  * `T1 comes before T2, because T2 read x = 1, which T1 wrote. But T2 comes before T1, because …`
  *
@@ -81,7 +81,10 @@ function explainEdge(log: TransactionLog, { from, to, kind, version }: CycleEdge
   return `it ${wrote} to ${key} before ${other} ${wrote} ${value}`;
 }
 
-/** The name of a key. One that is a number could be taken for a value. */
+/**
+ * Returns the name of a key for an explanation. A numeric name gets the prefix `key`, so that it is not mistaken for a
+ * value.
+ */
 function keyName({ keys }: TransactionLog, key: number): string {
   const { name } = keys[key]!;
   return /^-?\d/.test(name) ? `key ${name}` : name;

@@ -1,18 +1,18 @@
 /**
- * Why one transaction comes before another.
+ * The kinds of dependency edge, as bit flags. An edge from transaction A to transaction B means that A comes before B.
  *
- * - `WW`: it wrote the earlier version.
- * - `WR`: the other read what it wrote.
- * - `RW`: it read an earlier version than the other wrote.
- * - `TIME`: it ended before the other began.
- * - `WW_IN_TIME`, `RW_IN_TIME`: the order of the versions follows only from the times, if these count.
- * - `WW_AFTER_READ`: it read the earlier version and wrote to the key. So it also wrote the earlier version, or it
- *   overwrote a version that it had not seen, which no snapshot allows either.
- * - `ON`: continues the reason that led to an auxiliary node.
+ * - `WW`: A wrote an earlier version than B.
+ * - `WR`: B read what A wrote.
+ * - `RW`: A read an earlier version than B wrote.
+ * - `TIME`: A ended before B began.
+ * - `WW_IN_TIME`, `RW_IN_TIME`: like `WW` and `RW`, but the order of the versions follows only from real-time order.
+ * - `WW_AFTER_READ`: A read the earlier version and wrote to the key. So either A's write is also the earlier one, or A
+ *   overwrote a version that it had not seen, which snapshot isolation forbids too.
+ * - `ON`: an edge out of an auxiliary node, which continues the edge that led into that node.
  */
 export const [WW, WR, RW, TIME, WW_IN_TIME, RW_IN_TIME, ON, WW_AFTER_READ] = [1, 2, 4, 8, 16, 32, 64, 128] as const;
 
-/** The reasons that do not depend on time, and all reasons. */
+/** Bit masks of edge kinds: those that do not depend on real-time order, and all kinds. */
 export const UNTIMED_EDGES = WW | WR | RW | WW_AFTER_READ;
 export const ALL_EDGES = UNTIMED_EDGES | TIME | WW_IN_TIME | RW_IN_TIME;
 
@@ -35,14 +35,14 @@ class Numbers {
   }
 }
 
-/** A graph whose edges are sorted by where they begin. */
+/** A dependency graph in compressed sparse row form: its edges are sorted by their source node. */
 export interface Graph {
-  /** Nodes below this are transactions; the others are auxiliary. */
+  /** The number of transactions. Nodes numbered below this are transactions, and the rest are auxiliary nodes. */
   readonly transactions: number;
   readonly nodes: number;
-  /** By node: its first edge. There is one more entry than nodes. */
+  /** The index of each node's first outgoing edge. A final extra entry marks the end of the last node's edges. */
   readonly first: Int32Array;
-  /** By edge: where it leads, why, and the version that this is about, or -1. */
+  /** Three arrays indexed by edge: the target node, the kind of dependency, and the version that causes it (or -1). */
   readonly to: Int32Array;
   readonly kind: Uint8Array;
   readonly version: Int32Array;
@@ -61,7 +61,10 @@ export class GraphBuilder {
     this.#nodes = transactions;
   }
 
-  /** An auxiliary node. With these, the number of edges stays in step with the history. */
+  /**
+   * Adds an auxiliary node and returns its number. Auxiliary nodes keep the number of edges linear in the size of the
+   * history.
+   */
   node(): number {
     return this.#nodes++;
   }
@@ -95,13 +98,19 @@ export class GraphBuilder {
   }
 }
 
-/** Transactions that wrote to one key. Others can be put before all of them with one or two edges. */
+/**
+ * The transactions that wrote to one key. Uses auxiliary nodes so that another transaction can be ordered before all of
+ * them with just one or two edges.
+ */
 export class KeyWriters {
   readonly #graph: GraphBuilder;
   readonly #writes: readonly { readonly writer: number; readonly version: number }[];
-  /** By writer: its place. Null while no nodes are needed. */
+  /** Maps each writer to its index in the list of writes. Null until the auxiliary nodes are first needed. */
   #places: Map<number, number> | null = null;
-  /** By place: a node that leads to the writers from there on, and one that leads to those up to there. */
+  /**
+   * Auxiliary nodes for each index in the list of writes. `#onwards[i]` leads to the writers from index i on, and
+   * `#back[i]` to the writers up to index i.
+   */
   readonly #onwards: number[] = [];
   readonly #back: number[] = [];
 
@@ -111,7 +120,7 @@ export class KeyWriters {
     this.#writes = writes;
   }
 
-  /** Puts a transaction before all writers but itself. */
+  /** Adds edges of the given kind that order a transaction before all writers of the key, except itself. */
   follow(transaction: number, kind: number): void {
     if (this.#writes.length < 2) {
       for (const { writer, version } of this.#writes) this.#graph.edge(transaction, writer, kind, version);

@@ -1,10 +1,10 @@
-/** The numbers from 0 on, sorted into groups, in two flat arrays. */
+/** Groups the integers from 0 to `count - 1`, and stores the groups compactly in two flat arrays. */
 export class IndexGroups {
-  /** By group: where its members begin in `members`. There is one more entry than groups. */
+  /** The index in `members` at which each group starts. A final extra entry marks the end of the last group. */
   readonly first: Int32Array;
   readonly members: Int32Array;
 
-  /** @param groupOf the group of each number below `count`; a negative result leaves the number out */
+  /** @param groupOf returns the group of each number below `count`, or a negative value to omit the number */
   constructor(groups: number, count: number, groupOf: (member: number) => number) {
     const first = new Int32Array(groups + 1);
     for (let member = 0; member < count; member++) {

@@ -1,4 +1,4 @@
-/** Levels of isolation, the weakest first. Each demands what those before it demand, and more. */
+/** The isolation levels, weakest first. Each level includes all requirements of the levels before it. */
 export const ISOLATION_LEVELS = [
   "read-uncommitted",
   "read-committed",
@@ -49,7 +49,7 @@ export function isAsStrong(level: IsolationLevel, as: IsolationLevel): boolean {
   return ISOLATION_LEVELS.indexOf(level) >= ISOLATION_LEVELS.indexOf(as);
 }
 
-/** The strongest level that allows all of these; null: there is none. */
+/** Returns the strongest isolation level that allows all of these anomalies, or null if no level does. */
 export function strongestLevelAllowing(anomalies: readonly AnomalyKind[]): IsolationLevel | null {
   const weakest = Math.min(
     ISOLATION_LEVELS.length,

@@ -1,17 +1,17 @@
 /** The outcome of a transaction. `unknown`: it may take effect at any time, or never. */
 export type TransactionOutcome = "committed" | "aborted" | "unknown";
 
-/** A transaction: who called it, and when. */
+/** A transaction's client process, outcome and times. */
 export interface Transaction {
   readonly process: string;
   readonly outcome: TransactionOutcome;
-  /** Positions in one order of all events. */
+  /** The time of the invocation, as a position in the total order of all events. */
   readonly invokedAt: number;
-  /** Infinity: it was never answered. */
+  /** The position of the response in the order of events, or Infinity if the transaction was never answered. */
   readonly returnedAt: number;
 }
 
-/** An anomaly of one or two transactions, whatever the others do. */
+/** An anomaly that is evident from one or two transactions alone, regardless of all others. */
 export interface LocalAnomaly {
   readonly kind: "internal" | "incompatibleOrder" | "repeatedElement";
   readonly transaction: number;
@@ -19,9 +19,10 @@ export interface LocalAnomaly {
 }
 
 /**
- * An external read: what a transaction found under a key before it wrote there itself.
+ * An external read: the value that a transaction read from a key before writing to that key itself.
  *
- * For a register this is a version, and for a list its length. It is {@link NOTHING} where nobody has written.
+ * `found` is a version number for a register, and the length for a list. It is {@link NOTHING} if the key had not been
+ * written.
  */
 export interface ExternalRead {
   readonly transaction: number;
@@ -31,51 +32,60 @@ export interface ExternalRead {
 
 export const NOTHING = -1;
 
-/** A value under a key. Usually every write has a value of its own. */
+/** A version: one value of one key. Usually every write has a unique value, so a version identifies its write. */
 export interface Version {
   readonly key: number;
   readonly value: string | number;
   /** The transaction that wrote it, or {@link NO_WRITER}, or {@link SEVERAL_WRITERS}. */
   writer: number;
-  /** Whether the writer wrote to the key again. */
+  /** Whether the same transaction wrote to the key again later, so that this is not its final version. */
   isIntermediate: boolean;
-  /** Lists: the version that the writer appended just before, or {@link NOTHING}. */
+  /** For lists: the version that the same transaction appended just before this one, or {@link NOTHING}. */
   previous: number;
   /** The last transaction so far that read it, or {@link NO_WRITER}. */
   reader: number;
 }
 
 export const NO_WRITER = -1;
-/** Then nobody can tell whose write a read has found. */
+/**
+ * The `writer` of a version that several transactions wrote. A read of such a version cannot be attributed to one
+ * write.
+ */
 export const SEVERAL_WRITERS = -2;
 
 /** The current transaction's view of a key. */
 interface Touched {
-  /** Lists: what was there before the transaction's own appends; null: it has not read the list. */
+  /** For lists: the elements before the transaction's own appends. Null if the transaction has not read the list. */
   base: readonly number[] | null;
-  /** Lists: its own appends. */
+  /** For lists: the versions that the transaction has appended. */
   readonly own: number[];
-  /** Registers: the value that the next read has to find; null: it has neither read nor written. */
+  /**
+   * For registers: the version that the transaction's next read must return. Null if the transaction has neither read
+   * nor written the key.
+   */
   value: number | null;
 }
 
 /**
- * The transactions of a history over registers or lists, in a form that has room for millions.
+ * The transactions of a history over registers or lists, stored compactly enough for millions of them.
  *
- * A list only grows. So each correct read is a beginning of the longest one, and its length is all that has to be kept.
+ * Lists only grow. So every correct read is a prefix of the longest read, and only its length has to be stored.
  */
 export class TransactionLog {
   readonly transactions: Transaction[] = [];
   readonly versions: Version[] = [];
   readonly reads: ExternalRead[] = [];
-  /** Reads that contradict their own transaction. They only show that the writer came first. */
+  /**
+   * Reads that contradict an earlier operation of their own transaction. They only imply that the writer of the value
+   * came before the reader.
+   */
   readonly inconsistentReads: ExternalRead[] = [];
   /** Versions that a transaction read first and wrote afterwards. */
   readonly futureReads: { readonly transaction: number; readonly version: number }[] = [];
   readonly faults: LocalAnomaly[] = [];
-  /** By key: its name, and the longest list that was read. */
+  /** For each key number, the name of the key and the longest list that was read from it. */
   readonly keys: { readonly name: string; longest: readonly number[] }[] = [];
-  /** Whether the keys are lists, or registers. */
+  /** True if the keys hold lists, and false if they are registers. */
   hasLists = false;
   /** Whether several transactions wrote the same value to a key. */
   hasRepeatedWrites = false;
@@ -99,7 +109,10 @@ export class TransactionLog {
     touched.value = version;
   }
 
-  /** Writes the initial value of a register. A read of that value may then have come before or after. */
+  /**
+   * Records a write that resets a register to its initial value. A read of the initial value is then ambiguous: it may
+   * have come before or after this write.
+   */
   reset(keyName: string): void {
     const key = this.#keyOf(keyName);
     const touched = this.#touch(key);
@@ -110,7 +123,7 @@ export class TransactionLog {
     this.hasRepeatedWrites = true;
   }
 
-  /** Whether a read may have found any of several writes. */
+  /** Whether the value that a read returned could have come from more than one write. */
   isAmbiguous({ key, found }: ExternalRead): boolean {
     if (found === NOTHING) return this.#resetKeys.has(key);
     return !this.hasLists && this.versions[found]!.writer === SEVERAL_WRITERS;
@@ -125,7 +138,7 @@ export class TransactionLog {
     touched.own.push(version);
   }
 
-  /** A register or a list was read, and nobody had written there. */
+  /** Records that the current transaction read a register or a list and found it empty. */
   readNothing(keyName: string): void {
     const key = this.#keyOf(keyName);
     const touched = this.#touch(key);
@@ -136,7 +149,7 @@ export class TransactionLog {
     touched.base ??= [];
   }
 
-  /** A register was read. */
+  /** Records that the current transaction read `value` from a register. */
   readValue(keyName: string, value: string | number): void {
     const key = this.#keyOf(keyName);
     const found = this.#read(key, value);
@@ -150,7 +163,7 @@ export class TransactionLog {
     touched.value = found;
   }
 
-  /** A list was read. */
+  /** Records that the current transaction read `values` from a list. */
   readList(keyName: string, values: readonly (string | number)[]): void {
     if (values.length === 0) {
       this.readNothing(keyName);
@@ -176,7 +189,10 @@ export class TransactionLog {
     }
   }
 
-  /** Compares the elements that others appended with the longest list so far. */
+  /**
+   * Records a read of a list, and checks it against the longest read so far. `base` holds the elements that other
+   * transactions appended.
+   */
   #addListRead(key: number, base: readonly number[], reads: ExternalRead[]): void {
     const known = this.keys[key]!;
     const [short, long] = base.length > known.longest.length ? [known.longest, base] : [base, known.longest];

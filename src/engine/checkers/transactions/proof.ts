@@ -1,15 +1,15 @@
 import { type CycleEdge, rotateToEarliest } from "./cycles.ts";
 import type { Version } from "./log.ts";
 
-/** The order of two versions of one key: a guess of the search, or what follows from a conflict. */
+/** A decision on the order of two versions of one key. The search either guessed it, or derived it from a conflict. */
 export interface VersionOrderChoice {
   readonly earlier: number;
   readonly later: number;
-  /** The conflict that the opposite order led to; null: this is a guess. */
+  /** The conflict that the opposite order caused, or null if this choice is a guess. */
   readonly reason: Conflict | null;
 }
 
-/** A cycle, and the choices that its steps rest on. */
+/** A dependency cycle, and the version order choices that its edges depend on. */
 export interface Conflict {
   readonly cycle: readonly CycleEdge[];
   readonly choices: readonly VersionOrderChoice[];
@@ -22,10 +22,14 @@ export type ProofLine = { readonly depth: number } & (
   | { readonly kind: "omitted" }
 );
 
-/** After this many lines, a proof only states what further cases lead to. */
+/**
+ * The maximum number of detailed lines in a proof. Beyond it, the proof states only the conclusions of further cases.
+ */
 const LINES_MAX = 60;
 
-/** Writes out a conflict that rests on no guess, and lists the transactions that the lines name. */
+/**
+ * Turns a conflict that depends on no guess into a proof by cases, and lists the transactions that the proof mentions.
+ */
 export function proofOf(
   root: Conflict,
   versions: readonly Version[],

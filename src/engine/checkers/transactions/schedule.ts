@@ -6,33 +6,39 @@ import type { TransactionLog } from "./log.ts";
 import type { Conflict, VersionOrderChoice } from "./proof.ts";
 import { type Edge, TopologicalOrder } from "./topological-order.ts";
 
-/** The levels that depend on the order of writes. */
+/** The isolation levels that can only be checked by searching for an order of the writes. */
 export type SearchedLevel = "snapshot-isolation" | "serializable" | "strict-serializable";
 
 /** Two versions of one key. */
 export type VersionPair = Pick<VersionOrderChoice, "earlier" | "later">;
 
 /**
- * An order of the starts and commits of all transactions. It follows the known dependencies, and the orders of versions
- * that were chosen so far. It satisfies its level when {@link takeViolations} finds nothing.
+ * A total order of the starts and commits of all transactions. It respects the known dependencies and the version
+ * orders chosen so far. It satisfies its isolation level once {@link takeViolations} returns nothing.
  *
- * With snapshot isolation, a transaction reads at its start and writes at its commit, and two writers of a key do not
- * overlap (Berenson and others 1995). With the other levels, start and commit are the same node.
+ * Under snapshot isolation, a transaction reads at its start and writes at its commit, and two writers of a key must
+ * not overlap (Berenson and others 1995). Under the other levels, start and commit are the same node.
  */
 export class CommitSchedule {
   readonly #log: TransactionLog;
-  /** By version: its writer. */
+  /** The transaction that wrote each version, indexed by version. */
   readonly #writers: Int32Array;
-  /** Nodes for each transaction: 1 or 2. */
+  /** The number of nodes per transaction: 2 (start and commit) for snapshot isolation, and otherwise 1. */
   readonly #width: number;
   readonly #order: TopologicalOrder<VersionOrderChoice>;
-  /** By key: the versions whose order is open, by the position of their commits at the last look. */
+  /**
+   * For each key, the versions whose order is not known, sorted by their commit positions as of the last
+   * `takeViolations`.
+   */
   readonly #versions: readonly number[][];
-  /** By version: its reads. By transaction: its reads, and its versions. */
+  /**
+   * Lookup tables: the reads of each version, the reads of each transaction, and the versions that each transaction
+   * wrote.
+   */
   readonly #readsOfVersion: IndexGroups;
   readonly #readsOfTransaction: IndexGroups;
   readonly #versionsOfTransaction: IndexGroups;
-  /** Keys whose readers or writers have moved since the last look. */
+  /** The keys whose readers or writers have moved in the schedule since the last `takeViolations`. */
   readonly #changed = new Set<number>();
   #steps = 0;
 
@@ -45,7 +51,8 @@ export class CommitSchedule {
     // Transactions are numbered in the order of their answers, which is usually close to that of their commits.
     this.#order = new TopologicalOrder(
       this.#width === 2 ? splitTransactions(graph) : graph,
-      // The known order of a register's writes follows from reads, whose own edges make the clearer proof.
+      // For registers, omit the WW edges. They are inferred from reads, and the edges of those reads give a clearer
+      // proof.
       (level === "strict-serializable" ? ALL_EDGES : UNTIMED_EDGES) & (hasLists ? ALL_EDGES : ~WW),
       transactions.map((_, transaction) => this.#commit(transaction)),
     );
@@ -62,7 +69,10 @@ export class CommitSchedule {
     return this.#steps + this.#order.steps;
   }
 
-  /** The violated pairs of adjacent versions, of all keys that have changed since the last call. */
+  /**
+   * Returns the pairs of adjacent versions for which the schedule fits neither order. Checks only the keys that have
+   * changed since the last call.
+   */
   takeViolations(): VersionPair[] {
     const { position } = this.#order;
     const committedAt = (version: number) => position[this.#commit(this.#writer(version))]!;
@@ -89,13 +99,19 @@ export class CommitSchedule {
     this.#changed.add(this.#log.versions[earlier]!.key);
   }
 
-  /** How many events lie between the end of the earlier writer and the start of the later one; 0 if there is no gap. */
+  /**
+   * Returns the distance, in event positions, from the end of the earlier version's writer to the start of the later
+   * version's writer. Returns 0 if the later writer starts before the earlier one ends.
+   */
   gapOf({ earlier, later }: VersionPair): number {
     const { transactions } = this.#log;
     return Math.max(0, transactions[this.#writer(later)]!.invokedAt - transactions[this.#writer(earlier)]!.returnedAt);
   }
 
-  /** Whether the times suggest this order of two versions: those of their writers, or else those of their readers. */
+  /**
+   * Whether real-time order suggests that `earlier` precedes `later`. Compares the times of the two writers and, if
+   * those overlap, also the times of the readers.
+   */
   isLikely({ earlier, later }: VersionPair): boolean {
     const { transactions, reads } = this.#log;
     const writerOf = (version: number) => transactions[this.#writer(version)]!;
@@ -113,9 +129,10 @@ export class CommitSchedule {
     return middleOf(earlier) <= middleOf(later);
   }
 
-  /** The conflict that a choice would cause; null: it can be added. */
+  /** Returns the conflict that adding a choice would cause, or null if the choice can be added. */
   conflictWith(choice: VersionOrderChoice): Conflict | null {
-    // A cycle with edges of both groups has a shortcut from the start to the commit, so each group is tried alone.
+    // Testing each group of edges separately is enough. A cycle that uses both groups can be shortened, through the
+    // edge from the writer's start to its commit, to a cycle that uses only one.
     for (const edges of this.#edgesOf(choice)) {
       const cycle = this.#order.cycleWith(edges);
       if (cycle === null) continue;
@@ -137,14 +154,17 @@ export class CommitSchedule {
       }
   }
 
-  /** Takes a choice back, if it was added. No transaction moves. */
+  /** Undoes a choice, if it was added. The order of the transactions does not change. */
   remove(choice: VersionOrderChoice): void {
     const writer = this.#writer(choice.later);
     this.#order.remove(this.#start(writer), choice);
     this.#order.remove(this.#commit(writer), choice);
   }
 
-  /** The earlier writer commits before the later one starts. Readers of the earlier version start before it commits. */
+  /**
+   * Returns the edges that a version order implies, in two groups. The earlier writer commits before the later writer
+   * starts, and readers of the earlier version start before the later writer commits.
+   */
   #edgesOf(choice: VersionOrderChoice): readonly (readonly Edge<VersionOrderChoice>[])[] {
     const writer = this.#writer(choice.later);
     const edge = (from: number, to: number, kind: number) => ({ from, to, kind, version: choice.later, cause: choice });
@@ -156,7 +176,7 @@ export class CommitSchedule {
     return [[edge(this.#commit(this.#writer(choice.earlier)), this.#start(writer), WW)], ofReaders];
   }
 
-  /** Whether the schedule follows the edges of {@link #edgesOf} already. */
+  /** Whether the schedule already respects all edges that {@link #edgesOf} gives for this order of two versions. */
   #fits(earlier: number, later: number): boolean {
     const { position } = this.#order;
     const { first, members } = this.#readsOfVersion;
@@ -170,7 +190,10 @@ export class CommitSchedule {
     return true;
   }
 
-  /** A cycle of nodes as one of transactions. Its first edge leaves a transaction. */
+  /**
+   * Converts a cycle of graph nodes (starts, commits and auxiliary nodes) into a cycle of transactions. The first edge
+   * must leave a transaction's node.
+   */
   #stepsOf(cycle: readonly Edge<VersionOrderChoice>[]): readonly CycleEdge[] {
     const steps: CycleEdge[] = [];
     for (const { from, to, kind, version } of cycle) {
@@ -200,8 +223,8 @@ export class CommitSchedule {
 }
 
 /**
- * The graph with two nodes for each: `2n` is the start, and `2n + 1` the commit. An anti-dependency leads from a start
- * to a commit, and every other dependency from a commit to a start.
+ * Returns the graph with each node `n` split in two: `2n` is the start, and `2n + 1` the commit. An anti-dependency
+ * leads from a start to a commit, and every other dependency from a commit to a start.
  */
 function splitTransactions({ transactions, nodes, first, to, kind, version }: Graph): Graph {
   const split = new GraphBuilder(2 * nodes);

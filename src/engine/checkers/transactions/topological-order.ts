@@ -2,36 +2,38 @@ import type { CycleEdge } from "./cycles.ts";
 import { type Graph, ON } from "./graph.ts";
 import { IndexGroups } from "./groups.ts";
 
-/** An edge between two nodes. Its cause is null if it belongs to the given graph. */
+/**
+ * An edge between two nodes. `cause` is the reason for which it was added, or null for an edge of the initial graph.
+ */
 export interface Edge<Cause> extends CycleEdge {
   readonly cause: Cause | null;
 }
 
 /**
- * Keeps the nodes of a graph without cycles in an order that follows all edges, while edges are added and removed.
+ * Maintains a topological order of an acyclic graph while edges are added and removed.
  *
- * A new edge against the order moves the ancestors of its source in front of its target, and leaves all other nodes in
- * their order (Marchetti-Spaccamela, Nanni, Rohnert 1996).
+ * If a new edge contradicts the order, the ancestors of its source move in front of its target, and all other nodes
+ * keep their relative order (Marchetti-Spaccamela, Nanni, Rohnert 1996).
  */
 export class TopologicalOrder<Cause> {
-  /** By node: its position. */
+  /** The position of each node in the topological order. */
   readonly position: Int32Array;
   /** How many nodes and edges were visited so far. */
   steps = 0;
   readonly #graph: Graph;
   readonly #nodeAt: Int32Array;
-  /** By edge of the graph: where it begins. */
+  /** The source node of each edge of the initial graph. */
   readonly #from: Int32Array;
-  /** By node: the edges that lead to it, those of the graph and the added ones. */
+  /** The incoming edges of each node: `#incoming` has those of the initial graph, and `#added` those added later. */
   readonly #incoming: IndexGroups;
   readonly #added = new Map<number, Edge<Cause>[]>();
-  /** By node: the number of the last search that reached it. */
+  /** For each node, the number of the last search that visited it. */
   readonly #reachedBy: Int32Array;
   #searches = 0;
 
   /**
-   * @param kinds The kinds of edges that count. They must form no cycle.
-   * @param preferred Nodes in the order that they get where the edges allow it.
+   * @param kinds A bit mask of the edge kinds to respect. These edges must not form a cycle.
+   * @param preferred The preferred order of the nodes, which is followed wherever the edges allow it.
    */
   constructor(graph: Graph, kinds: number, preferred: Iterable<number>) {
     const { nodes, first, to, kind } = graph;
@@ -45,7 +47,10 @@ export class TopologicalOrder<Cause> {
     this.#sort(preferred);
   }
 
-  /** The cycle that one of these edges would close, from their common target on; or null. */
+  /**
+   * Returns the cycle that adding these edges would create, starting at their common target node. Returns null if they
+   * create no cycle.
+   */
   cycleWith(edges: readonly Edge<Cause>[]): readonly Edge<Cause>[] | null {
     const { nodes, via, towards } = this.#ancestors(edges);
     if (nodes.length === 0 || nodes.at(-1) !== edges[0]!.to) return null;
@@ -57,7 +62,7 @@ export class TopologicalOrder<Cause> {
     return cycle;
   }
 
-  /** Adds edges that have the same target and close no cycle. Returns the nodes that moved in front of others. */
+  /** Adds edges that share one target and create no cycle. Returns the nodes that had to move earlier in the order. */
   add(edges: readonly Edge<Cause>[]): readonly number[] {
     if (edges.length === 0) return [];
     const { position } = this;
@@ -84,8 +89,9 @@ export class TopologicalOrder<Cause> {
   }
 
   /**
-   * The sources of the edges and their ancestors, nearest first, without those before the target. If the target is
-   * among them, it is the last. Each comes with the edge that leaves it, and the index of the node at its end.
+   * Searches backwards from the sources of the edges, and returns the nodes reached, nearest first. Skips nodes that
+   * come before the edges' target in the order. If the search reaches the target, that is the last node. For each node,
+   * `via` has the edge that leaves it on the path, and `towards` the index of the node that this edge leads to.
    */
   #ancestors(edges: readonly Edge<Cause>[]): { nodes: number[]; via: (Edge<Cause> | number)[]; towards: number[] } {
     const found = { nodes: [] as number[], via: [] as (Edge<Cause> | number)[], towards: [] as number[] };
@@ -114,7 +120,10 @@ export class TopologicalOrder<Cause> {
     return found;
   }
 
-  /** Places each node right after those of its ancestors that have no position yet. */
+  /**
+   * Computes the initial topological order. Takes the nodes in the preferred order, and places each one right after
+   * those of its ancestors that are not placed yet.
+   */
   #sort(preferred: Iterable<number>): void {
     const { first, members } = this.#incoming;
     const cursor = first.slice();

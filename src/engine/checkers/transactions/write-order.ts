@@ -4,7 +4,10 @@ import type { TransactionLog } from "./log.ts";
 import type { Conflict, VersionOrderChoice } from "./proof.ts";
 import { CommitSchedule, type SearchedLevel, type VersionPair } from "./schedule.ts";
 
-/** Whether some order of the writes satisfies a level. `refuted`: the conflict rests on no guess. */
+/**
+ * The result of searching for an order of the writes that satisfies an isolation level. `refuted` means that no order
+ * does: its conflict depends on no guess.
+ */
 export type WriteOrderResult =
   | { readonly kind: "found" }
   | { readonly kind: "refuted"; readonly conflict: Conflict }
@@ -12,18 +15,21 @@ export type WriteOrderResult =
 
 type Bounds = Pick<SearchBounds, "stepsMax" | "expired">;
 
-/** How many conflicts a search may meet, plus one for each write. This limits the memory that their proofs take. */
+/**
+ * The number of conflicts after which a search gives up, plus one more for each write. This bounds the memory that
+ * their proofs use.
+ */
 const CONFLICTS_MAX = 500_000;
 /** Steps between two calls of `expired`. */
 const STEPS_PER_TIME_CHECK = 1 << 16;
 
 /**
- * Searches for an order of the writes to each key under which a history satisfies a level.
+ * Searches for an order of the writes to each key under which a history satisfies an isolation level.
  *
  * The problem is NP-complete (Papadimitriou 1979), but few pairs of writes matter in real histories. The search begins
- * with a schedule that follows the known dependencies, and orders only the pairs that this schedule violates. Where one
- * order closes a cycle, the other follows. Otherwise it guesses by the times. A conflict takes back only the weakest
- * guess that it rests on (dynamic backtracking, Ginsberg 1993).
+ * with a schedule that respects the known dependencies, and orders only the pairs that this schedule violates. If one
+ * order of a pair creates a cycle, the search takes the other. Otherwise it guesses from real-time order. A conflict
+ * retracts only the weakest guess that it depends on (dynamic backtracking, Ginsberg 1993).
  *
  * @param graph The known dependencies. They have no cycle that the level forbids, and no value was written twice.
  */
@@ -38,16 +44,16 @@ export function searchWriteOrder(
   return new Search(new CommitSchedule(log, graph, level), bounds, CONFLICTS_MAX + log.versions.length).run();
 }
 
-/** A choice while the search holds it. */
+/** A version order choice, together with the bookkeeping that the search needs to retract it. */
 class Assignment implements VersionOrderChoice {
   readonly earlier: number;
   readonly later: number;
   readonly reason: Conflict | null;
   /** Later assignments have higher numbers. */
   readonly number: number;
-  /** The guesses that it rests on. A guess rests on itself. */
+  /** The guesses that this assignment depends on. A guess depends on itself. */
   readonly guesses: readonly Assignment[];
-  /** For a guess: the assignments that rest on it. */
+  /** For a guess, the assignments that depend on it. */
   dependents: Set<Assignment> | null = null;
   isRetracted = false;
 
@@ -94,18 +100,25 @@ class Search {
     }
   }
 
-  /** Orders a pair if one of its orders is impossible, or else by a guess that follows the times. */
+  /**
+   * Decides the order of a pair of versions. If one order is impossible, takes the other. Otherwise, if `mayGuess` is
+   * set, guesses from real-time order.
+   */
   #order(pair: VersionPair, mayGuess: boolean): WriteOrderResult | null {
     const schedule = this.#schedule;
     const guesses = [pair, opposite(pair)].map((order) => new Assignment(order, this.#assignments++, null, null));
-    // Assigning the impossible order leads to the other one, with the conflict as its reason.
+    // If one order is impossible, assign it anyway. Conflict resolution then derives the opposite order, and records
+    // the conflict as its reason.
     const impossible = guesses.find((guess) => schedule.conflictWith(guess) !== null);
     if (impossible !== undefined) return this.#assign(impossible);
     if (!mayGuess) return null;
     return this.#assign(guesses[schedule.isLikely(pair) ? 0 : 1]!);
   }
 
-  /** Adds a guess to the schedule, and resolves all conflicts that follow. Null: the search goes on. */
+  /**
+   * Adds a guess to the schedule, and resolves all conflicts that follow. Returns the final result if the level is
+   * refuted or a limit is reached, and null if the search should continue.
+   */
   #assign(guess: Assignment): WriteOrderResult | null {
     const waiting = [guess];
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
@@ -129,7 +142,10 @@ class Search {
     return null;
   }
 
-  /** The guess that the times support less, or else the later one. This order is fixed, so the search ends. */
+  /**
+   * Returns the guess that real-time order supports less or, in a tie, the more recent one. This ranking is fixed,
+   * which guarantees that the search terminates.
+   */
   #weaker(one: Assignment, other: Assignment): Assignment {
     const difference = this.#schedule.gapOf(other) - this.#schedule.gapOf(one) || one.number - other.number;
     return difference > 0 ? one : other;

@@ -1,4 +1,7 @@
-/** The feedback of guided search: what a run did, in a form that is coarse enough for runs to have much in common. */
+/**
+ * The feedback signal of guided search: a summary of what a run did, coarse enough that different runs have much in
+ * common.
+ */
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import type { Monitor, MonitorContext } from "../../checkers/property.ts";
 import { hashText } from "../../simulator/hash.ts";
@@ -10,13 +13,14 @@ import type { AnySuite } from "../suite.ts";
 /** For the hash of each behaviour of a run, the time in milliseconds at which it first showed. */
 export type Behaviours = ReadonlyMap<number, number>;
 
-/** For this long after a fault has begun, a rule counts as taken under that fault. */
+/** The time after the start of a fault during which a rule that a process takes is attributed to that fault. */
 const FAULT_US = 2_000_000;
 
 /**
- * Runs a scenario, and collects its behaviours: each rule together with the previous rule of its process, with a recent
- * fault, and with a crash right after it; each situation that it reached; and each of the suite's abstract states. If
- * the machines note no rules, the kinds of the messages that they send stand in for these.
+ * Runs a scenario, and collects its behaviours as feedback for guided search. These are: each rule taken, paired with
+ * the previous rule of its process, with a recent fault, and with a crash right after it; each `sometimes` property
+ * reached; and each of the suite's abstract states. If the machines emit no notes for their rules, the kinds of the
+ * messages that they send are used instead.
  */
 export function runObserved(suite: AnySuite, scenario: Scenario): { result: RunResult; behaviours: Behaviours } {
   const behaviours = new Map<number, number>();

@@ -2,21 +2,24 @@ import { durationMsOf, type Fault } from "../../simulator/faults.ts";
 import { type Arbitrary, fc } from "../fast-check.ts";
 import type { Scenario } from "../scenario.ts";
 
-/** A scenario to mutate, and the moment at which it did something new. */
+/** A scenario for guided search to mutate, and the time at which it showed a new behaviour. */
 export interface Parent {
   readonly scenario: Scenario;
-  /** Null: the scenario runs as it is. */
+  /** The time from which the scenario is mutated, or null to run it unchanged. */
   readonly atMs: number | null;
 }
 
-/** Generators choose these faults to stay within a system's assumptions, so that more of them would not be fair. */
+/**
+ * The kinds of fault that mutations never move or repeat. Generators limit these faults to stay within a system's
+ * assumptions, and more of them could violate those assumptions.
+ */
 const FIXED_FAULTS: readonly Fault["kind"][] = ["clockRate", "clockJump", "corrupt"];
 
 /** The random parameters of one mutation. */
 interface Draw {
   /** A time right at or shortly after the moment of interest. */
   readonly atMs: number;
-  /** Picks a fault or an operation, and a second one. */
+  /** Random numbers that select the fault or operation to mutate, and a second one for mutations that need two. */
   readonly first: number;
   readonly second: number;
 }
@@ -32,9 +35,9 @@ const MUTATIONS: readonly (readonly [weight: number, Mutation])[] = [
 ];
 
 /**
- * Variants of a scenario that are the same run up to a moment, and differ after it. They keep the seed, and a random draw
- * does not depend on later actions. They only rearrange the scenario's own faults and operations, and never repeat an
- * operation, because checkers may rely on unique values.
+ * Generates variants of a scenario whose runs are identical to the original up to `momentMs`, and differ after it. This
+ * works because variants keep the seed, and random draws do not depend on later actions. Variants only rearrange the
+ * scenario's own faults and operations. They never repeat an operation, because checkers may rely on unique values.
  */
 export function variantsOf(scenario: Scenario, momentMs: number, faultsMax: number): Arbitrary<Scenario> {
   const { chaosMs } = scenario.phases;
@@ -72,7 +75,10 @@ function movable({ faults }: Scenario): readonly Fault[] {
   return faults.filter(({ kind }) => !FIXED_FAULTS.includes(kind));
 }
 
-/** Any of the faults comes once more, possibly with the duration of another of its kind. */
+/**
+ * A mutation that injects one of the scenario's faults a second time, possibly with the duration of another fault of
+ * the same kind.
+ */
 function repeatFault(scenario: Scenario, _fromMs: number, { atMs, first, second }: Draw): Scenario {
   const fault = pick(movable(scenario), first);
   if (fault === undefined) return scenario;
@@ -100,7 +106,10 @@ function dropFault(scenario: Scenario, fromMs: number, { first }: Draw): Scenari
   return { ...scenario, faults: scenario.faults.filter((fault) => fault !== dropped) };
 }
 
-/** Everything from some later action on comes earlier by the same time, so that episodes stay whole. */
+/**
+ * A mutation that picks a later fault or operation, and moves it and everything after it earlier by the same amount.
+ * This keeps episodes (related faults and operations) intact.
+ */
 function pullForward(scenario: Scenario, _fromMs: number, { atMs, first }: Draw): Scenario {
   const anchor = pick(laterThan(atMs, [...movable(scenario), ...scenario.workload]), first);
   if (anchor === undefined) return scenario;

@@ -6,13 +6,13 @@ import type { Parent } from "./mutate.ts";
 /** A scenario that was the first to show some behaviours. */
 interface Entry {
   readonly scenario: Scenario;
-  /** These behaviours, with their times. */
+  /** The behaviours that this scenario was the first to show, each with the time at which it appeared. */
   readonly firsts: readonly (readonly [behaviour: number, atMs: number])[];
 }
 
 /** The most scenarios that are kept. */
 const ENTRIES_MAX = 256;
-/** How many entries compete to be a parent. */
+/** The tournament size: the number of pool entries that compete when a parent is selected. */
 const TOURNAMENT = 4;
 
 /** The scenarios that guided search mutates. Its choices depend only on the seed and on the order of {@link add}. */
@@ -40,7 +40,10 @@ export class ScenarioPool {
     if (this.#entries.length > 2 * ENTRIES_MAX) this.#entries = this.#byRarity();
   }
 
-  /** The parent of a run: a scenario with a rare behaviour. Null for half of all runs, which are generated as usual. */
+  /**
+   * Selects the scenario that a run mutates, preferring those with rare behaviours. Returns null for half of all runs,
+   * which are generated as usual.
+   */
   parentOf(run: number): Parent | null {
     let state = runSeedOf(~this.#seed, run);
     const draw = (count: number) => {

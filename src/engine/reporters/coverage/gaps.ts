@@ -4,12 +4,12 @@ import { isRuleHit, ruleRowsOf } from "./rules.ts";
 /** How a gap or a failure compares with the baseline. */
 export type BaselineChange = "new" | "ongoing" | "resolved";
 
-/** A situation or rule that a suite did not reach, in this campaign or in the baseline. */
+/** A situation (`sometimes` property) or rule that a suite did not reach, in this campaign or in the baseline. */
 export interface CoverageGap {
   readonly suite: string;
   readonly kind: "situation" | "rule";
   readonly name: string;
-  /** Null without a baseline. */
+  /** How the gap compares with the baseline, or null if there is no baseline. */
   readonly change: BaselineChange | null;
 }
 
@@ -50,7 +50,7 @@ export function isRequired({ properties }: SuiteResult, id: string): boolean {
   return properties.some((property) => property.id === id && property.required === true);
 }
 
-/** `Gaps against the baseline: 2 new, 14 ongoing, 3 resolved.` */
+/** Summarizes the gaps in one sentence: `Gaps against the baseline: 2 new, 14 ongoing, 3 resolved.` */
 export function describeChanges(gaps: readonly CoverageGap[]): string {
   const counts = (["new", "ongoing", "resolved"] as const).map(
     (change) => `${gaps.filter((gap) => gap.change === change).length} ${change}`,

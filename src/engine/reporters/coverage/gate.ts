@@ -5,7 +5,7 @@ import { regressionsOf } from "./regressions.ts";
 import { MEASURES, type Measure, percent } from "./share.ts";
 import { campaignTotals, type Totals, testedFiles } from "./totals.ts";
 
-/** The least coverage that passes, in percent. */
+/** The minimum coverage that passes for each measure, in percent. */
 export type Thresholds = Partial<Record<Measure, number>>;
 
 /** Reads `80`, which means lines, or `lines=80,rules=95`. Throws an Error that says what was expected. */
@@ -32,7 +32,9 @@ export interface GateOptions {
   readonly baseline?: CampaignResult | undefined;
 }
 
-/** One sentence for each unmet threshold and each regression against the baseline. Empty if the coverage passes. */
+/**
+ * Returns one sentence for each unmet threshold and each regression against the baseline. Empty if the coverage passes.
+ */
 export function coverageFailures(result: CampaignResult, { thresholds, baseline }: GateOptions): readonly string[] {
   return [
     ...(thresholds === undefined ? [] : unmetThresholds(result, thresholds)),
@@ -61,6 +63,6 @@ function whyUnmeasured({ suites }: CampaignResult, totals: Totals, measure: Meas
   if (measure === "rules") return totals.rules.total > 0 ? null : "no suite lists its rules";
   const without = suites.filter(({ code }) => code === undefined).map(({ suite }) => printable(suite));
   if (without.length > 0) return `${joinNames(without)} ran without --coverage`;
-  // Measured code may have no branch or function at all, and then misses none.
+  // Test only for lines. Measured code may have no branches or functions at all, and then it misses none.
   return totals.lines.total > 0 ? null : "no executable line was measured";
 }

@@ -5,21 +5,26 @@ import { ruleRowsOf } from "./rules.ts";
 export interface CoverageGrowth {
   /** How many generated runs the curve spans. */
   readonly runs: number;
-  /** For each behaviour, after how many runs it had appeared, in ascending order. */
+  /** For each situation and each rule, the number of runs after which it first appeared, in ascending order. */
   readonly situations: readonly number[];
   readonly rules: readonly number[];
-  /** Pairs of a rule and a kind of fault. */
+  /**
+   * For each pair of a rule and a kind of fault, the number of runs after which it first appeared, in ascending order.
+   */
   readonly cells: readonly number[];
   /** How many runs came after the last one that showed anything new. */
   readonly runsSinceNew: number;
 }
 
-/** Null if no generated run showed any behaviour, or if the result does not record first runs. */
+/**
+ * Computes how a suite's coverage grew with the number of runs. Returns null if no generated run showed any behaviour,
+ * or if the result does not record first runs.
+ */
 export function coverageGrowthOf(suite: SuiteResult, shard: CampaignResult["shard"]): CoverageGrowth | null {
   const { firstReached, coverage } = suite;
   if (suite.runs === 0 || firstReached === undefined || coverage.firstRuns === undefined) return null;
   const firstRunsOf = new Map(Object.entries(coverage.firstRuns));
-  // A shard has every n-th run of its campaign.
+  // Convert run numbers to positions within this shard, which has only every n-th run of its campaign.
   const positions = (runs: readonly number[]): readonly number[] =>
     runs
       .filter((run) => run >= 0)

@@ -5,7 +5,7 @@ import { coverageOverview, describeOmitted, type NameList } from "./overview.ts"
 import { fraction, type Measure, percent } from "./share.ts";
 import type { Totals } from "./totals.ts";
 
-/** The most bytes of a table and of a list. They keep the whole below 8 kB. */
+/** The maximum sizes of a table and of a list, in bytes. They keep the whole coverage section below 8 kB. */
 const TABLE_BYTES_MAX = 2000;
 const LIST_BYTES_MAX = 700;
 const COMPONENTS_MAX = 15;
@@ -60,7 +60,7 @@ function escapeName(name: string): string {
   return markdownCell(truncate(printable(name), NAME_LENGTH_MAX));
 }
 
-/** The first texts that fit into some bytes, with two bytes between them. */
+/** Returns as many of the first texts as fit into `bytesMax` bytes, allowing two bytes for a separator after each. */
 function firstWithin(bytesMax: number, texts: readonly string[]): readonly string[] {
   const encoder = new TextEncoder();
   let bytes = 0;

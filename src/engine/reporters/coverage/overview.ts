@@ -21,15 +21,15 @@ export interface NameList {
 
 /** The content of the summaries for the terminal and for Markdown. Texts are not escaped yet. */
 export interface CoverageOverview {
-  /** The columns that have any figure. */
+  /** The measures to show as columns: those for which any row has data. */
   readonly measures: readonly Measure[];
   readonly suites: readonly Totals[];
-  /** The rows below the suites: none for a single suite without unused code. */
+  /** The total rows that follow the rows of the suites. Empty for a single suite without unused code. */
   readonly totals: readonly Totals[];
-  /** The components with a gap, largest first. */
+  /** The components that are not fully covered, with the largest gap first. */
   readonly components: readonly Totals[];
   readonly completeComponents: number;
-  /** Lists of gaps, most urgent first. None is empty. */
+  /** The non-empty lists of coverage gaps, most urgent first. */
   readonly lists: readonly NameList[];
   readonly unused: NameList | null;
   /** The comparison with the baseline, in a sentence. */

@@ -7,24 +7,33 @@ import { type CoverageGap, findSuite } from "./gaps.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
 import { hitsOf, percent, shareOf } from "./share.ts";
 
-/** The most that a comparison of unchanged code may risk to report any situation or rule as lost. */
+/** The maximum probability that a comparison of unchanged code falsely reports any situation or rule as lost. */
 const FALSE_ALARM_RATE = 0.001;
-/** On another seed, a line or branch is expected again only if the baseline hit it this often. */
+/**
+ * The number of hits that a line or branch needs in the baseline for it to be expected again in a campaign with a
+ * different seed.
+ */
 const RELIABLE_HITS = 20;
-/** On another seed, a share of code may be this far below what is expected. */
+/**
+ * The tolerance for code coverage in a campaign with a different seed: the covered fraction may be this much lower than
+ * expected.
+ */
 const SHARE_MARGIN = 0.01;
 
-/** A suite in this campaign and in the baseline. */
+/** The results of one suite in this campaign and in the baseline. */
 interface Comparison {
   readonly now: SuiteResult;
   readonly before: SuiteResult;
   /** Whether this campaign repeats every run of the baseline, so that no difference is due to chance. */
   readonly isExact: boolean;
-  /** A loss is a regression if its probability under unchanged code is at most this. */
+  /**
+   * The significance level. Lost coverage is a regression if the probability of losing it by chance, with unchanged
+   * code, is at most this.
+   */
   readonly chanceMax: number;
 }
 
-/** One sentence for each loss of coverage against the baseline that chance does not explain. */
+/** Returns one sentence for each loss of coverage against the baseline that chance does not explain. */
 export function regressionsOf(result: CampaignResult, baseline: CampaignResult): readonly string[] {
   // Bonferroni's correction: each situation and rule is one more opportunity for a false alarm.
   const compared = sumBy(
@@ -32,7 +41,8 @@ export function regressionsOf(result: CampaignResult, baseline: CampaignResult):
     (suite) => coveredIn(suite, "situation").length + coveredIn(suite, "rule").length,
   );
   const chanceMax = FALSE_ALARM_RATE / Math.max(compared, 1);
-  // Any change of the code changes the feedback of guided search, and so its later runs.
+  // Guided campaigns never count as the same plan, because any change to the code changes the feedback of guided
+  // search, and so its later runs.
   const isSamePlan =
     result.guided !== true &&
     baseline.guided !== true &&
@@ -55,7 +65,9 @@ function sizeOf({ runs, corpus }: SuiteResult): number {
   return runs + corpus;
 }
 
-/** The situations that a suite reached, or the rules that it took, whether it lists them or not. */
+/**
+ * Returns the situations that a suite reached, or the rules that it took, including rules that the suite does not list.
+ */
 function coveredIn(suite: SuiteResult, kind: CoverageGap["kind"]): readonly string[] {
   if (kind === "situation") return Object.keys(suite.reached).filter((id) => suite.reached[id]! > 0);
   return ruleRowsOf(suite).flatMap((row) => (row.kind !== "message" && isRuleHit(row) ? [row.name] : []));
@@ -78,7 +90,8 @@ function chanceOfLoss(hits: number, runsBefore: number, runsNow: number): number
 
 function lostSituations(comparison: Comparison): readonly string[] {
   const { now, before, isExact, chanceMax } = comparison;
-  // Corpus files count in `reached`, but they are no random sample: they do not add to this campaign's evidence.
+  // Use only generated runs as this campaign's sample size. Corpus files count in `reached`, but they are not a random
+  // sample.
   return lost(comparison, "situation")
     .filter((id) => isExact || chanceOfLoss(before.reached[id]!, sizeOf(before), now.runs) <= chanceMax)
     .map(
@@ -105,8 +118,10 @@ function lostRules(comparison: Comparison): readonly string[] {
 }
 
 /**
- * Hits of a rule say little, because one run may have thousands. The first runs of its cells are better evidence: the
- * n-th of them shows that at least n runs up to it took the rule. The best n is chosen, at the price of one test each.
+ * Estimates the probability that `runsNow` runs all miss, by chance, a rule that the baseline took. Hit counts are poor
+ * evidence, because one run may have thousands. So this uses the first run that hit the rule under each kind of fault:
+ * the n-th of these shows that at least n runs up to it took the rule. It picks the best n, and corrects for making one
+ * test per kind of fault.
  */
 function chanceOfRuleLoss(firstRuns: readonly number[], runsNow: number): number {
   const distinct = [...new Set(firstRuns)].filter((run) => run >= 0).sort((a, b) => a - b);

@@ -6,19 +6,22 @@ import { componentsOfRules } from "./components.ts";
 export interface RuleRow {
   readonly name: string;
   /**
-   * Only a `rule` counts towards rule coverage. An `unlisted` rule was taken, but the suite does not list it, so that
-   * the result does not tell which others of its component were missed.
+   * The kind of row. Only a `rule` counts towards rule coverage. An `unlisted` rule was taken but is not in the suite's
+   * list, so the result cannot tell which other rules of its component were missed. A `message` row counts delivered
+   * messages.
    */
   readonly kind: "rule" | "unlisted" | "message";
   readonly component: string;
-  /** Hits by column. A hit during several kinds of fault counts in each of their columns. */
+  /**
+   * The hit count for each column (kind of fault). A hit during several kinds of fault counts in each of their columns.
+   */
   readonly counts: readonly number[];
 }
 
-/** The component of all rows that count delivered messages. */
+/** The name of the pseudo-component that holds all rows that count delivered messages. */
 export const MESSAGES_COMPONENT = "messages";
 
-/** Most parts of a report need the same rows. */
+/** A cache of each suite's rows, because most parts of a report need the same rows. */
 const rowsOfSuite = new WeakMap<SuiteResult, readonly RuleRow[]>();
 
 /** All rows of a suite, sorted by name. Rules that were never taken have only zeros. */
@@ -35,13 +38,15 @@ function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
     ...Object.entries(rows),
   ]);
   const listed = new Set([...(rules ?? []), ...neverTaken]);
-  // Older results lack the list. If no rule was missed either, the suite may list none, and 100 % would mean nothing.
+  // Older results have no list of rules, so infer one if some rule was missed. If none was missed, the suite may list
+  // no rules at all, and 100 % would be meaningless.
   const isListImplied = rules === undefined && neverTaken.length > 0;
   const componentOf = componentsOfRules(suite, [...countsOf.keys()]);
   return [...countsOf]
     .sort(([a], [b]) => compareText(a, b))
     .map(([name, counts]): RuleRow => {
-      // A message has no slash, except after a space: `apiCall update pods/status`.
+      // Tell messages from rules by their names: a message name has no slash, except after a space, as in `apiCall
+      // update pods/status`.
       if (!listed.has(name) && !/^[^\s/]+\/\S+$/.test(name))
         return { name, kind: "message", component: MESSAGES_COMPONENT, counts };
       const kind = listed.has(name) || isListImplied ? "rule" : "unlisted";

@@ -18,7 +18,7 @@ export function shareOf(hits: readonly number[]): Share {
   return { covered: hits.filter((each) => each > 0).length, total: hits.length };
 }
 
-/** The counter of each line, branch or function of some files. */
+/** Returns the hit count of each line, branch or function in the files. */
 export function hitsOf(files: readonly FileCoverage[], measure: CodeMeasure): readonly number[] {
   switch (measure) {
     case "lines":
@@ -39,14 +39,14 @@ export function missedOf({ covered, total }: Share): number {
   return total - covered;
 }
 
-/** `87 %`. It rounds down, so that only complete coverage gives 100 %. */
+/** Formats a share as a percentage, such as `87 %`. Rounds down, so that only complete coverage gives 100 %. */
 export function percent({ covered, total }: Share, decimals = 0): string {
   if (total === 0) return "-";
   const scale = 10 ** decimals;
   return `${(Math.floor((covered * 100 * scale) / total) / scale).toFixed(decimals)} %`;
 }
 
-/** `1,204/1,380`. */
+/** Formats a share as covered over total, such as `1,204/1,380`. */
 export function fraction({ covered, total }: Share): string {
   return `${formatCount(covered)}/${formatCount(total)}`;
 }

@@ -8,13 +8,13 @@ import type { Totals } from "./totals.ts";
 
 export interface SummaryOptions {
   readonly paint: Colors;
-  /** The columns of the terminal. */
+  /** The width of the terminal, in columns. */
   readonly width: number;
   readonly baseline?: CampaignResult | undefined;
 }
 
 const COMPONENTS_MAX = 10;
-/** The lines that the lists of gaps and the components share. */
+/** The maximum number of output lines for the lists of gaps and the component rows together. */
 const GAP_LINES_MAX = 16;
 const LIST_LINES_MAX = 4;
 const NAME_WIDTH_MIN = 14;
@@ -51,7 +51,10 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
     .join("\n\n")}\n`;
 }
 
-/** A table of shares. If it is too wide, the last columns lose their fractions, and then names are cut. */
+/**
+ * Renders a table of coverage figures. If it is too wide, the last columns drop their `covered/total` fractions, and
+ * then names are truncated.
+ */
 function renderTable(
   title: string,
   rows: readonly Totals[],
@@ -92,7 +95,7 @@ function painterOf(share: Share, paint: Colors): (text: string) => string {
   return share.covered < share.total * 0.8 ? paint.doubtful : (text) => text;
 }
 
-/** The label with as many names as fit into some lines, and the number of the others. */
+/** Renders a label and as many names as fit into `linesMax` lines, followed by a count of the remaining names. */
 function renderList({ label, names }: NameList, width: number, linesMax: number): readonly string[] {
   const linesWith = (shown: number): readonly string[] => {
     const some = names.slice(0, shown).map((name) => truncate(printable(name), width - 4));

@@ -12,7 +12,7 @@ export interface Totals extends Readonly<Record<Measure, Share>> {
 /** With more files than this, the components of a user's project are its folders. */
 const PROJECT_FILES_MAX = 12;
 
-/** The share of the listed rules among some rows that were taken. */
+/** Returns how many of the listed rules in these rows were taken, out of how many. */
 export function ruleShare(rows: readonly RuleRow[]): Share {
   return shareOf(rows.filter(({ kind }) => kind === "rule").map((row) => Number(isRuleHit(row))));
 }
@@ -80,7 +80,10 @@ export function compareGaps(a: Totals, b: Totals): number {
   return by("lines") || by("rules") || by("branches") || compareText(a.name, b.name);
 }
 
-/** The unused code by name: a whole component if none of its files is tested, or else its unused files. */
+/**
+ * Returns the names of the code that no suite tests: a whole component if none of its files is tested, and otherwise
+ * its unused files.
+ */
 export function unusedNames(result: CampaignResult): readonly string[] {
   const unused = new Set((result.unusedCode ?? []).map(keyOfFile));
   const whole: string[] = [];

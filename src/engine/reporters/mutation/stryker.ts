@@ -12,10 +12,13 @@ const STATUS: Readonly<Record<MutantOutcome["kind"], string>> = {
   timedOut: "Timeout",
 };
 
-/** Stryker's defaults, which decide the colours of its viewer. */
+/** Stryker's default score thresholds, which determine the colours in its report viewer. */
 const THRESHOLDS = { high: 80, low: 60 };
 
-/** The properties that killed a mutant are the report's tests. */
+/**
+ * Renders the result of mutation testing as JSON in Stryker's report format. The properties that killed mutants appear
+ * as the report's tests.
+ */
 export function renderStrykerReport({ mutants, scoreMin }: MutationResult, version: string): string {
   const files = [...groupBy(mutants, ({ file }) => file.path)].map(([path, inFile]) => {
     const language = /\.[cm]?tsx?$/.test(path) ? "typescript" : "javascript";

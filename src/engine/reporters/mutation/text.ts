@@ -32,7 +32,7 @@ export function originalOf({ file, start, end }: Mutant): string {
   return file.source.slice(start, end);
 }
 
-/** `a < b → a <= b`, on one line. */
+/** Formats a mutant's change on one line: `a < b → a <= b`. */
 export function describeChange(mutant: Mutant): string {
   const texts = [originalOf(mutant), mutant.replacement].map((text) => text.replace(/\s+/g, " "));
   return texts.map((text) => truncateMiddle(text, 120)).join(" → ");
@@ -95,12 +95,12 @@ export function describeScore(result: MutationResult): string {
     .join(" ");
 }
 
-/** One mutant on one line. */
+/** Formats a mutant on one line: its id, its location and its change. */
 export function describeMutant(mutant: Mutant): string {
   return printable(`${mutant.id}  ${placeOf(mutant)}  ${describeChange(mutant)}`);
 }
 
-/** Text lists at most this many mutants that no run reached: one unused function has dozens. */
+/** The maximum number of unreached mutants that the text report lists, because one unused function has dozens. */
 const UNREACHED_SHOWN_MAX = 20;
 
 /** The mutants that were not killed, the survivors last, and then the counts. */

@@ -1,4 +1,4 @@
-/** Which Services a program needs, by the host names in its settings. */
+/** Infers which Services a program depends on from the host names in its settings. */
 import type { Container, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
@@ -8,7 +8,7 @@ import { containersOf, isForMetrics, selects, serviceKey } from "./selection.ts"
 import { type Configured, lineOf, type Setting } from "./settings.ts";
 import type { Dependency, Fact, Provider } from "./types.ts";
 
-/** The Services that have workloads, by their keys. */
+/** Returns the Services that select at least one workload, by `namespace/name`. */
 export function providersIn(
   objects: readonly KubeObject[],
   workloads: readonly KubeObject[],
@@ -19,20 +19,29 @@ export function providersIn(
   return new Map(providers.filter((one) => one.workloads.length > 0).map((one) => [serviceKey(one.service), one]));
 }
 
-/** Programs go on answering without these. */
+/**
+ * Matches the names of optional dependencies, such as metrics, tracing and mail. A program keeps answering when these
+ * are down.
+ */
 const OPTIONAL =
   /metric|exporter|statsd|otel|otlp|opentelemetry|jaeger|zipkin|tracing|telemetry|sentry|alertmanager|pushgateway|fluent|syslog|smtp|mail|memcache|webhook|callback|notif|no_proxy|allowed|origins|trivy|scanner|jobservice|backup|gossip|memberlist|(^|[-_.])(dex|cors|public|external)($|[-_.])/i;
-/** The address of a user interface, for links and redirects. */
+/**
+ * Matches the name of a setting that holds the address of a user interface. Such an address is for links and redirects,
+ * and is not a dependency.
+ */
 const LINK = /(portal|frontend|dashboard|(^|[-_.])ui)[-_.]?url/i;
-/** The name of a setting whose whole value may be a host. */
+/** Matches the name of a setting whose whole value may be a host name. */
 const ADDRESS =
   /host|addr|url|uri|server|endpoint|service|svc|broker|node|seed|upstream|backend|master|primary|dsn|connect/i;
-/** These programs do nothing but pass requests on. */
+/** Matches the images of proxies, which do nothing but forward requests. */
 const PROXIES = /^(nginx|haproxy|envoy|caddy|httpd|openresty|varnish|pgbouncer|pgpool|proxysql)/;
 /** A host name, with what comes before it in a URL, and its port. */
 const HOST =
   /(?<![\w.-])(?<=(\/\/|@|@tcp\(|\b[Hh]ost=|\b[Ss]erver=)?)([a-z][a-z0-9-]*(?:\.[a-z0-9-]+)*)\.?(?::(\d+))?(?![\w-])/g;
-/** The port and protocol in the name of an SRV record. A host follows, as it does after the `//` of a URL. */
+/**
+ * Matches the port and protocol labels at the start of an SRV record name. A host name follows them, as it follows the
+ * `//` of a URL.
+ */
 const SRV_PREFIX = /(?<![\w.-])_[a-z0-9-]+\._(?:tcp|udp)\./g;
 
 export function inferNeeds(
@@ -80,7 +89,10 @@ function isStore({ service, workloads }: Provider): boolean {
   );
 }
 
-/** A word counts as a host if it is in a URL, has a port or a namespace, or is the value of a setting for addresses. */
+/**
+ * Returns the Services that a setting names as hosts. A word counts as a host if it is in a URL, has a port or a
+ * namespace, or is the value of an address setting.
+ */
 function providersNamedIn(
   setting: Setting,
   namespace: string,
@@ -104,7 +116,7 @@ function providersNamedIn(
   });
 }
 
-/** The Services that a variable or an argument names with a port that they lack. */
+/** Returns the Services that an environment variable or argument names with a port that the Service does not have. */
 export function wrongPortsIn(
   setting: Setting,
   namespace: string,
@@ -133,7 +145,10 @@ function resolve(host: string, namespace: string, providers: ReadonlyMap<string,
   return named(labels) ?? ofPod;
 }
 
-/** If the manifests hold the DNS of the cluster, whoever looks up names needs it. */
+/**
+ * Returns a workload's dependency on the cluster DNS. There is one only if the manifests include the DNS Service, and
+ * the workload's pods use it.
+ */
 function needOfDns(workload: KubeObject, providers: ReadonlyMap<string, Provider>): readonly Fact<Dependency>[] {
   const { dnsPolicy = "ClusterFirst", hostNetwork = false } = podSpecOf(workload) as {
     readonly dnsPolicy?: string;

@@ -9,14 +9,14 @@ import { containersOf, fieldOfContainer, podLabelsOf } from "./selection.ts";
 import { allowedStartSeconds } from "./timing.ts";
 import type { Program } from "./types.ts";
 
-/** The findings that follow from the model of a program that runs. */
+/** Returns the findings that follow from the inferred model of a running program. */
 export function findingsAbout(program: Program, budgets: readonly PodDisruptionBudget[]): readonly Finding[] {
   return [...slowStart(program), ...impatientProbe(program), ...twoInstances(program), ...weakBudget(program, budgets)];
 }
 
 const LONG_START_SECONDS = 60;
 
-/** The authors allow for a start that takes far longer than the figures assume. */
+/** Reports a program whose probes allow for a far longer start than the simulation assumes. */
 function slowStart({ object, start, services }: Program): readonly Finding[] {
   if (start?.isStated || services.length === 0) return [];
   const allowed = (one: Container) =>
@@ -42,7 +42,7 @@ function slowStart({ object, start, services }: Program): readonly Finding[] {
   ];
 }
 
-/** Two pods of a program that must run once use the same data at the same time. */
+/** Reports a program that must run as a single instance, if two of its pods can use the same data at the same time. */
 function twoInstances({ object, single }: Program): readonly Finding[] {
   const hasSharedData =
     single?.field?.endsWith("volumes") && containersOf(object).some((one) => knownProgramOf(one).keepsData);
@@ -69,7 +69,9 @@ function twoInstances({ object, single }: Program): readonly Finding[] {
   return [{ ...about, field: "spec.strategy", text, fix: "set strategy.type: Recreate" }];
 }
 
-/** A probe gives up before such a program usually answers. */
+/**
+ * Reports a startup or liveness probe that kills the container before this kind of program usually finishes starting.
+ */
 function impatientProbe({ object, start }: Program): readonly Finding[] {
   const container = containersOf(object).find(({ name }) => name === start?.value.container);
   const { usualSeconds = 0 } = start?.value ?? {};
@@ -87,7 +89,10 @@ function impatientProbe({ object, start }: Program): readonly Finding[] {
   ];
 }
 
-/** Drains of several nodes at once, or one after a failure, may take the majority. */
+/**
+ * Reports a PodDisruptionBudget that does not protect a quorum. Draining several nodes at once, or one node after a
+ * failure, could then take down the majority.
+ */
 function weakBudget({ object, quorum }: Program, budgets: readonly PodDisruptionBudget[]): readonly Finding[] {
   if (quorum === null) return [];
   const { members, majority } = quorum.value;

@@ -1,4 +1,4 @@
-/** Tells what the model of the application has guessed, where that has a part in the figures. */
+/** Reports the guesses in the application model that affect the measured figures. */
 
 import { joinNames } from "../../../engine/narration/text.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
@@ -36,7 +36,11 @@ function guess(
     : [{ kind, namespace, name, assumed, evidence, ...(field === undefined ? {} : { field }), override }];
 }
 
-/** @param failed the names of the services that lost requests in some incident */
+/**
+ * Returns the guesses about one program that affect the measured figures.
+ *
+ * @param failed the names of the services that lost requests in some incident
+ */
 function guessesAbout(
   program: Program,
   results: readonly IncidentResult[],

@@ -21,7 +21,10 @@ import type {
 
 export type * from "./types.ts";
 
-/** Infers what Kubernetes does not know about the programs behind manifests. A statement replaces the guess. */
+/**
+ * Infers facts about the programs behind the manifests that Kubernetes does not know. A statement in `seatrial.expect`
+ * overrides the corresponding guess.
+ */
 export function applicationOf({
   objects: read,
   statements = [],

@@ -1,18 +1,21 @@
 import type { Container, Probe } from "../../../../models/machinery/kinds/index.ts";
 
-/** What is common knowledge about a program. */
+/** Built-in knowledge about a well-known program, such as etcd or Postgres. */
 interface KnownProgram {
-  /** The usual time until it answers, with little data. */
+  /** The time that the program usually needs to start answering, when it has little data. */
   readonly startSeconds?: number;
-  /** It keeps data, so that each pod has its own unless they replicate it. */
+  /** Set if the program stores data, so that each pod has its own data unless the pods replicate it. */
   readonly keepsData?: true;
-  /** Its members vote: always, or if a setting matches. */
+  /**
+   * Whether the program's members form a quorum: `true` if they always do, or a pattern for the setting that makes them
+   * do so.
+   */
   readonly votes?: true | RegExp;
 }
 
 const data = { keepsData: true } as const;
 
-/** By the last part of the image's name. */
+/** The well-known programs, by the last part of their image name. */
 const PROGRAMS: readonly (readonly [names: string, KnownProgram])[] = [
   ["etcd|rqlite|typesense|pd|clickhouse-keeper|dgraph", { ...data, votes: true }],
   ["zookeeper|cp-zookeeper|cockroach|cockroachdb|redpanda|yugabyte", { ...data, startSeconds: 10, votes: true }],
@@ -46,7 +49,7 @@ const PROGRAMS: readonly (readonly [names: string, KnownProgram])[] = [
 
 const BY_NAME = new Map(PROGRAMS.flatMap(([names, program]) => names.split("|").map((name) => [name, program])));
 
-/** `postgres` for `docker.io/library/postgres:17`. */
+/** Returns the last part of a container's image name: `postgres` for `docker.io/library/postgres:17`. */
 export function imageNameOf({ image = "" }: Container): string {
   return image.replace(/@.*/, "").split("/").at(-1)!.replace(/:.*/, "");
 }

@@ -1,4 +1,4 @@
-/** How the pods of a workload work together: as a quorum, or not at all. */
+/** Infers whether the pods of a workload form a quorum, or cannot work together at all. */
 import type { Deployment, KubeObject, PersistentVolumeClaim } from "../../../../models/machinery/kinds/index.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
@@ -7,7 +7,7 @@ import { containersOf } from "./selection.ts";
 import { type Configured, findSetting } from "./settings.ts";
 import type { Fact, Quorum } from "./types.ts";
 
-/** Settings of programs that are built on Raft. */
+/** Matches settings that are typical of programs built on Raft, and so suggest a quorum. */
 const VOTES = /^-*(\w+_)?(initial[-_]cluster|bootstrap[-_]expect|raft[-_.](peers|join|port|addr\w*|bind\w*))=/i;
 const SENTINEL_PORT = 26_379;
 
@@ -22,7 +22,11 @@ export function inferQuorum(
   return evidence === undefined || desiredPodCount(workload) < 2 ? null : { value, ...evidence };
 }
 
-/** @param majority left out: most of the members */
+/**
+ * Returns the quorum that the pods of the given workloads form.
+ *
+ * @param majority the number of members that have to run. Defaults to more than half of them
+ */
 export function quorumOf(workloads: readonly KubeObject[], majority?: number): Quorum {
   const members = workloads.reduce((sum, workload) => sum + desiredPodCount(workload), 0);
   return { workloads: workloads.map(displayNameOf), members, majority: majority ?? Math.floor(members / 2) + 1 };
@@ -42,7 +46,7 @@ function whyItVotes({ container, field, settings }: Configured): Omit<Fact<never
   return { evidence: votes === undefined ? setting.evidence : `${image}, ${setting.evidence}`, field: setting.field };
 }
 
-/** An arbiter, as MongoDB has it, votes and keeps no data. */
+/** Returns whether `other` is the arbiter of `workload`. An arbiter, as in MongoDB, votes but stores no data. */
 function isArbiterOf(workload: KubeObject, other: KubeObject): boolean {
   const { name, namespace } = workload.metadata;
   return (
@@ -56,18 +60,27 @@ interface Volume {
   readonly persistentVolumeClaim?: { readonly claimName?: string };
 }
 
-/** The folders of a node that agents use. They hold no data of the program. */
+/** Matches the system folders of a node, which node agents mount. They hold none of the program's own data. */
 const OF_THE_SYSTEM =
   /^\/($|(proc|sys|dev|etc|run|lib|usr|tmp|boot|opt\/cni|var\/(run|log|lib\/(kubelet|docker|containerd)))\b)/;
-/** Programs whose image is unknown, by the name of their workload. */
+/** Matches workload names that suggest a data store. Used for programs whose image is not known. */
 const STORE_NAME = /(^|-)(db|database|redis|valkey|postgres|postgresql|mysql|mariadb|mongo|mongodb)$/;
 const EMBEDDED_DATABASE = /sqlite|jdbc:h2:|DB_(TYPE|VENDOR)=h2$/i;
-/** The coordinator of Trino or Presto, and a controller whose election is turned off. */
+/**
+ * Matches settings that make a pod the only leader: the coordinator of Trino or Presto, or a controller with leader
+ * election turned off.
+ */
 const SOLE_LEADER = /^\s*coordinator=true|leader[-_]?elect(ion)?(?<!disable.*)=false/im;
-/** The weakest evidence for a single instance: the strategy may be a mistake. */
+/**
+ * The weakest evidence that a workload must run as a single instance. It is weak because the Recreate strategy may have
+ * been chosen by mistake.
+ */
 export const SAYS_RECREATE = "spec.strategy.type: Recreate says that two pods of it must not run at a time";
 
-/** Why more pods would not make a workload more available, but break it. Programs with a quorum replicate. */
+/**
+ * Infers whether a workload must run as a single instance, so that more pods would break it instead of making it more
+ * available. Returns the reason, or null. This does not apply to programs with a quorum, which replicate their data.
+ */
 export function inferSingle(
   workload: KubeObject,
   containers: readonly Configured[],
@@ -82,7 +95,7 @@ export function inferSingle(
       evidence: `claim ${claim}`,
       field: volumes,
     };
-  // Whoever runs several pods has seen to it that they work together.
+  // If the manifests already ask for several pods, assume that their authors made the pods work together.
   if (desiredPodCount(workload) > 1) return null;
   const own = "each pod would have data of its own";
   const folder = writtenFolderOf(workload);
@@ -128,7 +141,7 @@ function writtenFolderOf(workload: KubeObject): string | null {
   return found?.hostPath?.path ?? null;
 }
 
-/** A claim of the pods that only one node can use at a time. */
+/** Returns the name of a PersistentVolumeClaim of the workload that only one node can use at a time, or null. */
 export function singleNodeClaimOf(workload: KubeObject, objects: readonly KubeObject[]): string | null {
   const names = volumesOf(workload).map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName);
   const claim = objects.find(

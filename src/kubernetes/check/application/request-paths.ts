@@ -5,31 +5,40 @@ import type { EntryPoint } from "../../cluster/driver/reachability.ts";
 import { isForMetrics, serviceKey } from "./selection.ts";
 import type { Application, Provider } from "./types.ts";
 
-/** The share of requests that get an answer, and the workloads because of which it is not higher. */
+/** The share of requests that get an answer, and the workloads that cause the others to fail. */
 interface Outcome {
   readonly share: number;
   readonly causes: readonly KubeObject[];
 }
 
-/** Services of which one has to answer, by their indexes. */
+/**
+ * A dependency of a program: a set of Services of which at least one has to answer, given by their indexes among the
+ * entry points.
+ */
 interface Need {
   readonly choices: readonly number[];
-  /** Whether the client knows the single pods, and so turns to another one if one fails. */
+  /** Whether the client knows the individual pods, and so switches to another pod if one fails. */
   readonly failsOver: boolean;
 }
 
 interface Path {
   readonly workloads: readonly KubeObject[];
-  /** Those of the workloads whose quorum it needs. */
+  /** The subset of `workloads` that must have a quorum for a request to succeed. */
   readonly working: readonly KubeObject[];
   readonly needs: readonly Need[];
 }
 
-/** What a request needs beyond a pod that listens: the quorum of its program, and the Services that this calls. */
+/**
+ * Models what a request needs in addition to a listening pod: the quorum of the program that serves it, and the
+ * Services that the program calls.
+ */
 export class RequestPaths {
   readonly #paths: readonly Path[];
 
-  /** @param entryPoints all that answer without any fault. What is not among them is not needed either */
+  /**
+   * @param entryPoints all entry points that answer when there is no fault. Dependencies on any other Service are
+   *   ignored
+   */
   constructor(entryPoints: readonly EntryPoint[], application: Application | undefined) {
     const indexes = new Map(entryPoints.flatMap((one, i) => (hasBackends(one) ? [] : [[serviceKey(one), i] as const])));
     this.#paths = entryPoints.map((entryPoint) => {
@@ -50,9 +59,10 @@ export class RequestPaths {
   }
 
   /**
-   * A service answers no more requests than the worst of those that it needs.
+   * Returns the share of answered requests for each entry point, taking dependencies into account. A service's share is
+   * at most that of the worst service that it needs.
    *
-   * @param own for each entry point, the share of requests that reach a program that listens
+   * @param own for each entry point, the share of requests that reach a listening program
    * @param outvoted the workloads that have lost their quorum
    */
   outcomes(own: readonly number[], outvoted: readonly KubeObject[]): readonly Outcome[] {
@@ -80,7 +90,10 @@ export class RequestPaths {
   }
 }
 
-/** A Service itself, or the backends of an Ingress or a route. */
+/**
+ * Returns the Services, with their workloads, behind an entry point: the Service itself, or the backends of an Ingress
+ * or route.
+ */
 function providersBehind(entryPoint: EntryPoint, { providers }: Application): readonly Provider[] {
   const keys = hasBackends(entryPoint)
     ? backendsOf(entryPoint).map(({ service, namespace = entryPoint.metadata.namespace }) => `${namespace}/${service}`)

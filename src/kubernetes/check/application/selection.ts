@@ -20,12 +20,12 @@ export function podLabelsOf(workload: KubeObject): Readonly<Record<string, strin
   return (workload.kind === "Pod" ? workload : (workload as Deployment).spec.template).metadata?.labels ?? {};
 }
 
-/** Whether a Service stands for one pod of a StatefulSet. */
+/** Returns whether a Service selects only a single pod of a StatefulSet. */
 export function isForOnePod({ spec: { selector = {} } }: Service): boolean {
   return OF_ONE_POD.some((label) => label in selector);
 }
 
-/** `shop/web` */
+/** Returns an object's `namespace/name`, such as `shop/web`. */
 export function serviceKey({ metadata }: KubeObject): string {
   return `${metadata.namespace ?? "default"}/${metadata.name}`;
 }
@@ -33,10 +33,13 @@ export function serviceKey({ metadata }: KubeObject): string {
 const MONITORING =
   /metrics(?!-?(service|server|api))|exporter|prometheus-?(port|scrape)|servicemonitor|monitoring|telemetry/;
 const DIAGNOSTICS = /health|probe|pprof|profiling/;
-/** The last form is that of Kubebuilder. */
+/**
+ * Matches the names of Services that only expose metrics. The last alternative matches the names that Kubebuilder
+ * generates.
+ */
 const SCRAPED_NAME = /-(metrics|exporter)$|(manager|controller|operator)-metrics-(service|svc)$/;
 
-/** Whether a Service is only there to be scraped. */
+/** Returns whether a Service exists only to be scraped for metrics. */
 export function isForMetrics({ metadata, spec: { ports = [] } }: Service): boolean {
   // Grafana's charts call the port for all requests `http-metrics`.
   if (metadata.name.endsWith("-gateway") && ports.some(({ port }) => port === 80)) return false;
@@ -50,7 +53,7 @@ export function containersOf(workload: KubeObject): readonly Container[] {
   return podSpecOf(workload)?.containers ?? [];
 }
 
-/** `spec.template.spec.containers[0]` */
+/** Returns the field path of a container in its workload, such as `spec.template.spec.containers[0]`. */
 export function fieldOfContainer(workload: KubeObject, container: Container): string {
   return `${POD_SPEC_PATHS[workload.kind]!.join(".")}.containers[${containersOf(workload).indexOf(container)}]`;
 }

@@ -3,13 +3,13 @@ import type { Container, KubeObject } from "../../../../models/machinery/kinds/i
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { fieldOfContainer } from "./selection.ts";
 
-/** A text with which a container is configured. */
+/** A piece of a container's configuration: an environment variable, an argument or a mounted file. */
 export interface Setting {
   readonly kind: "env" | "argument" | "file";
   /** The name of the variable, flag or file; empty for an argument without a flag. */
   readonly name: string;
   readonly text: string;
-  /** For people: `env DB_HOST`, `flag --db`, `nginx.conf of ConfigMap web`. */
+  /** A description of the setting for reports, such as `env DB_HOST`, `flag --db` or `nginx.conf of ConfigMap web`. */
   readonly evidence: string;
   readonly field: string;
 }
@@ -42,7 +42,7 @@ interface Volume {
   readonly projected?: { readonly sources?: readonly Volume[] };
 }
 
-/** Larger files are dashboards, rules and the like. */
+/** The length limit for a mounted file to count as configuration. Larger files are dashboards, rules and the like. */
 const FILE_LENGTH_MAX = 100_000;
 
 /** The variables, arguments and mounted files of a container, with `$(NAME)` replaced as the kubelet does it. */
@@ -132,7 +132,10 @@ export function contentsOf(object: KubeObject | undefined): ReadonlyMap<string, 
   ]);
 }
 
-/** A setting as `name=text`, without the lines of comments. */
+/**
+ * Returns a setting as text to search in: `name=text` for a variable or argument, and the content without comment lines
+ * for a file.
+ */
 export function lineOf({ kind, name, text }: Setting): string {
   return kind === "file" ? text.replace(/^[ \t]*(#|\/\/).*$/gm, "") : `${name}=${text}`;
 }
@@ -142,7 +145,7 @@ export function findSetting(settings: readonly Setting[], pattern: RegExp): Sett
   return settings.find((setting) => pattern.test(lineOf(setting)));
 }
 
-/** A container with all that it is configured with. */
+/** A container, with its field path and all of its settings. */
 export interface Configured {
   readonly container: Container;
   readonly field: string;

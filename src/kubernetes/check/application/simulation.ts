@@ -1,6 +1,6 @@
 /**
- * Makes containers behave as the model of the application says. A runtime knows behaviours by image, so the image of
- * such a container gets a registry that names its behaviour.
+ * Makes simulated containers behave as the application model says. The simulated container runtime looks up behaviours
+ * by image, so each such container's image gets a registry prefix that encodes its behaviour.
  */
 import type { Container, KubeObject, PodSpec } from "../../../../models/machinery/kinds/index.ts";
 import { BROKEN_REGISTRY, NEW_VERSION, NEW_VERSION_START_MS, ORDINARY } from "../../cluster/driver/images.ts";
@@ -11,7 +11,7 @@ import { containersOf } from "./selection.ts";
 import { allowedStartSeconds } from "./timing.ts";
 import type { Application, Duration, Fact, Program } from "./types.ts";
 
-/** In milliseconds; 0: as usual. */
+/** The durations of a container's start, shutdown and preStop hook, in milliseconds. 0 means the default behaviour. */
 interface Timing {
   readonly start: number;
   readonly shutdown: number;
@@ -47,7 +47,10 @@ export function setupOf({ programs }: Application, hasWebhooks: boolean): Progra
   };
 }
 
-/** Another image for a container that has been prepared, with the same behaviour. */
+/**
+ * Returns the image `next` with the container's registry prefix, so that the new image keeps the container's simulated
+ * behaviour.
+ */
 export function withBehaviourOf({ image = "" }: Container, next: string): string {
   return next.startsWith(BROKEN_REGISTRY) ? next : (REGISTRY.exec(image)?.[0] ?? "") + next;
 }
@@ -64,7 +67,10 @@ function registryOf({ start, shutdown, preStop }: Timing): string {
   return start + shutdown + preStop === 0 ? "" : `timing-${start}-${shutdown}-${preStop}.invalid/`;
 }
 
-/** A liveness probe that cannot fail is left out, because probes are much of the work in a quiet cluster. */
+/**
+ * Returns a copy of a container whose image encodes `timing`. A liveness probe that cannot fail is removed, because
+ * probes account for much of the simulation work in an idle cluster.
+ */
 function prepared(container: Container, timing: Timing): Container {
   const { livenessProbe: _, ...others } = container;
   const mayFail = Math.max(timing.start, NEW_VERSION_START_MS) >= 1000 * allowedStartSeconds(container);

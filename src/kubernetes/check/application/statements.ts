@@ -12,7 +12,7 @@ const SECONDS_MAX = 1800;
 
 interface Shape<T> {
   readonly expected: string;
-  /** Null: the value does not have this shape. */
+  /** Parses the value of a statement. Returns null if the value does not have the expected shape. */
   readonly parse: (value: unknown, namespace: string) => T | null;
 }
 
@@ -50,14 +50,16 @@ export function isStatedKey(key: string): key is keyof StatedValues {
   return Object.hasOwn(SHAPES, key);
 }
 
-/** Whether a name is like `Deployment shop/web`. */
+/** Returns whether a name is the display name of a workload, such as `Deployment shop/web`. */
 export function isWorkloadName(name: string): boolean {
   return [...SERVING_KINDS, "Rollout"].some((kind) => name.startsWith(`${kind} `));
 }
 
 /**
- * @param isComplete whether the document may name only these objects
- * @throws UsageError with file, line and field of each mistake
+ * Parses the statements about programs in a `seatrial.expect` document.
+ *
+ * @param isComplete whether the document may name only the objects in `objects`
+ * @throws UsageError with the file, line and field of each error
  */
 export function statementsIn(
   document: SourceDocument,

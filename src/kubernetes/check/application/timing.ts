@@ -6,14 +6,20 @@ import { imageNameOf, knownProgramOf } from "./known-programs.ts";
 import { type Configured, lineOf, type Setting } from "./settings.ts";
 import type { Duration, Fact } from "./types.ts";
 
-/** A shorter delay of a liveness probe is a habit, and says nothing about the program. */
+/**
+ * The shortest initial delay of a liveness probe that indicates a slow start. Shorter delays are set out of habit, and
+ * say nothing about the program.
+ */
 export const TELLING_DELAY_SECONDS = 30;
 
 const JAVA = /^(JAVA_OPTS|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|SPRING_\w+)=|^=(\S*\/)?java$/;
 const JAVA_SECONDS = 10;
 const SPRING_SECONDS = 20;
 
-/** The start time of the slowest container, if anything suggests more than a moment. */
+/**
+ * Infers the start time of a workload's slowest container. Returns null if nothing suggests that any container starts
+ * slowly.
+ */
 export function inferStart(containers: readonly Configured[]): Fact<Duration> | null {
   const facts = containers.flatMap(({ container, field, settings }) => {
     const { name, livenessProbe, readinessProbe, startupProbe, command = [], args = [] } = container;
@@ -53,7 +59,9 @@ export function inferStart(containers: readonly Configured[]): Fact<Duration> | 
   );
 }
 
-/** The longest start that never gets a container killed by its startup or liveness probe. */
+/**
+ * Returns the longest time that a container can take to start without being killed by its startup or liveness probe.
+ */
 export function allowedStartSeconds({ startupProbe, livenessProbe }: Container): number {
   const probe = startupProbe ?? livenessProbe;
   if (probe === undefined) return Number.POSITIVE_INFINITY;
@@ -61,7 +69,10 @@ export function allowedStartSeconds({ startupProbe, livenessProbe }: Container):
   return initialDelaySeconds + (failureThreshold - 1) * periodSeconds;
 }
 
-/** The settings of Kubernetes' own servers, Traefik, Quarkus, ingress-nginx, CoreDNS and many others. */
+/**
+ * Matches settings that delay a program's shutdown after SIGTERM, as used by Kubernetes' own servers, Traefik, Quarkus,
+ * ingress-nginx, CoreDNS and many others.
+ */
 const SHUTDOWN_DELAY =
   /(?:shut_?down[-_.]?delay(?:[-_.]?(?:duration|seconds))?|requestAcceptGraceTimeout|shutdown-grace-period|lame[-_]?duck(?:[-_]duration)?|min[-_]sigterm[-_]delay)["']?[ \t]*[=: ][ \t]*["']?(\d[\w.]*)/i;
 
@@ -75,7 +86,10 @@ export function inferShutdown({ container, settings }: Configured): Fact<Duratio
   return null;
 }
 
-/** The duration of a preStop hook that the kubelet's model cannot read: it has variables, or calls something. */
+/**
+ * Infers the duration of a preStop hook that the kubelet model cannot interpret, because the hook uses variables or
+ * calls another program.
+ */
 export function inferPreStop({ container, field, settings }: Configured): Fact<Duration> | null {
   const hook = container.lifecycle?.preStop;
   if (hook === undefined || hook.sleep !== undefined) return null;

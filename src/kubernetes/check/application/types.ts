@@ -1,50 +1,58 @@
 import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
 
-/** Something about a program that Kubernetes does not know, and where it comes from. */
+/** An inferred or stated fact about a program that Kubernetes does not know, with the evidence for it. */
 export interface Fact<T> {
   readonly value: T;
-  /** `env DB_HOST`, or the line of a statement. It never quotes a value, which may be a secret. */
+  /**
+   * The source of the fact, such as `env DB_HOST` or the line of a statement. It never quotes a setting's value, which
+   * may be a secret.
+   */
   readonly evidence: string;
   /** The field of the object that holds the evidence. */
   readonly field?: string;
-  /** Whether `seatrial.expect` says so. Otherwise it is a guess. */
+  /** Set if `seatrial.expect` states the fact. Otherwise the fact is a guess. */
   readonly isStated?: true;
 }
 
-/** How long one container takes for something. */
+/** The time that one container needs for a phase of its life, such as starting or shutting down. */
 export interface Duration {
   readonly container: string;
   readonly seconds: number;
-  /** The guess of a start time, before it was cut to what the probes allow. */
+  /** For a start time, the original guess, before it was capped at what the probes allow. */
   readonly usualSeconds?: number;
 }
 
-/** A program that answers only while most of its members run. */
+/** The quorum of a program that answers only while a majority of its members are running. */
 export interface Quorum {
   /** The workloads whose pods vote, by their display names. */
   readonly workloads: readonly string[];
   readonly members: number;
-  /** How many of them have to run. */
+  /** The number of members that have to be running. */
   readonly majority: number;
 }
 
-/** Services of which one has to answer, as `shop/db`. There are several if they lead to the same pods. */
+/**
+ * A dependency of a program: the keys of Services, such as `shop/db`, of which at least one has to answer. There are
+ * several if they lead to the same pods.
+ */
 export type Dependency = readonly string[];
 
-/** What is known about the programs of a workload. Null: nothing, so the defaults apply. */
+/**
+ * The known facts about the programs of a workload. A null field means that nothing is known, so the default applies.
+ */
 export interface Program {
   readonly object: KubeObject;
-  /** The keys of the Services that select its pods, apart from those for metrics. */
+  /** The keys of the Services that select the workload's pods, except Services for metrics. */
   readonly services: readonly string[];
-  /** The time from the start of its slowest container until it answers. */
+  /** The time that the workload's slowest container takes from its start until it answers. */
   readonly start: Fact<Duration> | null;
   /** The time for which containers go on answering after SIGTERM. */
   readonly shutdown: readonly Fact<Duration>[];
   /** The duration of preStop hooks that are more than a literal `sleep`. */
   readonly preStop: readonly Fact<Duration>[];
   readonly quorum: Fact<Quorum> | null;
-  /** Why two of its pods do not work as one service. */
+  /** The reason why the workload must run as a single instance: why two of its pods would not work as one service. */
   readonly single: Fact<string> | null;
   readonly needs: readonly Fact<Dependency>[];
 }
@@ -58,7 +66,7 @@ export interface Provider {
 /** The model of the programs behind some manifests. The keys are display names, such as `Deployment shop/web`. */
 export interface Application {
   readonly programs: ReadonlyMap<string, Program>;
-  /** By keys such as `shop/db`. */
+  /** The Services with their workloads, by keys such as `shop/db`. */
   readonly providers: ReadonlyMap<string, Provider>;
   /** For each Ingress or route: how many seconds its controller needs to act on a change of endpoints. */
   readonly endpointDelays: ReadonlyMap<string, Fact<number>>;
@@ -69,20 +77,23 @@ export interface StatedValues {
   readonly start: number;
   readonly shutdown: number;
   readonly preStop: number;
-  /** How many members have to run; `true`: most of them. */
+  /** The number of members that have to be running, or `true` for a majority. */
   readonly quorum: number | boolean;
   readonly single: boolean;
-  /** `shop/db` */
+  /** The Services that the program needs, as keys such as `shop/db`. */
   readonly needs: readonly string[];
   readonly endpointDelay: number;
 }
 
 export interface Statement<Key extends keyof StatedValues = keyof StatedValues> {
-  /** A display name, or `*` for all objects that have no statement of their own. */
+  /**
+   * The display name of the object that the statement is about, or `*` for all objects that have no statement of their
+   * own.
+   */
   readonly subject: string;
   readonly key: Key;
   readonly value: StatedValues[Key];
-  /** `k8s/seatrial.expect:3` */
+  /** The file and line of the statement, such as `k8s/seatrial.expect:3`. */
   readonly from: string;
 }
 

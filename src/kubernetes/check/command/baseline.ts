@@ -5,7 +5,7 @@ import type { CheckResult } from "../result.ts";
 
 const NAMED = { kind: Schema.String, namespace: Schema.String, name: Schema.String };
 
-/** What a comparison reads, and every release has written. */
+/** The fields of an earlier result that the comparison with a baseline reads. Every release has written them. */
 const BaselineSchema = Schema.Struct({
   loaded: Schema.Array(Schema.Struct({ ...NAMED, state: Schema.String })),
   findings: Schema.Array(Schema.Struct({ ...NAMED, id: Schema.String })),
@@ -26,7 +26,7 @@ const BaselineSchema = Schema.Struct({
   immutableFields: Schema.optionalKey(Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Unknown))),
 });
 
-/** An earlier result of `--json`. */
+/** Loads an earlier result of `seatrial check --json`. Throws UsageError if the file is not one. */
 export function loadBaseline(file: string): CheckResult {
   const { value } = readDocument(file);
   if (!Schema.is(BaselineSchema)(value))

@@ -25,9 +25,9 @@ import { assertOutputsWritable, type CheckOutputs, writePatches, writeReports } 
 export interface CheckCommandOptions extends InputOptions, CheckOutputs {
   readonly baseline?: string;
   readonly incidents?: readonly string[];
-  /** In seconds. */
+  /** The longest acceptable outage, in seconds. */
   readonly maxOutage?: number;
-  /** A file with expectations, instead of those beside the manifests. */
+  /** A file with expectations, to use instead of those next to the manifests. */
   readonly expect?: string;
   readonly fix?: boolean;
   /** Print all tables, timelines and risks. */
@@ -92,10 +92,16 @@ export async function checkManifests(
   return result;
 }
 
-/** The time limit of the search. Running all incidents with its result takes as long as the check again. */
+/**
+ * The time limit of the search for a fix. Running all incidents against the fix afterwards takes as long as the check
+ * itself.
+ */
 const SEARCH_MS = 5 * 60_000;
 
-/** Looks for what keeps the services up, and writes it into a folder if there is one. */
+/**
+ * Searches for changes to the manifests that keep the services up. Writes them into the `patches` folder, if one is
+ * given.
+ */
 export async function findAndWriteFix(
   given: Omit<FixSearchInput, "isTimeUp" | "tryAll">,
   { patches: folder, workers, namespace }: Pick<CheckCommandOptions, "patches" | "workers" | "namespace">,
@@ -117,7 +123,10 @@ export async function findAndWriteFix(
   return fix;
 }
 
-/** The names that expectations may use, such as `shop/web` and `Ingress shop/web`, refused objects included. */
+/**
+ * Returns the service names that expectations may use, such as `shop/web` and `Ingress shop/web`. Includes objects that
+ * failed validation.
+ */
 function servicesIn({ objects, flaws }: Manifests): readonly string[] {
   const kinds: readonly string[] = ["Service", "Ingress", ...ROUTE_KINDS];
   return [...objects.map(({ object }) => objectNameOf(object)), ...flaws.flatMap(({ object }) => object ?? [])]

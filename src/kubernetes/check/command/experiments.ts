@@ -8,15 +8,18 @@ import type { Incident } from "../incidents.ts";
 import { type IncidentResult, planExperiments } from "../index.ts";
 import type { SteadyState } from "../steady-state.ts";
 
-/** Another thread needs some seconds to start, and then to reach the steady state. */
+/**
+ * The minimum number of experiments per thread. Fewer are not worth a thread, which needs some seconds to start and to
+ * reach the steady state.
+ */
 const EXPERIMENTS_PER_THREAD = 12;
 
 /**
- * Runs each incident against each of its targets, and returns the results in that order. Each thread has a cluster of
- * its own, and takes the next experiment when it is done with one.
+ * Runs each incident against each of its targets, and returns the results in that order. Each thread has its own
+ * cluster, and takes the next experiment when it has finished one.
  *
- * @param workers how many threads there may be, with this one; left out: one per core
- * @param tell is called before each incident of this thread
+ * @param workers the maximum number of threads, including this one. Defaults to one per core
+ * @param tell is called before each incident that this thread runs
  */
 export async function runExperiments(
   steady: SteadyState,
@@ -36,11 +39,11 @@ export async function runExperiments(
   const pool = otherThreads > 0 ? new WorkerPool({ workers: otherThreads, suites: [] }) : null;
   try {
     const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
-    // If a worker fails, what it has taken is done below.
+    // If a worker fails, the experiments that it has taken are repeated in this thread below.
     const others = Array.from({ length: Math.max(0, otherThreads) }, () => runShare(pool!, task).catch(() => []));
     for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {
       results.set(i, result);
-      // The pool can only hand out its tasks in between.
+      // Yield to the event loop, because the pool can hand out its tasks only between this thread's experiments.
       await setImmediate();
     }
     for (const share of await Promise.all(others)) for (const [i, result] of share) results.set(i, result);

@@ -22,11 +22,15 @@ export interface CheckOutputs {
   readonly junit?: string;
   readonly markdown?: string;
   readonly sarif?: string;
-  /** A folder for what `fix` finds; implies it. */
+  /** The folder for the patches that `fix` finds. Setting it implies `fix`. */
   readonly patches?: string;
 }
 
-/** @throws UsageError if a file cannot be written, or the patches would replace a kustomization of the user */
+/**
+ * Checks that the output files of `check` can be written.
+ *
+ * @throws UsageError if a file cannot be written, or the patches would overwrite one of the user's kustomizations
+ */
 export function assertOutputsWritable({ html, json, junit, markdown, sarif, patches }: CheckOutputs): void {
   assertWritable({ "--html": html, "--json": json, "--junit": junit, "--markdown": markdown, "--sarif": sarif });
   if (patches === undefined || !existsSync(patches)) return;
@@ -41,7 +45,11 @@ export function assertOutputsWritable({ html, json, junit, markdown, sarif, patc
     throw new UsageError(`--patches ${patches}: would replace ${own}: expected a folder of its own`);
 }
 
-/** @param paths the manifests, as the user named them */
+/**
+ * Writes the reports of `check` to the files that the options name.
+ *
+ * @param paths the manifests, as the user named them
+ */
 export async function writeReports(
   result: CheckResult,
   { html, json, junit, markdown, sarif }: CheckOutputs,
@@ -64,7 +72,7 @@ export async function writeReports(
   }
 }
 
-/** Writes a fix as a component for the kustomization among `paths`, or for any other. */
+/** Writes a fix as a kustomize component, tailored to the kustomization among `paths` if there is one. */
 export function writePatches(
   folder: string,
   fix: Fix,

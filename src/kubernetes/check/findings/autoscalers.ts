@@ -77,7 +77,11 @@ interface Metric {
   readonly resource?: { readonly name?: string; readonly target?: { readonly type?: string } };
 }
 
-/** Utilization is a share of the requests of all containers (kubernetes podautoscaler/replica_calculator.go). */
+/**
+ * Reports an autoscaler target that has a container without a request for the scaled resource. Such a target is never
+ * scaled, because utilization is a share of the requests of all containers (kubernetes
+ * podautoscaler/replica_calculator.go).
+ */
 function withoutRequests(
   autoscaler: HorizontalPodAutoscaler,
   target: KubeObject,

@@ -12,7 +12,10 @@ import { referencesIn } from "../references.ts";
 import type { Finding } from "../result.ts";
 import { besides, finding, ofKind, type Rule } from "./context.ts";
 
-/** References by name: from Ingresses, routes, webhooks and APIServices to Services, and from pods to what they use. */
+/**
+ * Rules that check references by name: from Ingresses, routes, webhooks and APIServices to Services, and from pods to
+ * the objects that they use.
+ */
 
 export const backends: Rule = (context) =>
   context.objects.filter(hasBackends).flatMap((entry) =>
@@ -43,7 +46,10 @@ interface Caller extends KubeObject {
 
 const DEFAULT_PORT = 443;
 
-/** The Services that the API server calls. Those of namespaces without any pod among the manifests are taken to exist. */
+/**
+ * Reports webhooks and APIServices that call a Service or port that does not exist. Services in namespaces where the
+ * manifests have no pods are assumed to exist.
+ */
 export const calledServices: Rule = (context) =>
   ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration", "APIService"]
     .flatMap((kind) => ofKind<Caller>(context, kind))
@@ -95,7 +101,10 @@ function isMistakenFor(name: string, other: string): boolean {
   );
 }
 
-/** An account may come from elsewhere. It is a warning if the manifests have one with a similar name that no pod uses. */
+/**
+ * Reports a workload whose ServiceAccount is not among the manifests. The account may be created elsewhere, so this is
+ * a warning only if the manifests have an unused account with a similar name.
+ */
 export const serviceAccounts: Rule = (context) => {
   const accountOf = (workload: KubeObject) => podSpecOf(workload)?.serviceAccountName || "default";
   return context.workloads.flatMap((workload) => {
@@ -138,7 +147,10 @@ function oncePerKey(findings: readonly Finding[]): readonly Finding[] {
   return [...new Map(findings.map((one) => [one.key, one])).values()];
 }
 
-/** A missing ConfigMap or Secret is taken to exist, but an unused one with nearly its name speaks against that. */
+/**
+ * Reports a reference to a missing ConfigMap or Secret if an unused one has nearly the same name. Otherwise, a missing
+ * one is assumed to exist.
+ */
 export const misnamedReferences: Rule = (context) =>
   context.workloads.flatMap((workload) =>
     oncePerKey(
@@ -161,7 +173,10 @@ export const misnamedReferences: Rule = (context) =>
     ),
   );
 
-/** A binding names the account of a workload, but in a namespace where the manifests have none. */
+/**
+ * Reports a role binding that names a workload's ServiceAccount, but in a namespace where the manifests have no such
+ * account.
+ */
 export const boundAccounts: Rule = (context) =>
   ["RoleBinding", "ClusterRoleBinding"]
     .flatMap((kind) => ofKind<RoleBinding>(context, kind))

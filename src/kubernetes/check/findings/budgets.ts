@@ -43,7 +43,11 @@ function withoutPods(budget: PodDisruptionBudget, context: Context): readonly Fi
   ];
 }
 
-/** Only a number in minAvailable works without the scale of the pods' controller (kubernetes disruption.go, getExpectedPodCount). */
+/**
+ * Reports a PodDisruptionBudget that covers pods of a Job, CronJob or DaemonSet and needs their controller's scale,
+ * which those kinds lack. Only an integer `minAvailable` works without the scale (kubernetes disruption.go,
+ * getExpectedPodCount).
+ */
 function withoutScale(budget: PodDisruptionBudget, covered: readonly KubeObject[]): readonly Finding[] {
   const { minAvailable, maxUnavailable } = budget.spec ?? {};
   if (maxUnavailable === undefined && typeof minAvailable !== "string") return [];
@@ -64,7 +68,10 @@ function withoutScale(budget: PodDisruptionBudget, covered: readonly KubeObject[
   );
 }
 
-/** The API refuses to evict a pod that has two budgets (kubernetes registry/core/pod/storage/eviction.go). */
+/**
+ * Reports two PodDisruptionBudgets that select the same pods. The API server refuses to evict a pod that has two
+ * budgets (kubernetes registry/core/pod/storage/eviction.go).
+ */
 function overlap(
   budget: PodDisruptionBudget,
   other: PodDisruptionBudget,
@@ -85,7 +92,11 @@ function overlap(
   ];
 }
 
-/** @param budget as the cluster has it in the steady state */
+/**
+ * Reports a PodDisruptionBudget that allows no eviction, and so blocks drains.
+ *
+ * @param budget the budget with its status in the steady state
+ */
 export function blockingBudget(budget: PodDisruptionBudget): readonly Finding[] {
   const { expectedPods = 0, desiredHealthy = 0 } = budget.status ?? {};
   if (expectedPods === 0 || desiredHealthy < expectedPods) return [];

@@ -11,7 +11,10 @@ import { withoutSecrets } from "../../cluster/scenario/secrets.ts";
 import type { CheckResult, Finding } from "../result.ts";
 import { finding, isBuiltIn } from "./context.ts";
 
-/** A result keeps the fields that an update may not be allowed to change. The API server's validation decides. */
+/**
+ * The potentially immutable fields of each kind, which a result stores for comparison with later runs. The API server's
+ * validation decides whether a change is really forbidden.
+ */
 const KEPT: Readonly<Record<string, string>> = {
   Deployment: "spec.selector",
   ReplicaSet: "spec.selector",
@@ -37,7 +40,10 @@ const KEPT: Readonly<Record<string, string>> = {
 type ImmutableFields = NonNullable<CheckResult["immutableFields"]>;
 type Fields = Readonly<Record<string, Json | undefined>>;
 
-/** For a later comparison, by object and field. Null stands for a field that is left out. */
+/**
+ * Returns the values of the potentially immutable fields, by object and field, for comparison with a later run. Null
+ * stands for an omitted field.
+ */
 export function immutableFieldsOf(objects: readonly KubeObject[]): ImmutableFields {
   return Object.fromEntries(
     objects.filter(isUpdated).map((given) => {
@@ -49,7 +55,10 @@ export function immutableFieldsOf(objects: readonly KubeObject[]): ImmutableFiel
   );
 }
 
-/** The changes since a baseline that the API refuses, although it would create each object as it is now. */
+/**
+ * Reports changes since the baseline that the API server would reject as updates, although it would accept each object
+ * as a new one.
+ */
 export function refusedChanges(baseline: ImmutableFields, objects: readonly KubeObject[]): readonly Finding[] {
   return objects.filter(isUpdated).flatMap((given) => {
     const object = concealed(given);
@@ -76,7 +85,10 @@ export function refusedChanges(baseline: ImmutableFields, objects: readonly Kube
   });
 }
 
-/** Hooks, Jobs that delete themselves, and what Argo CD or Flux is told to replace are created anew. */
+/**
+ * Returns whether a deployment of new manifests updates this object in place. Hooks, Jobs that delete themselves, and
+ * objects that Argo CD or Flux is told to replace are recreated instead.
+ */
 function isUpdated(object: KubeObject): boolean {
   if (!isBuiltIn(object) || !(object.kind in KEPT) || hooksOf(object).length > 0) return false;
   const { annotations = {} } = object.metadata;
@@ -103,7 +115,7 @@ function updateErrors(object: KubeObject, old: KubeObject) {
   return strategy.validateUpdate(strategy.prepareForUpdate({ ...sent, ...applied }, stored), stored);
 }
 
-/** What the cluster has added to an object that is in use, as far as the rules of updates read it. */
+/** For each kind, the fields that the cluster adds to an object in use, as far as update validation reads them. */
 const IN_USE: Readonly<Record<string, (object: Fields) => Fields>> = {
   PersistentVolumeClaim: (claim) => ({
     status: { phase: "Bound", capacity: valueAt(claim, "spec.resources.requests") },
@@ -121,7 +133,10 @@ function withAddress(service: Fields, clusterIP: Json): Fields {
   return clusterIP === null ? {} : { spec: { ...(service["spec"] as Fields), clusterIP, clusterIPs: [clusterIP] } };
 }
 
-/** Secrets lose their values. Commands, variables and the values of ConfigMaps may be secret too, and become hashes. */
+/**
+ * Returns a copy of an object that is safe to store in a result. The values of Secrets are removed. Commands,
+ * environment variables and ConfigMap values may be secret too, and are replaced by hashes.
+ */
 function concealed(object: KubeObject): KubeObject {
   const hashed = (value: unknown): unknown => {
     if (typeof value === "string") return fnv32a(value).toString(16).padStart(8, "0");

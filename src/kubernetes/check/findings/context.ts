@@ -7,7 +7,7 @@ import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
 import type { Application } from "../application/index.ts";
 import type { Finding, Severity } from "../result.ts";
 
-/** What the rules look at. */
+/** The input of the rules that produce findings. */
 export interface Context {
   /** All valid objects, simulated or not. */
   readonly objects: readonly KubeObject[];
@@ -15,18 +15,21 @@ export interface Context {
   readonly workloads: readonly KubeObject[];
   /** Objects that have pods in a real cluster only, such as the custom resources of operators, and refused workloads. */
   readonly unseen: readonly KubeObject[];
-  /** The hooks that no installation runs, such as those of upgrades. */
+  /** The hooks that do not run during an installation, such as upgrade hooks. */
   readonly laterHooks?: readonly KubeObject[];
-  /** Left out: nothing is known about the programs. */
+  /** The model of the programs. If omitted, nothing is known about them. */
   readonly application?: Application | undefined;
-  /** Whether the nodes are those of the user. */
+  /** Whether the user supplied the cluster's nodes. */
   readonly hasGivenNodes?: boolean;
   readonly isDump: boolean;
 }
 
 export type Rule = (context: Context) => readonly Finding[];
 
-/** The objects of a built-in kind. A custom resource may have the same kind, as Knative's Service has. */
+/**
+ * Returns the objects of a built-in kind. Custom resources with the same kind name, such as Knative's Service, are
+ * excluded.
+ */
 export function ofKind<O extends KubeObject>({ objects }: Context, kind: string): readonly O[] {
   return objects.filter((object) => object.kind === kind && isBuiltIn(object)) as O[];
 }
@@ -39,7 +42,7 @@ export function besides(object: KubeObject, others: readonly KubeObject[]): read
   return others.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);
 }
 
-/** The containers that keep running, sidecars included, with their fields. */
+/** Returns a workload's long-running containers, including sidecars, each with its field path. */
 export function runningContainersOf(
   workload: KubeObject,
 ): readonly { readonly container: Container; readonly field: string }[] {

@@ -5,7 +5,10 @@ import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
 import { referencesIn } from "../references.ts";
 import { besides, finding, ofKind, type Rule } from "./context.ts";
 
-/** The simulation applies all objects at once, so it cannot show that a hook waits for one that comes after it. */
+/**
+ * Reports an installation hook that needs an object which is created only after the hook. The simulation cannot show
+ * this, because it applies all objects at once.
+ */
 export const earlyHooks: Rule = ({ workloads, objects }) =>
   workloads
     .filter((workload) => (workload.kind === "Job" || workload.kind === "Pod") && comesFirst(workload))

@@ -18,7 +18,7 @@ import { livenessPorts, probesOfLoopback, probesOfServicePorts, servicePorts, st
 import { coldStarts } from "./probes.ts";
 import { silentService, versionedSelectors } from "./services.ts";
 
-/** The rules that need only the manifests. A new one is an entry here, and a row in docs/check-input.md. */
+/** The rules that need only the manifests. To add a rule, add an entry here and a row in docs/check-input.md. */
 export const RULES: readonly Rule[] = [
   servicePorts,
   livenessPorts,
@@ -50,7 +50,7 @@ export const RULES: readonly Rule[] = [
   surges,
 ];
 
-/** What is wrong with manifests without any fault. */
+/** Returns the findings about the manifests that show without injecting any fault. */
 export function findingsIn(context: Context, steady: Trial): readonly Finding[] {
   const found = RULES.flatMap((rule) => rule(context));
   const reach = new Reachability(steady);

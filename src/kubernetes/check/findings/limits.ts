@@ -8,10 +8,13 @@ import { podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts"
 import { lineOf, type Setting, settingsOf } from "../application/settings.ts";
 import { finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
 
-/** Limits of memory and time that contradict each other. No incident shows these, because containers run no code. */
+/**
+ * Rules for memory and time limits that contradict each other. No incident shows these problems, because simulated
+ * containers run no code.
+ */
 
 const MI = 2 ** 20;
-/** No container runtime starts a process with less. */
+/** The smallest plausible memory limit. No container runtime starts a process with less. */
 const MEMORY_MIN = MI;
 
 export const memoryLimits: Rule = ({ workloads, objects }) =>
@@ -37,7 +40,10 @@ export const memoryLimits: Rule = ({ workloads, objects }) =>
     }),
   );
 
-/** The largest heap that a variable or an argument allows Java or Node. The last flag wins. */
+/**
+ * Returns the maximum heap size that an environment variable or argument sets for Java or Node, or null. If there are
+ * several flags, the last one wins.
+ */
 function heapOf(workload: KubeObject, container: Container, objects: readonly KubeObject[]) {
   const settings = settingsOf(workload, container, objects).filter(({ kind }) => kind !== "file");
   const text = settings.map(({ name, text }) => `${name}=${text}`).join(" ");
@@ -49,7 +55,10 @@ function heapOf(workload: KubeObject, container: Container, objects: readonly Ku
 
 const GRACE_SECONDS = 30;
 
-/** The grace period includes the hook. After it, a program has two seconds (kubernetes kuberuntime killContainer). */
+/**
+ * Reports containers whose preStop hook or shutdown does not fit in the termination grace period. The grace period
+ * includes the hook, and after it a program gets only two more seconds (kubernetes kuberuntime killContainer).
+ */
 export const gracePeriods: Rule = ({ workloads, objects }) =>
   workloads
     .filter(({ kind }) => SERVING_KINDS.includes(kind))
@@ -93,7 +102,7 @@ function shutdownTimeIn(settings: readonly Setting[]) {
   return times.sort((a, b) => b.seconds - a.seconds)[0];
 }
 
-/** Every five minutes. */
+/** A CronJob that runs at least this often per hour (every five minutes) is checked for Jobs that can pile up. */
 const RUNS_AN_HOUR_MAX = 12;
 
 export const frequentJobs: Rule = (context) =>

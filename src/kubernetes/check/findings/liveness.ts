@@ -16,7 +16,10 @@ interface Probed {
   readonly container: Container;
   readonly probe: Probe;
   readonly settings: readonly Setting[];
-  /** Left out: the container answers no Service, or only helps the one that does. */
+  /**
+   * The program that this container serves. Undefined if the container answers no Service, or only assists the
+   * container that does.
+   */
   readonly server: Program | undefined;
 }
 
@@ -53,7 +56,10 @@ const DATABASE_VARIABLE =
   /(^|_)(DATABASE|DATASOURCE|DB|POSTGRES(QL|DB)?|MYSQL|MARIADB|PG)_*(URL|URI|HOST(NAME)?|DSN|CONNECTION(_STRING)?)$/i;
 const DATABASE_URL = /\b(postgres(ql)?|mysql|mariadb|sqlserver)(\+\w+)?:\/\//;
 
-/** The evidence that a server keeps its data in an SQL database. The value of a variable may come from elsewhere. */
+/**
+ * Returns the evidence that a server stores its data in an SQL database, or undefined. A variable counts even if its
+ * value comes from outside the manifests.
+ */
 function databaseOf({ container, settings, server }: Probed): string | undefined {
   if (server === undefined || knownProgramOf(container).keepsData || isProxy(container)) return undefined;
   const variables = [...((container.env ?? []) as readonly { readonly name: string }[]), ...settings];
@@ -63,7 +69,7 @@ function databaseOf({ container, settings, server }: Probed): string | undefined
   return variable === undefined ? findSetting(settings, DATABASE_URL)?.evidence : `env ${variable.name}`;
 }
 
-/** Spring Boot's overall health includes its databases and queues. */
+/** Matches the path of Spring Boot's overall health check, which also checks the application's databases and queues. */
 const OVERALL_HEALTH = /\/actuator\/health\/?$/;
 const READINESS_PATH = /read(yz?|iness)\/?$/;
 const SHALLOW_PATH = /live|ping|healthz|version/;
@@ -88,7 +94,10 @@ function needsOthers(probed: Probed): ReturnType<Check> {
   };
 }
 
-/** A default probe with a delay of a minute allows this much: its authors have thought of slow starts. */
+/**
+ * A probe that allows a start of at least this long is assumed to leave time for migrations. A default probe with a
+ * one-minute delay allows this much, which shows that its authors have considered slow starts.
+ */
 const MIGRATION_SECONDS = 80;
 const MIGRATES =
   /^(-\w*c)?=.*\b(migrate|db upgrade|alembic upgrade)\b|^(?![^=]*(skip|disable|no[-_]))[^=]*migrat[^=]*=(true|1)$/is;
@@ -125,10 +134,10 @@ function isMigratedByOthers(workload: KubeObject, { workloads, laterHooks = [] }
   ].some((text) => MIGRATION_TASK.test(text));
 }
 
-/** These load a runtime, which can take a second by itself. */
+/** Matches probe commands that load a language runtime, which alone can take a second. */
 const SLOW_COMMAND =
   /(?:^|-c\s+|&&\s*|exec\s+)(?:\S*\/)?(node|npm|java|celery|airflow|rails|bundle|mongosh|nodetool|cqlsh|rabbitmqctl|rabbitmq-diagnostics)\s/;
-/** Servers with one event loop or few workers, in which a probe waits behind requests. */
+/** Matches servers with one event loop or few workers, in which a probe has to queue behind requests. */
 const QUEUES_PROBES =
   /\b(gunicorn|uvicorn|uwsgi|puma)|^(NODE_(ENV|OPTIONS)|RAILS_ENV|DJANGO_SETTINGS_MODULE|WEB_CONCURRENCY)=/i;
 const BUSY_SECONDS = 30;

@@ -35,7 +35,10 @@ interface NetworkPolicy extends KubeObject {
   };
 }
 
-/** The policies that isolate the pods of a workload. None if a policy of Cilium or Calico may allow more. */
+/**
+ * Returns the NetworkPolicies that isolate a workload's pods in one direction. Returns none if the manifests have a
+ * Cilium or Calico policy, which may allow more.
+ */
 function policiesOf(workload: KubeObject, direction: Direction, context: Context): readonly NetworkPolicy[] {
   const all = context.objects.filter(({ kind }) => kind.endsWith("NetworkPolicy"));
   if (!all.every(isBuiltIn) || podSpecOf(workload)?.hostNetwork === true) return [];
@@ -48,10 +51,13 @@ function policiesOf(workload: KubeObject, direction: Direction, context: Context
   );
 }
 
-/** OpenShift's DNS pods listen on the second one. */
+/** The ports of the cluster DNS. OpenShift's DNS pods listen on 5353. */
 const DNS_PORTS = [53, 5353];
 
-/** Policies add up, so one rule of any policy that selects a pod is enough. A pod without any rule is meant to call nobody. */
+/**
+ * Reports egress NetworkPolicies that do not allow DNS. Policies are additive, so one rule in any policy that selects a
+ * pod is enough. A pod with no egress rule at all is not reported, because it is meant to call nothing.
+ */
 export const egressWithoutDns: Rule = (context) => {
   const found = new Map<KubeObject, Finding>();
   for (const workload of context.workloads) {
@@ -83,14 +89,17 @@ function mayAllowDns({ to = [], ports = [] }: TrafficRule): boolean {
 
 /** Requests to the pods behind a Service. */
 interface Call {
-  /** Null: anybody. */
+  /** The workload that sends the requests, or null for any client. */
   readonly client: KubeObject | null;
   readonly server: KubeObject;
-  /** One open port is enough. */
+  /** The Service's ports. The call is allowed if at least one of them is open. */
   readonly ports: readonly ServicePort[];
 }
 
-/** A Service whose ports are closed to everybody, and a program that may not call a Service that it needs. */
+/**
+ * Reports NetworkPolicies that close a Service's ports to all clients, or that keep a program from calling a Service
+ * that it needs.
+ */
 export const blockedCalls: Rule = (context) => {
   if (context.application === undefined) return [];
   const { programs, providers } = context.application;
@@ -124,7 +133,7 @@ export const blockedCalls: Rule = (context) => {
   return [...closed.values(), ofClients].flat();
 };
 
-/** The policy to change, if no rule allows a call. */
+/** Returns the NetworkPolicy to change if no rule allows a call, and otherwise undefined. */
 function blockerOf({ client, server, ports }: Call, direction: Direction, context: Context): NetworkPolicy | undefined {
   const [own, other] = direction === "ingress" ? [server, client] : [client!, server];
   const policies = policiesOf(own, direction, context);
@@ -137,7 +146,10 @@ function blockerOf({ client, server, ports }: Call, direction: Direction, contex
   return isAllowed ? undefined : (policies.find((policy) => rulesOf(policy).length > 0) ?? policies[0]);
 }
 
-/** The addresses of pods and the labels of namespaces depend on the cluster, so they are taken to match. */
+/**
+ * Returns whether a peer in a NetworkPolicy rule may match the pods of `other`. IP blocks and namespace selectors are
+ * assumed to match, because pod addresses and namespace labels depend on the cluster.
+ */
 function mayMatch({ podSelector = {}, namespaceSelector, ipBlock }: Peer, own: KubeObject, other: KubeObject): boolean {
   if (ipBlock !== undefined || podSpecOf(other)?.hostNetwork === true) return true;
   return (
@@ -146,7 +158,10 @@ function mayMatch({ podSelector = {}, namespaceSelector, ipBlock }: Peer, own: K
   );
 }
 
-/** A policy sees a connection after the proxy has replaced the Service's port by that of the pod. */
+/**
+ * Returns whether a NetworkPolicy rule allows traffic to a Service port. It compares the pod's target port, because a
+ * policy sees a connection after the proxy has translated the Service's port.
+ */
 function opens({ ports = [] }: TrafficRule, served: ServicePort, server: KubeObject): boolean {
   const numberOf = (port: number | string) =>
     typeof port === "number" ? port : declaredPortsOf(server).find(({ name }) => name === port)?.containerPort;

@@ -72,7 +72,9 @@ export function hasPods(object: KubeObject): boolean {
   );
 }
 
-/** Such kinds name images and containers for the pods of other objects. */
+/**
+ * Matches kinds that have no pods themselves, although they name images and containers for the pods of other objects.
+ */
 const DESCRIBES_OTHERS = /(Template|Class|Policy|Parameters)$|^Image(Repository|Cache)?$/;
 
 function hasPart(value: unknown, depth: number, isIt: (part: Fields) => boolean): boolean {
@@ -82,7 +84,11 @@ function hasPart(value: unknown, depth: number, isIt: (part: Fields) => boolean)
   );
 }
 
-/** CloudNativePG gives the primary a budget, and moves that role before a drain if there is a replica (its docs/src/kubernetes_upgrade.md). */
+/**
+ * Reports a CloudNativePG Cluster with one instance, which blocks drains. CloudNativePG protects the primary with a
+ * PodDisruptionBudget, and can move that role before a drain only if there is a replica (its
+ * docs/src/kubernetes_upgrade.md).
+ */
 export const loneDatabases: Rule = ({ objects }) =>
   objects.flatMap((object) => {
     if (!object.apiVersion.startsWith("postgresql.cnpg.io/") || object.kind !== "Cluster") return [];

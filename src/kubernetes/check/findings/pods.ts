@@ -1,4 +1,4 @@
-/** Settings of pods that go wrong in situations that no incident has. */
+/** Rules for pod settings that cause problems in situations that no incident covers. */
 import type { CheckedPod } from "../../../../models/apiserver/admission/pod-security/pod.ts";
 import { policyOf, violationsOf } from "../../../../models/apiserver/admission/pod-security/standards.ts";
 import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
@@ -12,7 +12,10 @@ import { volumesOf } from "../application/replication.ts";
 import { finding, ofKind, type Rule } from "./context.ts";
 import { declaredPortsOf } from "./ports.ts";
 
-/** It is no failure, because a cluster may exempt the namespace, and a webhook may complete the pods. */
+/**
+ * Reports pods that violate the Pod Security level that their namespace enforces. This is not a failure, because a
+ * cluster may exempt the namespace, and a mutating webhook may add the missing fields.
+ */
 export const podSecurity: Rule = (context) => {
   const labels = new Map(ofKind(context, "Namespace").map(({ metadata }) => [metadata.name, metadata.labels]));
   return context.workloads.flatMap((workload) => {
@@ -28,7 +31,10 @@ export const podSecurity: Rule = (context) => {
   });
 };
 
-/** What a DaemonSet provides to the other pods of its node. */
+/**
+ * Returns the service that a DaemonSet provides to the other pods on its node: the network, volumes or devices, or DNS.
+ * Returns null if it provides none of these.
+ */
 function nodeServiceOf(agent: KubeObject): string | null {
   const mounts = (pattern: RegExp) => volumesOf(agent).some(({ hostPath }) => pattern.test(hostPath?.path ?? ""));
   if (mounts(/\/cni\/bin/)) return "network";
@@ -48,7 +54,10 @@ export const agentPriorities: Rule = ({ workloads }) =>
     });
   });
 
-/** With hostNetwork, ClusterFirst falls back to the resolver of the node. */
+/**
+ * Reports `hostNetwork` pods that depend on a Service but use the DNS policy ClusterFirst. With `hostNetwork`, that
+ * policy falls back to the node's resolver.
+ */
 export const hostResolvers: Rule = ({ application }) =>
   [...(application?.programs.values() ?? [])].flatMap(({ object, needs: [need] }) => {
     const { hostNetwork, dnsPolicy = "ClusterFirst" } = podSpecOf(object) as {
@@ -63,7 +72,10 @@ export const hostResolvers: Rule = ({ application }) =>
     });
   });
 
-/** The assumed cluster always has a spare node, so no incident shows this. */
+/**
+ * Reports a Deployment that can roll out only with a spare node, because it allows one pod per node and no unavailable
+ * pods. No incident shows this, because the assumed cluster always has a spare node.
+ */
 export const surges: Rule = (context) =>
   (context.hasGivenNodes ? [] : ofKind<Deployment>(context, "Deployment")).flatMap((deployment) => {
     const replicas = desiredPodCount(deployment);

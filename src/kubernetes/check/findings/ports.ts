@@ -11,7 +11,10 @@ import type { Finding } from "../result.ts";
 import { besides, type Context, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
 import { selectedBy } from "./services.ts";
 
-/** A program may listen on a port that it does not declare. So a number that does not fit is a warning, and a name a failure. */
+/**
+ * Rules for ports that do not match. A program may listen on a port that it does not declare, so an unmatched port
+ * number is a warning, and an unmatched port name is a failure.
+ */
 
 const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
 
@@ -32,7 +35,10 @@ function unresolvedProbesOf(workload: KubeObject) {
   );
 }
 
-/** The kubelet discards the result of a probe that it cannot run, so such a pod never gets ready. Null: there is none. */
+/**
+ * Returns the reason and field if a readiness or startup probe names a port that its container lacks, and otherwise
+ * null. The kubelet discards the result of a probe that it cannot run, so such a pod never becomes ready.
+ */
 export function probeThatNeverPasses(workload: KubeObject): { readonly reason: string; readonly field: string } | null {
   const found = unresolvedProbesOf(workload).find(({ probe }) => probe !== "livenessProbe");
   return found === undefined ? null : { reason: `never ready: ${found.text}`, field: found.field };
@@ -52,7 +58,10 @@ export const livenessPorts: Rule = ({ workloads }) =>
       ),
   );
 
-/** The kubelet sends probes from the network of its node. */
+/**
+ * Reports probes whose host is a loopback address. They never reach the pod, because the kubelet sends probes from the
+ * node's network.
+ */
 export const probesOfLoopback: Rule = ({ workloads }) =>
   workloads
     .filter((workload) => podSpecOf(workload)?.hostNetwork !== true && !getsSidecar(workload))
@@ -104,7 +113,7 @@ export const servicePorts: Rule = (context) =>
     });
   });
 
-/** A probe goes to the pod itself, so the port of its Service is the wrong one. */
+/** Reports probes that use a Service's port instead of the container's port. A probe goes directly to the pod. */
 export const probesOfServicePorts: Rule = (context) =>
   context.workloads
     .filter((workload) => SERVING_KINDS.includes(workload.kind) && !getsSidecar(workload))
@@ -132,7 +141,10 @@ export const probesOfServicePorts: Rule = (context) =>
       );
     });
 
-/** Pods that a Service selects by accident, and that {@link servicePorts} misses: those of Jobs, and those behind named ports. */
+/**
+ * Reports pods that a Service selects by accident and that {@link servicePorts} does not catch: pods of Jobs, and pods
+ * that lack the Service's named ports.
+ */
 export const strayPods: Rule = (context) =>
   ofKind<Service>(context, "Service").flatMap((service) => {
     const { clusterIP, type, ports = [], selector = {} } = service.spec;
@@ -165,7 +177,10 @@ export const strayPods: Rule = (context) =>
     );
   });
 
-/** A hook of the installation or the deletion runs while nobody uses the Service. */
+/**
+ * Returns whether an object is a Job or CronJob whose pods run while a Service is in use. Install and delete hooks do
+ * not count, because nobody uses the Service then.
+ */
 function runsBesideService(object: KubeObject): boolean {
   const hooks = hooksOf(object);
   return (
@@ -178,7 +193,10 @@ export function declaredPortsOf(workload: KubeObject): NonNullable<Container["po
   return containersOf(workload).flatMap(({ ports = [] }) => ports);
 }
 
-/** A webhook adds containers and ports to such pods. */
+/**
+ * Returns whether a workload's pods ask for sidecar injection, in which case a webhook adds containers and ports to
+ * them.
+ */
 function getsSidecar(workload: KubeObject): boolean {
   const { labels, annotations } = podMetadataOf(workload);
   return Object.entries<string>({ ...labels, ...annotations }).some(
@@ -189,7 +207,10 @@ function getsSidecar(workload: KubeObject): boolean {
 
 type Place = Pick<Finding, "field" | "key">;
 
-/** Pods without the name are no endpoints of that port, which only matters if no pod has it (endpointslice FindPort). */
+/**
+ * Reports a Service port whose named target port no selected pod declares. Pods without that name are not endpoints of
+ * the port, which matters only if no pod has it (endpointslice FindPort).
+ */
 function unknownName(
   service: Service,
   port: ServicePort,
@@ -211,7 +232,7 @@ function unknownName(
   ];
 }
 
-/** controller-runtime serves webhooks there without any setting. */
+/** The port on which controller-runtime serves webhooks by default. */
 const WEBHOOK_PORT = 9443;
 
 function unknownNumber(

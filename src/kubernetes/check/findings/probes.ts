@@ -1,11 +1,17 @@
-/** Probes that depend on other pods. The simulated ones only ask whether a program has started. */
+/**
+ * Rules for probes that depend on other pods. No incident shows these problems, because simulated probes only check
+ * whether a program has started.
+ */
 import type { Service, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import { checksOtherMembers } from "../application/known-programs.ts";
 import { findSetting, settingsOf } from "../application/settings.ts";
 import { besides, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
 
-/** After all members have stopped, each is ready only with the others. So those must start, and have names, before it is. */
+/**
+ * Reports a StatefulSet that may not recover after all its pods have stopped, because its probe needs other members.
+ * Those members must be able to start, and to get DNS names, before any pod is ready.
+ */
 export const coldStarts: Rule = (context) =>
   ofKind<StatefulSet>(context, "StatefulSet").flatMap((set) => {
     const waits = runningContainersOf(set).some(

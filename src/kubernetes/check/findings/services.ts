@@ -11,14 +11,17 @@ import { roleRulesIn, rulesAllowing } from "../references.ts";
 import type { Finding } from "../result.ts";
 import { besides, type Context, finding, ofKind, type Rule } from "./context.ts";
 
-/** The workloads that have pods all the time, and to which a Service sends requests. */
+/** Returns the long-running workloads to which a Service sends requests. */
 export function selectedBy(service: Service, { workloads }: Context): readonly KubeObject[] {
   return workloads.filter((workload) => SERVING_KINDS.includes(workload.kind) && selects(service, workload));
 }
 
 const FIELD = "spec.selector";
 
-/** Says why a Service answers nothing without any fault. It is a note if its pods are beyond the simulation. */
+/**
+ * Returns a finding that explains why a Service answers no requests even without a fault. It is only a note if the
+ * Service's pods are outside the simulation.
+ */
 export function silentService(service: Service, hasEndpoints: boolean, context: Context): Finding {
   const selector = service.spec.selector ?? {};
   const labels = Object.entries(selector)
@@ -81,7 +84,10 @@ export function silentService(service: Service, hasEndpoints: boolean, context: 
   });
 }
 
-/** The one label of a selector that nearly matches, if all others do. */
+/**
+ * Finds a likely typo in a selector: a single label that nearly matches, while all others match exactly. Returns null
+ * if there is none.
+ */
 function typoIn(selector: StringMap, labels: StringMap): { readonly key: string; readonly meant: string } | null {
   const [key, ...others] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
   if (key === undefined || others.length > 0) return null;
@@ -93,16 +99,22 @@ function typoIn(selector: StringMap, labels: StringMap): { readonly key: string;
   return meant === undefined ? null : { key, meant: meant.join("=") };
 }
 
-/** Whether pods match a selector once they have further labels or another role, as a primary gets `role: master`. */
+/**
+ * Returns whether pods would match a selector after gaining more labels or a different role label, as a primary gains
+ * `role: master`.
+ */
 function lacksOnlyKeys(selector: StringMap, labels: StringMap): boolean {
   const present = Object.keys(selector).filter((key) => key in labels && !/role$/.test(key));
   return present.length > 0 && present.every((key) => labels[key] === selector[key]);
 }
 
-/** The labels of the pods that a cluster brings along. */
+/** Matches the label values of the system pods that every cluster has. */
 const OF_THE_CLUSTER = /^(kube-(dns|proxy|apiserver|scheduler|controller-manager)|coredns|etcd)$/;
 
-/** Whether a role may create pods, and a label that no template has is in the domain of one of the roles' API groups. */
+/**
+ * Returns whether a selector seems to be for pods that an operator creates. That is the case if a role may create pods,
+ * and the selector has a label that no pod template has and whose prefix is in one of the roles' API groups.
+ */
 function isForOperatedPods(selector: StringMap, { objects, workloads }: Context): boolean {
   const groups = roleRulesIn(objects).flatMap(({ apiGroups = [] }) => apiGroups);
   const isOperators = (key: string) =>
@@ -123,7 +135,7 @@ function isScaledByKeda(workload: KubeObject, { objects }: Context): boolean {
 
 const VERSION_LABELS: readonly string[] = ["helm.sh/chart", "chart", APP_VERSION];
 
-/** A selector that changes with each release. */
+/** Reports selectors that include a version label, and so change with each release. */
 export const versionedSelectors: Rule = (context) => {
   const found = (object: KubeObject, selector: StringMap | undefined, effect: string) => {
     const label = VERSION_LABELS.find((key) => /\d\.\d/.test(selector?.[key] ?? ""));

@@ -17,11 +17,11 @@ import { type FixTarget, selectorOfPods, servingContainers, singleNodeClaimOf } 
 /** A change to one object: a strategic merge patch, or a new object. */
 export interface ManifestChange {
   readonly kind: "replicas" | "spread" | "budget" | "strategy" | "readiness" | "preStop" | "toleration" | "deadline";
-  /** Its effect, in a few words. */
+  /** A short description of the change's effect. */
   readonly text: string;
   /** A warning for the author of the manifests, or empty. */
   readonly caution: string;
-  /** With apiVersion, kind, name and namespace of the object. */
+  /** The patch, or the new object. It includes the object's apiVersion, kind, name and namespace. */
   readonly patch: KubeObject;
   readonly isNew: boolean;
 }
@@ -46,7 +46,7 @@ export function addressesShortfall({ kind }: ManifestChange, { incident }: Short
   return includesIncident(CONCERNS[kind], incident);
 }
 
-/** All changes that could meet the needs of a workload, the most costly first. */
+/** Returns all changes that could remove a workload's shortfalls, the most costly first. */
 export function candidateChanges(
   unit: FixTarget,
   objects: readonly KubeObject[],
@@ -99,7 +99,7 @@ function replicas({ object, wanted, autoscaler }: FixTarget, next: number): Mani
   return change("replicas", `at least ${next} replicas instead of ${wanted}`, patch, caution);
 }
 
-/** Keeps the pods of one version on different nodes and in different zones. */
+/** Proposes a change that spreads the pods of one version over different nodes and zones. */
 function spread(unit: FixTarget, isStrict: boolean): ManifestChange | null {
   const { object } = unit;
   if (!TEMPLATE_KINDS.includes(object.kind) || object.kind === "DaemonSet") return null;
@@ -123,10 +123,16 @@ function spread(unit: FixTarget, isStrict: boolean): ManifestChange | null {
   return change("spread", "its pods on different nodes and in different zones", patch);
 }
 
-/** A new budget is named after its workload, unless one of these has that name. */
+/**
+ * The kinds whose names can clash with a new PodDisruptionBudget. A new budget is named after its workload, unless
+ * another object of these kinds has that name.
+ */
 const NAMESAKES: readonly string[] = ["PodDisruptionBudget", ...TEMPLATE_KINDS];
 
-/** Lets drains take one pod at a time. A budget that allows nothing is changed even if there is only one pod. */
+/**
+ * Proposes a PodDisruptionBudget that lets drains evict one pod at a time. An existing budget that allows no eviction
+ * is changed even if there is only one pod.
+ */
 function budget(unit: FixTarget, wanted: number, objects: readonly KubeObject[]): ManifestChange | null {
   const { object, budget: given, wanted: before, majority } = unit;
   // A budget that protects the majority of a quorum stays.
@@ -157,7 +163,10 @@ function budget(unit: FixTarget, wanted: number, objects: readonly KubeObject[])
   return change("budget", text, patchOf(given, { minAvailable: wanted - 1 }), caution);
 }
 
-/** Keeps all pods until their successors are ready, or takes one first where both do not fit. */
+/**
+ * Proposes a rollout strategy that keeps all old pods until their replacements are ready. If an old and a new pod do
+ * not both fit, it removes one old pod first.
+ */
 function strategy(
   { object, needs, single, majority }: FixTarget,
   wanted: number,
@@ -186,7 +195,7 @@ function strategy(
 const TOLERATED = [NOT_READY_TAINT, UNREACHABLE_TAINT];
 const TOLERATION_SECONDS = 30;
 
-/** Replaces the pod of a lost node sooner. */
+/** Proposes shorter tolerations, so that a pod on a lost node is replaced sooner. */
 function toleration(unit: FixTarget): ManifestChange | null {
   const { object, single, wanted } = unit;
   // More pods are the better answer; and the pods of a StatefulSet wait for their node in any case.
@@ -203,7 +212,7 @@ function toleration(unit: FixTarget): ManifestChange | null {
 
 const GRACE_SECONDS = 30;
 
-/** Lets a program serve on until no proxy sends requests to it any more. */
+/** Proposes a preStop sleep, so that a program keeps serving until no proxy sends requests to it any more. */
 function preStop(unit: FixTarget, wanted: number): ManifestChange | null {
   // With one pod, a pause only seems to help: it hides the gap if the successor starts within it, beside the old pod.
   if (wanted < 2 && unit.object.kind !== "DaemonSet") return null;
@@ -218,7 +227,7 @@ function preStop(unit: FixTarget, wanted: number): ManifestChange | null {
   return change("preStop", text, ofPods(unit, { ...longer, containers }), "Needs Kubernetes 1.30 or later.");
 }
 
-/** Sends requests to a pod only when its program answers. */
+/** Proposes readiness probes, so that a pod gets requests only once its program answers. */
 function readiness(unit: FixTarget): ManifestChange | null {
   // Members that are not ready cannot find each other through a headless Service.
   if (unit.majority > 0) return null;
@@ -230,7 +239,10 @@ function readiness(unit: FixTarget): ManifestChange | null {
   return change("readiness", "a readiness probe", ofPods(unit, { containers }), caution);
 }
 
-/** Reuses the liveness probe: a program that passes it also answers. */
+/**
+ * Returns a readiness probe that uses the same check as the liveness probe, because a program that passes that check
+ * also answers. Without a liveness probe, it checks the TCP port.
+ */
 function probeLike(liveness: Probe | undefined, port: number): Json {
   const { httpGet, tcpSocket, exec, grpc } = (liveness ?? {}) as Readonly<Record<string, Json>>;
   const [how = { tcpSocket: { port } }] = Object.entries({ httpGet, tcpSocket, exec, grpc })
@@ -241,7 +253,10 @@ function probeLike(liveness: Probe | undefined, port: number): Json {
 
 const DEADLINE_SECONDS = 600;
 
-/** Gives a Deployment the usual time to come up, or more if it had that. */
+/**
+ * Proposes a longer `progressDeadlineSeconds` for a Deployment: the default, or four times the current value if that is
+ * already at least the default.
+ */
 function deadline({ object }: FixTarget): ManifestChange | null {
   if (object.kind !== "Deployment") return null;
   const { progressDeadlineSeconds: given = DEADLINE_SECONDS } = (object as Deployment).spec;

@@ -7,13 +7,16 @@ import { type PeakFigures, peaksOf } from "../worst.ts";
 
 /** A figure that is worse than it should be. */
 export interface Shortfall {
-  /** `shop/web`, or what blocks a drain or a rollout: `PodDisruptionBudget shop/web`. */
+  /**
+   * The affected service, such as `shop/web`, or the object that blocks a drain or rollout, such as
+   * `PodDisruptionBudget shop/web`.
+   */
   readonly subject: string;
   readonly incident: string;
   readonly figure: LimitedFigure | "blocked";
   /** The value that would be good enough. */
   readonly aim: number;
-  /** Only the failures count in which this workload has a part. Left out: all. */
+  /** If set, only the failures to which this workload contributes count. By default, all failures count. */
   readonly workload?: string;
 }
 
@@ -21,7 +24,10 @@ export { includesIncident } from "../expectations.ts";
 
 const START = "start";
 
-/** Presents the missed deadlines of a start without faults as the result of an incident. */
+/**
+ * Converts the progress deadlines that were missed during the fault-free start into an incident result, so that they
+ * can be handled like blocked rollouts.
+ */
 export function startupAsIncident({ findings }: Pick<SteadyState, "findings">): IncidentResult {
   const short = findings.filter(({ id }) => id === SHORT_DEADLINE);
   const blocked = short.map((finding) => ({ what: "rollout", by: displayName(finding), reason: finding.text }));
@@ -55,7 +61,7 @@ function ideal({ incident }: PeakFigures, figure: LimitedFigure): number {
   return isLimited ? 0 : Number.POSITIVE_INFINITY;
 }
 
-/** The worst value of a figure; 0 if no incident touches it. */
+/** Returns the worst value of a shortfall's figure across the results, or 0 if no incident affects it. */
 export function worstFigure(
   { subject, incident, figure, workload }: Shortfall,
   results: readonly IncidentResult[],
@@ -66,7 +72,7 @@ export function worstFigure(
   return peaksOf(same).find(({ service }) => service === subject)?.[figure] ?? 0;
 }
 
-/** A result without the services that failed only because of other workloads. */
+/** Returns a copy of a result without the services that failed only because of workloads other than `workload`. */
 export function causedBy(workload: string, result: IncidentResult): IncidentResult {
   const services = result.services.filter(
     ({ causedBy: causes = [] }) => causes.length === 0 || causes.some((cause) => displayName(cause) === workload),
@@ -74,7 +80,7 @@ export function causedBy(workload: string, result: IncidentResult): IncidentResu
   return { ...result, services };
 }
 
-/** The rest of a shortfall, weighted as seconds of downtime. */
+/** Returns the amount by which `value` misses a shortfall's aim, weighted as seconds of downtime. */
 export function shortfallSeconds({ figure, aim }: Shortfall, value: number): number {
   const excess = Math.min(Math.max(0, value - aim), FOR_EVER);
   return excess * { outageSeconds: 1, recoveredAfterSeconds: 0.1, failedShare: 10, blocked: FOR_EVER }[figure];

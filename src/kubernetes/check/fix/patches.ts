@@ -6,7 +6,7 @@ import type { Manifests } from "../../cluster/manifests/index.ts";
 import { stringifyYaml } from "../../cluster/manifests/yaml.ts";
 import type { ManifestChange } from "./changes.ts";
 
-/** One strategic merge patch for each object, and the new objects. */
+/** A set of changes to manifests: one strategic merge patch for each changed object, and the new objects. */
 export interface Patches {
   readonly patches: readonly KubeObject[];
   readonly resources: readonly KubeObject[];
@@ -21,7 +21,7 @@ export function patchesOf(changes: readonly ManifestChange[]): Patches {
   return { patches: [...patches.values()], resources: changes.filter(({ isNew }) => isNew).map(({ patch }) => patch) };
 }
 
-/** One patch that does what both do. They never change the same value. */
+/** Merges two patches into one that has the effect of both. The two never change the same value. */
 function joined(field: string, one: Json | undefined, other: Json): Json {
   if (Array.isArray(one) && Array.isArray(other)) {
     const key = mergeKeyOf(field, [...one, ...other]);
@@ -37,7 +37,7 @@ function joined(field: string, one: Json | undefined, other: Json): Json {
   return result;
 }
 
-/** The manifests as they are with the changes. */
+/** Returns the manifests with the changes applied. */
 export function applyChanges(manifests: Manifests, changes: readonly ManifestChange[]): Manifests {
   const { patches, resources } = patchesOf(changes);
   const patchFor = new Map(patches.map((patch) => [displayNameOf(patch), patch]));
@@ -46,27 +46,27 @@ export function applyChanges(manifests: Manifests, changes: readonly ManifestCha
     const whole = patch === undefined ? object : strategicMergePatch(object as never, patch as never);
     return whole as never as KubeObject;
   });
-  // They are in no file.
+  // The patched and new objects have no source file or line.
   const all = [...objects, ...resources].map((object) => ({ object, file: "", line: 0 }));
   return { ...manifests, objects: all };
 }
 
-/** YAML documents. */
+/** Formats objects as a stream of YAML documents. */
 export function yamlOf(objects: readonly KubeObject[]): string {
   return objects.map((object) => stringifyYaml(object)).join("---\n");
 }
 
-/** What a kustomization does to objects after its components have seen them. */
+/** The changes that a kustomization makes to objects after its components have been applied. */
 export interface LaterChanges {
-  /** For the objects that name none. */
+  /** The namespace for objects that specify none. */
   readonly namespace?: string | undefined;
   readonly namePrefix?: string;
   readonly nameSuffix?: string;
 }
 
 /**
- * A component of kustomize: a folder that others name below `components`. A patch names a namespace only to tell apart
- * objects of the same name.
+ * Returns the files of a kustomize component that applies the patches. A component is a folder that other
+ * kustomizations list under `components`. A patch names a namespace only to tell apart objects with the same name.
  *
  * @param objects all objects of the manifests
  */
@@ -96,7 +96,9 @@ export function kustomizeComponent(
   };
 }
 
-/** A regular expression for a name, with or without what the kustomization adds to it. */
+/**
+ * Returns a regular expression that matches a name with or without the prefix and suffix that the kustomization adds.
+ */
 function namePattern(name: string, { namePrefix = "", nameSuffix = "" }: LaterChanges): string {
   const literal = (text: string) => text.replaceAll(".", "\\.");
   if (!name.startsWith(namePrefix) || !name.endsWith(nameSuffix)) return literal(name);

@@ -15,7 +15,7 @@ import { patchesOf, yamlOf } from "./patches.ts";
 import type { FixSearchResult } from "./search.ts";
 import { asWritten, type FixTarget } from "./unit.ts";
 
-/** The result of a search, as data. */
+/** Converts the result of a search for a fix to plain data. */
 export function summarizeFix({ outcomes, incidents, wasCut }: FixSearchResult): Fix {
   const { patches, resources } = patchesOf(outcomes.flatMap(({ changes }) => changes));
   const originals = new Map(outcomes.map(({ unit: { object } }) => [displayNameOf(object), object]));
@@ -44,7 +44,10 @@ function notTried({ object, single }: FixTarget): string {
   ].join("; ");
 }
 
-/** Manifests without a namespace go wherever their author applies them, and so must what belongs to them. */
+/**
+ * Removes the namespace `default` from an object. Manifests without a namespace go wherever their author applies them,
+ * and the objects added for them must go there too.
+ */
 function withoutDefaultNamespace(object: KubeObject): KubeObject {
   const { namespace, ...metadata } = object.metadata;
   return namespace === "default" ? { ...object, metadata } : object;
@@ -72,9 +75,9 @@ function inWords({ subject, incident, figure }: Shortfall): string {
 }
 
 /**
- * The changes for a terminal, with the figures before and after, and the patches as YAML.
+ * Renders a fix for the terminal: the changes, the figures before and after, and the patches as YAML.
  *
- * @param folder where the patches are already; left out: nowhere
+ * @param folder the folder to which the patches have been written, or undefined if they have not been written
  */
 export function renderFix(
   fix: Fix,
@@ -122,18 +125,20 @@ export function renderFix(
   return `${lines.join("\n")}\n\n`;
 }
 
-/** The YAML library leaves some of the characters that a terminal obeys. */
+/**
+ * Formats objects as YAML that is safe to print. The YAML library leaves some terminal control characters unescaped.
+ */
 function printedYaml(objects: Parameters<typeof yamlOf>[0]): string {
   return printableLines(yamlOf(objects).trimEnd());
 }
 
-/** The workloads that take the same changes. */
+/** Groups the names of workloads by the changes that they need. */
 function alike(workloads: readonly FixedWorkload[]): ReadonlyMap<string, readonly string[]> {
   const groups = groupBy(workloads, ({ changes }) => changes.join("; "));
   return new Map([...groups].map(([changes, group]) => [changes, group.map(displayName)]));
 }
 
-/** Two rows for each service: as it is, and with the changes. */
+/** Returns a table with two rows for each service: its figures without the changes, and with them. */
 function comparison(before: readonly IncidentResult[], after: readonly IncidentResult[]): readonly string[] {
   const known = new Map(worstFiguresOf(before, "services").map((row) => [row.name, row]));
   const names = new Set(after.map(({ incident }) => incident));
@@ -156,7 +161,7 @@ function differ(before: readonly (readonly [string, unknown])[], after: readonly
   return after.some(([incident, figures]) => JSON.stringify(figures) !== JSON.stringify(old.get(incident)));
 }
 
-/** The changes for the comment of a pull request. */
+/** Renders a fix as Markdown for a pull request comment. */
 export function fixAsMarkdown({ workloads, patches, resources }: Fix): string {
   const objects: readonly KubeObject[] = [...patches, ...resources];
   if (objects.length === 0) return "";

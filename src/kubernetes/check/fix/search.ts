@@ -23,10 +23,10 @@ import {
 import { applyChanges } from "./patches.ts";
 import { type FixTarget, type ServedWorkload, servedWorkloads } from "./unit.ts";
 
-/** The result of the search for one workload. */
+/** The result of the search for a fix, for one workload. */
 export interface FixOutcome {
   readonly unit: FixTarget;
-  /** The changes that it takes; none: nothing that was tried helps. */
+  /** The changes that the workload needs. Empty if none of the changes that were tried helps. */
   readonly changes: readonly ManifestChange[];
   /** The shortfalls that remain with the changes. */
   readonly left: readonly Shortfall[];
@@ -34,15 +34,15 @@ export interface FixOutcome {
 
 export interface FixSearchResult {
   readonly outcomes: readonly FixOutcome[];
-  /** The same incidents with all changes, for the targets that affect a changed workload. */
+  /** The results of the same incidents with all changes applied, for the targets that affect a changed workload. */
   readonly incidents: readonly IncidentResult[];
-  /** Whether the time was up before each change had been left out once. */
+  /** Whether the time limit was reached before the search had tried removing each change. */
   readonly wasCut: boolean;
 }
 
 export interface FixSearchInput {
   readonly manifests: DescribedManifests;
-  /** Those of `--nodes`; none: the nodes of the steady state. */
+  /** The nodes from `--nodes`. If empty, the nodes of the steady state are used. */
   readonly nodes: readonly Node[];
   readonly calm: SteadyState;
   readonly incidents: readonly Incident[];
@@ -58,12 +58,15 @@ export interface FixSearchInput {
   readonly tell: (what: string, target: string) => void;
 }
 
-/** Changes for each workload, all tried at once: one workload's changes hardly touch another's. */
+/**
+ * The changes selected for each workload. All workloads are tried together, because one workload's changes hardly
+ * affect another.
+ */
 type Selection = ReadonlyMap<FixTarget, readonly ManifestChange[]>;
 
 /**
- * Searches for the smallest change that removes the shortfalls. It begins with all changes that could help, and leaves
- * out one after the other, as long as nothing gets worse.
+ * Searches for the smallest set of changes that removes the shortfalls. Starts with all changes that could help, and
+ * removes them one at a time as long as no figure gets worse.
  */
 export async function searchForFix(given: FixSearchInput): Promise<FixSearchResult> {
   const experiments = new FixExperiments(given);
@@ -90,7 +93,7 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
     levels = new Map([...levels, ...better.map(([unit]) => [unit, reached.get(unit)!] as const)]);
   }
   const before = new Map(units.map((unit) => [unit, unit.needs.map((need) => worstFigure(need, results))]));
-  // What helps little is not worth a change.
+  // Drop the changes for workloads that they barely improve.
   selection = new Map(
     [...selection].filter(([unit]) => lossAt(unit, levels.get(unit)!) < MUCH * lossAt(unit, before.get(unit)!)),
   );
@@ -106,7 +109,10 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
   };
 }
 
-/** More of the same; or no more pods, if not all of them have come up. */
+/**
+ * Returns the changes for a second attempt at a workload: stronger ones or, if its pods did not all come up, ones that
+ * add no pods.
+ */
 function otherChangesFor(
   unit: FixTarget,
   levels: readonly number[],
@@ -121,7 +127,10 @@ function otherChangesFor(
 
 const FOR_SEVERAL_PODS: readonly ManifestChange["kind"][] = ["preStop", "spread"];
 
-/** The shortfalls in which a workload has a part: of its own services and budget, and of the services that need it. */
+/**
+ * Returns the shortfalls to which a workload contributes: those of its own services and budget, and those of the
+ * services that depend on it.
+ */
 function shortfallsOf(
   { object, subjects }: ServedWorkload,
   results: readonly IncidentResult[],
@@ -138,21 +147,27 @@ function shortfallsOf(
 }
 
 const MUCH = 0.8;
-/** Stands for all figures of a workload that does not come up with the changes. */
+/** The value of every figure of a workload whose pods do not all come up with the changes. */
 const NOT_UP = Number.MAX_VALUE;
 
 function lossAt({ needs }: FixTarget, levels: readonly number[]): number {
   return needs.reduce((sum, need, i) => sum + shortfallSeconds(need, levels[i]!), 0);
 }
 
-/** Short ones first: most changes that are needed show it there. */
+/**
+ * The order in which the search runs incidents. Short incidents come first, because most necessary changes already
+ * prove necessary in them.
+ */
 const BY_LENGTH = ["pod-killed", "node-drained", "rollout", "rollout-broken", "node-restarted", "nodes-upgraded"];
 
 class FixExperiments {
   readonly #given: FixSearchInput;
-  /** Those of the search, the short ones first. */
+  /** The incidents that the search runs, the shortest first. */
   readonly #incidents: readonly Incident[];
-  /** The incident that comes only with the proof; empty: none. */
+  /**
+   * The name of the incident that the search skips, and that runs only in the final verification. Empty if there is
+   * none.
+   */
   readonly #later: string;
   readonly #nodes: readonly Node[];
 
@@ -172,7 +187,10 @@ class FixExperiments {
     return incident !== this.#later;
   }
 
-  /** The value of each need with the selected changes, or {@link NOT_UP}. */
+  /**
+   * Measures the figure of each workload's shortfalls with the selected changes applied. The value is {@link NOT_UP} if
+   * the workload does not come up.
+   */
   levelsWith(selection: Selection): ReadonlyMap<FixTarget, readonly number[]> {
     const { calm, manifests } = this.#start(selection);
     const measured = this.#incidents.flatMap((incident) => {
@@ -190,7 +208,10 @@ class FixExperiments {
     );
   }
 
-  /** Leaves out one change after the other. */
+  /**
+   * Minimizes a selection by removing one change after another, and keeping only those without which a figure gets
+   * worse.
+   */
   smallest(selection: Selection, levels: ReadonlyMap<FixTarget, readonly number[]>): Selection {
     let kept = selection;
     const rounds = Math.max(0, ...[...selection.values()].map((changes) => changes.length));
@@ -210,7 +231,7 @@ class FixExperiments {
     return kept;
   }
 
-  /** The workloads that miss the change that they were tried without. */
+  /** Returns the workloads whose figures get worse without their change in `tried`. */
   #worseWithout(
     selection: Selection,
     tried: ReadonlyMap<FixTarget, ManifestChange>,
@@ -231,14 +252,17 @@ class FixExperiments {
           if (needs(unit).some((need) => isWorse(need, worstFigure(need, [result]), levels.get(unit)!, unit)))
             missed.add(unit);
         if (open().length === 0) break;
-        // What is not known to be possible stays as it is.
+        // If time is up, keep the changes, because they have not been shown to be unnecessary.
         if (this.#given.isTimeUp()) return new Set(tried.keys());
       }
     }
     return missed;
   }
 
-  /** Runs all incidents with the smallest changes. A workload for which they are not enough gets the others back. */
+  /**
+   * Verifies the minimized changes by running all incidents. A workload for which they turn out not to be enough gets
+   * its removed changes back.
+   */
   async proven(smallest: Selection, selection: Selection, levels: ReadonlyMap<FixTarget, readonly number[]>) {
     const units = [...smallest.keys()].filter((unit) => smallest.get(unit)!.length > 0);
     // The services of a changed workload still fail with what they depend on.
@@ -279,7 +303,10 @@ class FixExperiments {
 
   readonly #tell = (incident: string, target: string): void => this.#given.tell(`--fix: ${incident}`, target);
 
-  /** Runs one incident wherever it affects these workloads. The phase of heartbeats counts only for the proof. */
+  /**
+   * Runs one incident on every target that affects the given workloads. The timing of node heartbeats is varied only in
+   * the final verification.
+   */
   *#experiments(
     calm: SteadyState,
     manifests: Manifests,
@@ -298,7 +325,10 @@ class FixExperiments {
   }
 }
 
-/** Without the other workloads. Services and the like stay, because they are measured. */
+/**
+ * Returns the manifests' objects without the workloads other than `units` and `others`. Services and other objects are
+ * kept, because they are measured.
+ */
 function objectsOf(
   { objects }: Manifests,
   units: readonly FixTarget[],
@@ -309,15 +339,17 @@ function objectsOf(
 }
 
 /**
- * A single pod answers nothing while its node has no power. Without downtime in a drain, it would owe that to a
- * successor that starts within the pause before SIGTERM, which nothing promises.
+ * Returns whether a change is known to be needed without testing it. For example, a single pod answers nothing while
+ * its node has no power. If it showed no downtime in a drain, that would only be because its replacement started within
+ * the pause before SIGTERM, which is not guaranteed.
  */
 function isSurelyNeeded(
   { wanted, needs }: FixTarget,
   { kind }: ManifestChange,
   kept: readonly ManifestChange[],
 ): boolean {
-  // That the scheduler chose different nodes for the added pods is no promise.
+  // Added pods need a spread rule. The scheduler may have put them on different nodes in this run, but that is not
+  // guaranteed.
   if (kind === "spread") return kept.some((change) => change.kind === "replicas");
   const isFatal = ({ figure, incident, aim }: Shortfall) =>
     figure !== "blocked" && aim === 0 && includesIncident(TAKING_THE_POD, incident);
@@ -333,7 +365,10 @@ const TAKING_THE_POD: readonly string[] = [
   "pod-killed",
 ];
 
-/** Other services did not get all their targets, so their figures would be too good. */
+/**
+ * Returns a result with only the services in `subjects`. The other services were not tested on all their targets, so
+ * their figures would be too optimistic.
+ */
 function onlyAbout(subjects: ReadonlySet<string>, result: IncidentResult): IncidentResult {
   return { ...result, services: result.services.filter((service) => subjects.has(subjectName(service))) };
 }

@@ -19,18 +19,21 @@ import type { Shortfall } from "./needs.ts";
 
 export { singleNodeClaimOf } from "../application/replication.ts";
 
-/** A workload with everything that has a part in how long its services are down. */
+/** A workload with all the objects and facts that affect how long its services are down. */
 export interface ServedWorkload {
   readonly object: KubeObject;
   readonly wanted: number;
   readonly services: readonly Service[];
   readonly budget: PodDisruptionBudget | null;
   readonly autoscaler: HorizontalPodAutoscaler | null;
-  /** Their names in shortfalls and problems: `shop/web`, `PodDisruptionBudget shop/web`, `Ingress shop/web`. */
+  /**
+   * The names under which the workload's services, budget and Ingresses appear in shortfalls and problems: `shop/web`,
+   * `PodDisruptionBudget shop/web`, `Ingress shop/web`.
+   */
   readonly subjects: readonly string[];
-  /** Why it should not have more pods; empty if nothing speaks against it. */
+  /** The reason why the workload should not get more pods. Empty if there is no such reason. */
   readonly single: string;
-  /** How many of its pods have to run for its quorum; 0: it has none. */
+  /** The number of pods that the workload needs for its quorum, or 0 if it has no quorum. */
   readonly majority: number;
   /** The time after which no proxy or ingress controller sends requests to a deleted pod. */
   readonly pauseSeconds: number;
@@ -43,7 +46,7 @@ export interface FixTarget extends ServedWorkload {
 const PAUSE_SECONDS = 5;
 const MARGIN_SECONDS = 3;
 
-/** The workloads behind the needs. */
+/** Returns the workloads that the given shortfalls concern, each with its own shortfalls. */
 export function fixTargetsOf(objects: readonly KubeObject[], needs: readonly Shortfall[]): readonly FixTarget[] {
   return servedWorkloads(objects, [])
     .map((unit) => ({ ...unit, needs: needs.filter(({ subject }) => unit.subjects.includes(subject)) }))
@@ -133,7 +136,10 @@ export function servingContainers({ object, services }: ServedWorkload): readonl
   return [...found];
 }
 
-/** An object, or the patch of one, with the kind that the user wrote. */
+/**
+ * Restores the kind that the user wrote on an object or its patch: a Deployment that stands in for an Argo Rollout
+ * becomes a Rollout again.
+ */
 export function asWritten(object: KubeObject, original = object): KubeObject {
   return isStandIn(original) ? { ...object, apiVersion: "argoproj.io/v1alpha1", kind: "Rollout" } : object;
 }

@@ -18,7 +18,7 @@ import { podMetadataOf, podSpecFieldOf } from "../../cluster/manifests/pod-specs
 import type { Finding } from "../result.ts";
 import type { Placement } from "./types.ts";
 
-/** What a pod or a volume asks of a node. */
+/** The constraints that a pod or a volume places on its node. */
 type Demand = Pick<PodSpec, "nodeSelector" | "affinity" | "nodeName">;
 
 interface Topologies {
@@ -43,16 +43,20 @@ const USUAL: StringMap = {
 };
 
 const USUAL_RESOURCES: readonly string[] = ["cpu", "memory"];
-/** Every real node has it, and the default ones do not. */
+/**
+ * The resource name for a node's local storage. Every real node has this resource, but the default simulated nodes do
+ * not.
+ */
 const LOCAL_STORAGE = "ephemeral-storage";
-/** More than any pods ask for of a device or of huge pages. */
+/** The capacity that assumed nodes get for devices and huge pages. It is more than any pods request. */
 const PLENTY = "100Ti";
 const NODES_MAX = 200;
 const OVERRIDE = "(--nodes takes your own)";
 
 /**
- * Nodes for manifests that ask for more than the default cluster has: labels, names, devices. Nothing is known about
- * the user's nodes, so these are taken to exist, with a note. No nodes: the default cluster will do.
+ * Creates nodes for manifests that need more than the default cluster has: labels, node names or devices. Nothing is
+ * known about the user's nodes, so such nodes are assumed to exist, and a note says so. Returns no nodes if the default
+ * cluster is enough.
  */
 export function assumedNodes(
   objects: readonly KubeObject[],
@@ -121,7 +125,10 @@ export function assumedNodes(
   return { nodes: nodes as readonly Node[], notes };
 }
 
-/** One node more than the largest group of pods that exclude each other, by their anti-affinity or by a host port. */
+/**
+ * Returns the number of nodes that the manifests need: one more than the largest group of pods that exclude each other
+ * by anti-affinity or by a host port.
+ */
 function nodesToKeepApart(objects: readonly KubeObject[]): number {
   const autoscalers = objects.filter(({ kind }) => kind === "HorizontalPodAutoscaler") as HorizontalPodAutoscaler[];
   const workloads = objects.flatMap((object) => {
@@ -169,7 +176,10 @@ function demandOf(object: KubeObject): { readonly demand: Demand; readonly field
   return { demand, field: `${podSpecFieldOf(object)}.${name}` };
 }
 
-/** The i-th node that meets a demand. Where several values are allowed, the nodes take them in turn. */
+/**
+ * Returns the name and labels of the i-th node that satisfies the constraints. Where several values are allowed,
+ * successive nodes cycle through them.
+ */
 function hostFor(
   { nodeName, nodeSelector, affinity }: Demand,
   i: number,

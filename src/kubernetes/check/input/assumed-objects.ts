@@ -19,12 +19,16 @@ import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { podMetadataOf, podSpecFieldOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
 import type { Finding } from "../result.ts";
 
-/** What manifests expect of their cluster, and the simulated one lacks. A gap of ours must not keep a pod from starting. */
+/**
+ * Supplies the things that manifests expect from their cluster and that the simulated cluster lacks. A limitation of
+ * the simulation must not keep a pod from starting.
+ */
 
 /**
- * The claims and PriorityClasses that pods name, and that somebody else has to create.
+ * Returns the PersistentVolumeClaims and PriorityClasses that pods refer to but the manifests do not define. They are
+ * assumed to exist.
  *
- * @param refused these are not taken to exist
+ * @param refused the objects that the API server rejected, which are not assumed to exist
  */
 export function assumedObjects(objects: readonly KubeObject[], refused: readonly ObjectName[]): readonly KubeObject[] {
   const known = new Set([...objects.map(displayNameOf), ...refused.map(displayName)]);
@@ -68,7 +72,10 @@ export function assumedObjects(objects: readonly KubeObject[], refused: readonly
   return ([...priorities, ...claims] as readonly KubeObject[]).filter((object) => !known.has(displayNameOf(object)));
 }
 
-/** A StatefulSet replaces a volume by its claim template of the same name. */
+/**
+ * Returns whether a StatefulSet has a volume claim template of this name. Such a template replaces the pod volume with
+ * the same name.
+ */
 function hasClaimTemplate(object: KubeObject, name: string): boolean {
   const claims = ((object as StatefulSet).spec.volumeClaimTemplates ?? []) as readonly Partial<KubeObject>[];
   return claims.some(({ metadata }) => metadata?.name === name);
@@ -77,9 +84,10 @@ function hasClaimTemplate(object: KubeObject, name: string): boolean {
 type Note = (field: string, text: string) => void;
 
 /**
- * The objects without what waits for a part of the cluster that is not simulated. Each change of a pod has a note.
+ * Removes from the objects the fields that depend on parts of a cluster that are not simulated. Each change to a pod is
+ * reported in a note.
  *
- * @param isForApply whether the user installs them with `kubectl apply`
+ * @param isForApply whether the user installs the objects with `kubectl apply`
  */
 export function adaptedObjects(
   objects: readonly KubeObject[],
@@ -121,7 +129,10 @@ export function adaptedObjects(
   return { objects: adapted, notes };
 }
 
-/** A fixed address comes from the range of the user's cluster. */
+/**
+ * Removes a Service's fixed cluster IP and IP families, because they come from the address range of the user's cluster.
+ * A headless Service stays headless.
+ */
 function withoutAddress(service: Service): KubeObject {
   const { clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy, ...spec } = service.spec as Service["spec"] &
     Readonly<Record<string, unknown>>;
@@ -129,12 +140,18 @@ function withoutAddress(service: Service): KubeObject {
   return { ...service, spec: isHeadless ? { ...spec, clusterIP: "None" } : spec } as KubeObject;
 }
 
-/** The API would check the values of some types, which have been checked and hidden by now. */
+/**
+ * Removes a Secret's type. For some types, the API server would validate the values, which have already been validated
+ * and then hidden.
+ */
 function withoutType({ type: _, ...secret }: Secret): KubeObject {
   return secret;
 }
 
-/** `kubectl apply` copies an object into an annotation, which has at most 256 KiB. No model reads the values. */
+/**
+ * Empties the values of a ConfigMap, which no model reads. Large values would be rejected, because `kubectl apply`
+ * copies the object into an annotation of at most 256 KiB.
+ */
 function withoutValues(map: ConfigMap): KubeObject {
   const { data, binaryData, ...rest } = map;
   return {
@@ -185,7 +202,10 @@ function withoutForeignAffinity(spec: PodSpec, objects: readonly KubeObject[], n
   return { ...spec, affinity: { ...spec.affinity, podAffinity: own } };
 }
 
-/** A claim for a volume that exists only in the user's cluster gets a new one of the default class. */
+/**
+ * Changes a claim for a volume that exists only in the user's cluster, so that it gets a new volume of the default
+ * class.
+ */
 function provisioned(
   claim: PersistentVolumeClaim,
   field: string,

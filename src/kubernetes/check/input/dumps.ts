@@ -10,9 +10,15 @@ import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/n
 import { isRollout } from "./rollouts.ts";
 import type { LeftOut, Placement } from "./types.ts";
 
-/** What the output of `kubectl get -o yaml` says beyond the manifests of its objects. */
+/**
+ * Extracts from a cluster dump (the output of `kubectl get -o yaml`) the information that goes beyond the manifests of
+ * its objects.
+ */
 
-/** Whether the simulated cluster makes the dependents of such an owner. A kubelet has no static pods here. */
+/**
+ * Returns whether the simulated cluster creates the dependents of such an owner. It does not for a Node, because
+ * simulated kubelets have no static pods.
+ */
 export function createsDependents(owner: OwnerReference): boolean {
   const isBuiltIn = KNOWN_RESOURCES.some(
     ({ apiVersion, kind }) => apiVersion === owner.apiVersion && kind === owner.kind,
@@ -24,7 +30,9 @@ export function isFromCluster({ metadata }: KubeObject): boolean {
   return metadata.uid !== undefined || metadata.resourceVersion !== undefined;
 }
 
-/** Why a stored object is not created again, or null. */
+/**
+ * Returns the reason why an object from a dump is not recreated in the simulated cluster, or null if it is recreated.
+ */
 export function whyNotRecreated(stored: KubeObject): Omit<LeftOut, "object"> | null {
   if (hasFinished(stored)) return { reason: "it has finished", hasPods: false };
   const owner = stored.kind === "Pod" ? controllerOf(stored) : null;
@@ -57,7 +65,7 @@ export function workloadOf(object: KubeObject, dump: Dump): string {
   return hash === undefined ? name : named("Deployment", owner.name.replace(`-${hash}`, ""));
 }
 
-/** The nodes of the pods of each workload. */
+/** Returns, for each workload in a dump, the nodes on which its pods run. */
 export function placementsIn(dump: Dump, objects: readonly KubeObject[]): readonly Placement[] {
   const pods = [...dump.values()].filter(
     (object): object is Pod => object.apiVersion === "v1" && object.kind === "Pod",

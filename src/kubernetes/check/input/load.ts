@@ -25,29 +25,42 @@ import { isRollout, isStandIn, renamedTo, standInsFor, templateHolderOf } from "
 import type { CheckManifests, LeftOut } from "./types.ts";
 
 export interface InputOptions extends ChartOptions {
-  /** Files with nodes. */
+  /** The paths of files that contain Node objects. */
   readonly nodes?: readonly string[] | undefined;
 }
 
-/** What `check` has read. */
+/** The input that `check` has loaded: manifests, nodes, and where they came from. */
 export interface CheckInput {
   readonly manifests: CheckManifests;
-  /** Those of `--nodes`, or else those among the manifests. Empty: the cluster gets what the manifests need. */
+  /**
+   * The nodes from `--nodes`, or else the nodes among the manifests. If empty, the cluster gets the nodes that the
+   * manifests need.
+   */
   readonly nodes: readonly Node[];
-  /** The files at the paths, except for those of charts. */
+  /** The manifest files found at the given paths, except the files of Helm charts. */
   readonly files: readonly string[];
   /** The valid objects as they are written, before any is left out or replaced. */
   readonly written: readonly KubeObject[];
-  /** The line of a field, or of its nearest parent, in the user's own files. Null: the object is not among them. */
+  /**
+   * Returns the line of a field, or of its nearest parent, in the user's own files. Returns null if the object is not
+   * in those files.
+   */
   locate(object: ObjectName, field?: string): SourceLine | null;
-  /** A copy of a result, or of a part of one, with the user's kinds in place of those that stand in for them. */
+  /**
+   * Returns a copy of a result, or of a part of one, in which stand-in kinds are replaced by the kinds that the user
+   * wrote, such as Rollout for Deployment.
+   */
   withOwnKinds<T>(value: T): T;
-  /** The reverse, for a baseline. */
+  /**
+   * Returns a copy of a baseline in which the kinds that the user wrote are replaced by their stand-ins, such as
+   * Deployment for Rollout.
+   */
   withStandIns<T>(value: T): T;
 }
 
 /**
- * Reads files, folders, charts and kustomizations. Objects that the API would refuse are a part of the answer.
+ * Reads manifests from files, folders, Helm charts and kustomizations. Objects that the API server would reject are
+ * reported in the result instead of being thrown.
  *
  * @throws UsageError if something cannot be read or rendered
  */
@@ -133,13 +146,19 @@ function whyNotInstalled(object: KubeObject): Omit<LeftOut, "object"> | null {
     : { reason: `it is a hook (${hooksOf(object).join(", ")}) that no installation runs`, hasPods: false };
 }
 
-/** A custom resource with the kind of a built-in one, such as Knative's Service, must not be taken for that. */
+/**
+ * Returns a reason to leave out a custom resource that has the same kind name as a built-in one, such as Knative's
+ * Service, so that it is not mistaken for the built-in kind. Returns null for any other object.
+ */
 function whyMistakable(object: KubeObject): Omit<LeftOut, "object"> | null {
   const isMistakable = !isBuiltIn(object) && KNOWN_RESOURCES.some(({ kind }) => kind === object.kind);
   return isMistakable ? { reason: NO_CONTROLLER, hasPods: hasPods(object) } : null;
 }
 
-/** The API converts an autoscaler of `autoscaling/v1`, and the simulated one stores only `v2`. */
+/**
+ * Converts an `autoscaling/v1` HorizontalPodAutoscaler to `v2`. A real API server does this conversion, but the
+ * simulated one stores only `v2`.
+ */
 function asVersion2(object: KubeObject): KubeObject {
   if (object.apiVersion !== "autoscaling/v1" || object.kind !== "HorizontalPodAutoscaler") return object;
   return { ...fromAutoscalerV1({ ...object }), apiVersion: "autoscaling/v2" } as unknown as KubeObject;

@@ -11,7 +11,10 @@ import type { Placement } from "./types.ts";
 const ANSWER_MS = 60_000;
 const SCHEDULING_MS = 10_000;
 
-/** The placements that still apply: to these workloads as they are now, with no more pods than they want, on these nodes. */
+/**
+ * Returns the placements that still apply: the workload's pod template is unchanged, the nodes exist, and there are no
+ * more pods than the workload wants.
+ */
 export function validPlacements(
   placements: readonly Placement[],
   workloads: readonly KubeObject[],
@@ -28,10 +31,11 @@ export function validPlacements(
 }
 
 /**
- * Starts the pods of workloads that have none yet on the given nodes. Only one node at a time is open, so that the
- * scheduler still binds the volumes. Each round gives a workload one pod on each node, as spread constraints demand.
+ * Starts the pods of workloads that have none yet, on the nodes that `placements` gives. Only one node at a time is
+ * schedulable, so that the scheduler still binds the volumes. Each round gives a workload one pod on each node, as
+ * spread constraints require.
  *
- * @param readyMs how long a pod may take to get ready, which the next pod of a StatefulSet waits for
+ * @param readyMs the time that a pod may take to become ready, which the next pod of a StatefulSet waits for
  */
 export function placePods(trial: Trial, placements: readonly Placement[], readyMs: number): void {
   if (placements.length === 0) return;
@@ -77,7 +81,7 @@ export function placePods(trial: Trial, placements: readonly Placement[], readyM
   perform(names.map((node) => ({ kind: "uncordon", node })));
 }
 
-/** Names the workloads whose pods are not where the dump has them. */
+/** Reports the workloads whose simulated pods are not on the same nodes as in the dump. */
 export function misplaced(trial: Trial, placements: readonly Placement[]): readonly Finding[] {
   const pods = podsByWorkload(trial);
   return placements.flatMap(({ workload, nodes }) => {

@@ -10,7 +10,10 @@ import { besides, finding } from "../findings/context.ts";
 import { referencesIn } from "../references.ts";
 import type { Finding } from "../result.ts";
 
-/** The Secrets that a chart fills with new random values at each upgrade, although stored data depends on the old ones. */
+/**
+ * Reports Secrets that a Helm chart fills with new random values at each upgrade, although stored data depends on the
+ * old values.
+ */
 export function randomSecrets(
   files: readonly ManifestFile[],
   { objects }: Manifests,
@@ -38,7 +41,10 @@ export function randomSecrets(
   });
 }
 
-/** These read their password at each start. Other databases store it at the first one. */
+/**
+ * Matches the databases and brokers that read their password at every start. Other databases store it at their first
+ * start.
+ */
 const REREADS_PASSWORD = /redis|valkey|keydb|dragonfly|minio|clickhouse|nats|kafka|zookeeper|prometheus/;
 
 function storesPassword(workload: KubeObject): boolean {

@@ -7,8 +7,8 @@ import type { Finding } from "../result.ts";
 import type { LeftOut } from "./types.ts";
 
 /**
- * Argo Rollouts. A Rollout keeps its pods in ReplicaSets as a Deployment does, so a Deployment of the same name stands
- * in for it (argo-rollouts docs/features/specification.md).
+ * Support for Argo Rollouts. A Rollout keeps its pods in ReplicaSets as a Deployment does, so a Deployment of the same
+ * name stands in for it (argo-rollouts docs/features/specification.md).
  */
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -20,7 +20,10 @@ export function isRollout({ apiVersion, kind }: { readonly apiVersion?: string; 
   return kind === "Rollout" && apiVersion?.startsWith("argoproj.io/") === true;
 }
 
-/** Whether a Deployment is not the user's own, so that a patch of it would match nothing. */
+/**
+ * Returns whether a Deployment only stands in for an Argo Rollout. A patch for such a Deployment would match nothing in
+ * the user's manifests.
+ */
 export function isStandIn({ metadata }: KubeObject): boolean {
   return metadata.annotations?.[STAND_IN_ANNOTATION] !== undefined;
 }
@@ -37,7 +40,7 @@ export function templateHolderOf(rollout: KubeObject): ObjectName | null {
 }
 
 export interface StandIns {
-  /** The objects that others take the place of. */
+  /** Maps each original object to the object that replaces it. */
   readonly replaced: ReadonlyMap<KubeObject, KubeObject>;
   readonly leftOut: readonly LeftOut[];
   readonly notes: readonly Finding[];
@@ -133,7 +136,10 @@ function pointedToDeployment(object: KubeObject): KubeObject {
 
 const STRATEGIES = { Deployment: "strategy.rollingUpdate", Rollout: "strategy.canary" };
 
-/** A copy of a result, or of a part of one, that calls each stand-in by the other of its two kinds. */
+/**
+ * Returns a copy of a result, or of a part of one, in which each object in `standIns` has the given kind: Rollout
+ * instead of Deployment, or the reverse.
+ */
 export function renamedTo<T>(kind: keyof typeof STRATEGIES, value: T, standIns: readonly ObjectName[]): T {
   if (standIns.length === 0) return value;
   const before = kind === "Rollout" ? "Deployment" : "Rollout";

@@ -10,7 +10,7 @@ export interface CheckManifests extends Manifests {
   /** Whether the objects come from a running cluster. */
   readonly isDump?: boolean;
   readonly isFromHelm?: boolean;
-  /** What reading them took for granted, or found. */
+  /** The findings from reading the manifests, including the assumptions that were made. */
   readonly notes?: readonly Finding[];
 }
 
@@ -18,15 +18,18 @@ export interface CheckManifests extends Manifests {
 export interface LeftOut {
   readonly object: KubeObject;
   readonly reason: string;
-  /** Whether it has pods in a real cluster. */
+  /** Whether the object would have pods in a real cluster. */
   readonly hasPods: boolean;
 }
 
-/** Where a dump has the pods of a workload. */
+/** The nodes on which a workload's pods run in a cluster dump. */
 export interface Placement {
   readonly workload: ObjectName;
-  /** One for each pod. */
+  /** The node of each of the workload's pods. */
   readonly nodes: readonly string[];
-  /** The hash of its pod template. Another template gives new pods, which the scheduler places. */
+  /**
+   * The hash of the workload's pod template in the dump. A different template creates new pods, which the scheduler
+   * places freely.
+   */
   readonly templateHash: string;
 }

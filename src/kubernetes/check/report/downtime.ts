@@ -17,19 +17,23 @@ import { durationInWords } from "./wording.ts";
 interface Loss {
   readonly incident: string;
   readonly service: ServiceFigures;
-  /** The service itself, if no workload is known. */
+  /** The workload that caused the loss, or the service itself if no workload is known. */
   readonly culprit: ObjectName;
   readonly figures: WorkloadFigures | undefined;
   readonly workload: ServedWorkload | undefined;
-  /** The requests came from outside, and went to a node that was restarting. */
+  /**
+   * Set if the failed requests came from outside the cluster, and a load balancer sent them to a node that was
+   * restarting.
+   */
   readonly isOfBalancer?: true;
 }
 
 /**
- * `downtime`: no answer, or failures for a long time. `dropped-requests`: a few failures while pods stop or start.
- * `unnoticed-node`: requests go to a silent node until Kubernetes marks it. `single-pod-service`: a Service that stands
- * for one member is down with it. `unready-endpoints`: a Service keeps the pods that are not ready.
- * `restarted-node`: a load balancer still uses a drained node that has shut down.
+ * The kinds of risk from failed requests. `downtime`: no request is answered, or requests fail for a long time.
+ * `dropped-requests`: a few requests fail while pods stop or start. `unnoticed-node`: requests go to a silent node
+ * until Kubernetes marks it as not ready. `single-pod-service`: a Service that selects one member is down whenever that
+ * member is. `unready-endpoints`: a Service keeps sending requests to pods that are not ready. `restarted-node`: a load
+ * balancer still uses a drained node that has shut down.
  */
 type Rule =
   | "downtime"
@@ -39,9 +43,15 @@ type Rule =
   | "unready-endpoints"
   | "restarted-node";
 
-/** Kubernetes marks a silent node within a minute, and may do so twice for a node that is cut off. */
+/**
+ * The longest time that failures can be blamed on a silent node that Kubernetes has not noticed yet. Kubernetes marks
+ * such a node within a minute, and may do so twice for a node that is cut off.
+ */
 const NOTICED_SECONDS = 120;
-/** Stopping and starting a pod costs requests for a few seconds, and a load balancer may take some more. */
+/**
+ * The longest time of failures that still counts as a normal handover between pods. Stopping and starting a pod loses
+ * requests for a few seconds, and a load balancer may add some more.
+ */
 const HANDOVER_SECONDS = 30;
 
 /** A risk for each workload and cause of failed requests, over all incidents and services. */
@@ -87,7 +97,10 @@ function lossesIn(result: IncidentResult, workloads: readonly ServedWorkload[]):
     });
 }
 
-/** In an upgrade, requests from outside also fail at each node that restarts, whatever the pods do. */
+/**
+ * Splits a partial loss in a planned incident into the part that the load balancer caused and the part that the pods
+ * caused. In an upgrade, requests from outside fail at each node that restarts, whatever the pods do.
+ */
 function splitByCause(loss: Loss): readonly Loss[] {
   const { podFailingSeconds, failingSeconds = 0, outageSeconds, recoveredAfterSeconds } = loss.service;
   const isPartial = outageSeconds === 0 && recoveredAfterSeconds !== null;
@@ -110,7 +123,9 @@ function shareOf({ service }: Loss): number {
   return service.outageSeconds > 0 ? 1 : (service.failedShareMax ?? service.failedShare);
 }
 
-/** A broken version stays only until somebody rolls it back, so it counts like five minutes. */
+/**
+ * The downtime that is assumed for a broken version: five minutes, because it stays only until somebody rolls it back.
+ */
 const ROLLBACK_SECONDS = 300;
 
 function isEndless(loss: Loss): boolean {
@@ -138,7 +153,10 @@ function ruleOf(loss: Loss): Rule {
   return isPartial || (hadPods && secondsOf(loss) <= HANDOVER_SECONDS) ? "dropped-requests" : "downtime";
 }
 
-/** The requests of an Ingress or of another program come through one of the workload's Services with an address. */
+/**
+ * Returns whether the failed requests went through a Service with `publishNotReadyAddresses`. Requests from an Ingress
+ * or another program are assumed to use one of the workload's Services that have a cluster IP.
+ */
 function reachesUnreadyPods(loss: Loss): boolean {
   const own = serviceOf(loss);
   const balanced = loss.workload?.services.filter((one) => one.spec.clusterIP !== "None" && !isForMetrics(one)) ?? [];
@@ -152,7 +170,10 @@ function serviceOf({ service, workload }: Loss): Service | undefined {
     : undefined;
 }
 
-/** All downtime of a workload with one pod is one risk. With more pods, each deciding field is one. */
+/**
+ * Returns the key by which a workload's losses are grouped into risks. All downtime of a single-pod workload is one
+ * risk. With more pods, each responsible field gets its own risk.
+ */
 function causeKeyOf(loss: Loss): string {
   return ruleOf(loss) === "downtime" && loss.figures?.wanted !== 1 ? (fieldOf(loss) ?? "") : "";
 }
@@ -161,7 +182,11 @@ function fieldOf({ figures }: Loss): string | undefined {
   return /^[a-z][\w.[\]]*/.exec(figures?.decidedBy ?? "")?.[0];
 }
 
-/** @param losses of one workload and cause, the largest first */
+/**
+ * Builds one risk from a group of losses.
+ *
+ * @param losses the losses of one workload and cause, the largest first
+ */
 function draftOf(losses: readonly Loss[]): RiskDraft {
   const worst = losses[0]!;
   const id = ruleOf(worst);
@@ -193,8 +218,9 @@ function draftOf(losses: readonly Loss[]): RiskDraft {
 }
 
 /**
- * A gap in metrics ends by itself. The pods of a DaemonSet cannot hand over to each other without a load balancer, and
- * the clients of a headless Service choose another pod themselves.
+ * Returns whether a loss is harmless enough to tolerate. A gap in metrics ends by itself. The pods of a DaemonSet
+ * cannot hand over to each other without a load balancer, and the clients of a headless Service choose another pod
+ * themselves.
  */
 function isTolerable(loss: Loss): boolean {
   const service = serviceOf(loss);
@@ -210,7 +236,9 @@ function isOfMetrics(loss: Loss): boolean {
   return service !== undefined && isForMetrics(service);
 }
 
-/** `takes Service shop/web down for 351 s in node-lost; also in node-drained` */
+/**
+ * Describes the effect of a risk, such as `takes Service shop/web down for 351 s in node-lost; also in node-drained`.
+ */
 function effectOf(losses: readonly Loss[], services: readonly string[], incidents: readonly string[]): string {
   const worst = losses[0]!;
   const seconds = secondsOf(worst);
@@ -264,7 +292,10 @@ function adviceFor(rule: Rule, worst: Loss): Advice {
   };
 }
 
-/** One risk has all losses of a workload with one pod. A second pod may not cure the cause of each. */
+/**
+ * Adds the other causes of a workload's downtime, and their fixes, to the advice. A single risk covers all losses of a
+ * single-pod workload, and adding a second pod may not fix every cause.
+ */
 function withOtherCauses(advice: Advice, losses: readonly Loss[]): Advice {
   if (advice.cause === undefined || ruleOf(losses[0]!) !== "downtime") return advice;
   const others = losses.filter(

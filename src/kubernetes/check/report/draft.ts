@@ -1,16 +1,22 @@
 import type { ObjectName } from "../../cluster/driver/names.ts";
 import type { CheckProblem, Risk } from "../result.ts";
 
-/** A risk before it has its problems and its line. */
+/** A risk under construction, before its problems and its source line have been attached. */
 export interface RiskDraft {
   readonly risk: Risk;
-  /** Higher comes first; see {@link WEIGHTS}. */
+  /** The weight by which risks are sorted, highest first. See {@link WEIGHTS}. */
   readonly weight: number;
-  /** How much it has to do with a problem; 0: nothing. The draft with the highest value gets the problem. */
+  /**
+   * Scores how well this risk explains a problem, with 0 for not at all. The problem is attached to the draft with the
+   * highest score.
+   */
   readonly explains: (problem: CheckProblem) => number;
 }
 
-/** The order of risks. Downtime that ends weighs its seconds, up to `longDowntime`. */
+/**
+ * The weights by which risks are sorted. Downtime that ends has its duration in seconds as its weight, up to
+ * `longDowntime`.
+ */
 export const WEIGHTS = {
   broken: 9000,
   blocked: 8000,
@@ -19,13 +25,13 @@ export const WEIGHTS = {
   longDowntime: 5000,
   /** A warning of a rule counts like this many seconds of downtime. */
   finding: 400,
-  /** The same, if the harm ends when the pods have started again. */
+  /** The weight of a warning whose harm ends once the pods have restarted, in seconds of downtime. */
   restart: 30,
-  /** The most for a workload whose Services are only scraped: no client waits for it. */
+  /** The highest weight for a workload whose Services are only scraped for metrics, because no client waits for it. */
   metrics: 60,
 } as const;
 
-/** The opposite of `displayName`. */
+/** Parses a name such as `Deployment shop/web`. This is the inverse of `displayName`. */
 export function parseDisplayName(text: string): ObjectName {
   const [, kind = "", namespace = "", name = text] = /^(\S+) (?:([^/\s]+)\/)?(.*)$/s.exec(text) ?? [];
   return { kind, namespace, name };

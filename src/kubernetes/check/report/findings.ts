@@ -3,7 +3,7 @@ import type { CheckResult, Finding, LoadedObject, Severity, WorkloadFigures } fr
 
 export const NOT_SIMULATED = "pods-not-simulated";
 
-/** The rules of release 366bd7d, whose findings have no severity. */
+/** The severity of each rule of release 366bd7d, whose results store no severity with their findings. */
 const RELEASED_RULES: Readonly<Record<string, Severity>> = {
   "taken-to-exist": "note",
   "field-not-simulated": "note",
@@ -54,14 +54,15 @@ export function isOfEarlierRelease({ risks }: CheckResult): boolean {
 
 const SEVERITIES: readonly Severity[] = ["note", "warning", "failure"];
 
-/** Whether the baseline has the same finding, and as severe. */
+/** Returns whether the baseline has the same finding with at least the same severity. */
 export function isKnownTo(baseline: CheckResult, finding: Finding): boolean {
   const name = displayName(finding);
-  // It is about this change, whatever the baseline said about the one before.
+  // A refused change is always new: it concerns the current change, whatever the baseline said about the previous one.
   if (finding.id === "refused-change") return false;
   if (finding.id === NOT_SIMULATED)
     return baseline.loaded.some((one) => displayName(one) === name && one.state === "not simulated");
-  // One pod was on one node, too. A second pod makes nothing worse.
+  // If the workload had a single pod in the baseline, that pod was on one node too. Adding a second pod makes nothing
+  // worse.
   const wasAlone = (one: WorkloadFigures) => displayName(one) === name && one.wanted === 1;
   if (
     /^(may-share-|no-budget$)/.test(finding.id) &&
@@ -79,7 +80,10 @@ export function isKnownTo(baseline: CheckResult, finding: Finding): boolean {
   );
 }
 
-/** `unknown`: the baseline has the object, but was written before the rule existed. */
+/**
+ * Classifies a finding against the baseline. The result is `unknown` if the baseline has the object, but was written
+ * before the finding's rule existed.
+ */
 export function noveltyOf(finding: Finding, baseline: CheckResult): "known" | "new" | "unknown" {
   if (isKnownTo(baseline, finding)) return "known";
   if (!isOfEarlierRelease(baseline) || finding.id in RELEASED_RULES || finding.id === NOT_SIMULATED) return "new";

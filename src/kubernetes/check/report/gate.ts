@@ -5,7 +5,10 @@ import { findingsOf, isOfEarlierRelease, noveltyOf } from "./findings.ts";
 
 type Facts = Pick<CheckResult, "loaded" | "findings" | "incidents" | "skipped" | "problems">;
 
-/** These warn of what the figures rest on or leave out. Nothing is broken, so an old baseline that lacks them still decides. */
+/**
+ * The rules that only warn about what the figures assume or leave out. Nothing is broken in these cases, so an old
+ * baseline that predates these rules can still decide the verdict.
+ */
 const OF_THE_MODEL: readonly string[] = [
   "may-share-a-node",
   "may-share-a-zone",
@@ -22,9 +25,9 @@ const OF_THE_MODEL: readonly string[] = [
 ];
 
 /**
- * The verdict, and what it was compared with.
+ * Decides the verdict of a check, and returns it with the limits and baseline that it was compared with.
  *
- * @param hasWorkloads whether anything ran that a verdict could be about
+ * @param hasWorkloads whether any workload ran that a verdict could be about
  */
 export function decideCheck(
   facts: Facts,

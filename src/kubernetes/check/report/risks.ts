@@ -7,7 +7,7 @@ import { downtimeRisks } from "./downtime.ts";
 import { parseDisplayName, type RiskDraft, WEIGHTS } from "./draft.ts";
 import { findingsOf, isSilentService, NOT_SIMULATED, type RatedFinding } from "./findings.ts";
 
-/** What a result does not say about the manifests. */
+/** The information about the manifests that deriving risks needs, and that a result does not contain. */
 export interface RiskContext {
   readonly workloads: readonly ServedWorkload[];
   readonly locate: (object: ObjectName, field?: string) => SourceLocation | undefined;
@@ -17,7 +17,10 @@ const NO_CONTEXT: RiskContext = { workloads: [], locate: () => undefined };
 
 const ORDER: readonly Severity[] = ["failure", "warning", "note"];
 
-/** One risk for each cause, the worst first. Each problem belongs to exactly one risk, and makes it a failure. */
+/**
+ * Returns the risks of a result, one for each cause, the worst first. Each problem belongs to exactly one risk, and
+ * makes that risk a failure.
+ */
 export function risksIn(
   result: Pick<CheckResult, "loaded" | "findings" | "incidents" | "problems">,
   { workloads, locate }: RiskContext = NO_CONTEXT,
@@ -101,13 +104,16 @@ function problemRisk({ subject, incident, text }: CheckProblem): RiskDraft {
   };
 }
 
-/** Findings that foretell a blocked drain. */
+/** The IDs of the findings that predict a blocked drain. */
 const OF_BUDGETS: readonly string[] = ["no-drain", "two-budgets", "budget-without-scale"];
 
-/** One selector has such a finding for each workload and port. */
+/**
+ * The ID of the finding about a Service that selects unrelated pods. One selector can produce several such findings,
+ * one for each workload and port.
+ */
 const STRAY_PODS = "selects-other-pods";
 
-/** Joins the risks that only follow from another one with that one. */
+/** Merges each risk that is only a consequence of another risk into that other risk. */
 function withoutConsequences(drafts: readonly RiskDraft[], workloads: readonly ServedWorkload[]): readonly RiskDraft[] {
   const find = (name: string, isIt: (risk: Risk) => boolean) =>
     drafts.find(({ risk }) => displayName(risk) === name && isIt(risk));

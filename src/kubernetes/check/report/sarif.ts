@@ -7,7 +7,10 @@ import { detailsOf, gapsIn, headlineOf } from "./wording.ts";
 
 export interface SarifOptions {
   readonly version: string;
-  /** The path of a risk's file from the root of the repository, with forward slashes; undefined: it has none. */
+  /**
+   * Returns the path of a risk's file relative to the repository root, with forward slashes, or undefined if it has no
+   * such path.
+   */
   readonly pathOf: (file: string) => string | undefined;
   /** The path for risks that are in no file. GitHub refuses a result without a location. */
   readonly fallbackPath: string;
@@ -48,7 +51,7 @@ function identityOf(risk: Risk): string {
   return JSON.stringify([risk.id, displayName(risk), risk.key ?? ""]);
 }
 
-/** In a message, brackets would begin a link (SARIF 3.11.6). */
+/** Escapes text for a SARIF message, in which square brackets would begin a link (SARIF 3.11.6). */
 function messageOf(text: string): string {
   return printable(text).replace(/[[\]]/g, "\\$&");
 }

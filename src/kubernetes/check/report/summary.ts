@@ -28,14 +28,17 @@ import {
   verdictInWords,
 } from "./wording.ts";
 
-/** The lines of a screen, without those of the verdict. */
+/** The number of lines that the summary may take to fit on one screen, not counting the verdict. */
 const SCREEN_LINES = 37;
 const RISKS_MAX = 5;
-/** Of the screen, what risks may take while there is anything else to say. */
+/** The number of the summary's lines that risks may take if there is anything else to show. */
 const RISK_LINES = 26;
 const TEXT_LENGTH_MAX = 3 * WIDTH;
 
-/** The worst risks and what the figures rest on. The table, notes and a timeline follow if the screen has room. */
+/**
+ * Renders the summary of a check: the worst risks, and the assumptions behind the figures. The table, notes and a
+ * timeline follow if they fit on the screen.
+ */
 export function renderSummary(result: CheckResult, paint: Colors = NO_COLORS): string {
   const { risks = [], incidents } = result;
   const open = risks.filter(({ severity }) => severity !== "note");
@@ -58,12 +61,15 @@ export function renderSummary(result: CheckResult, paint: Colors = NO_COLORS): s
   return `${[...top, ...table, ...timeline, ...basis, ...notes, "", more].join("\n")}\n`;
 }
 
-/** The beginning of `--verbose`. The other findings come with the risks. */
+/**
+ * Renders the first part of the `--verbose` output: the state of each object, and the objects that are assumed to
+ * exist. The other findings are shown with the risks.
+ */
 export function renderObjects({ loaded, findings }: Pick<CheckResult, "loaded" | "findings">, paint: Colors): string {
   return renderSteadyState({ loaded, findings: findings.filter(isTakenToExist) }, paint);
 }
 
-/** The end of `--verbose`: all guesses, risks and notes. */
+/** Renders the last part of the `--verbose` output: all guesses, risks and notes. */
 export function renderRisks(
   { risks = [], guesses = [], skipped = [] }: CheckResult,
   paint: Colors = NO_COLORS,
@@ -82,7 +88,10 @@ export function renderRisks(
   return lines.map((line) => `${line}\n`).join("");
 }
 
-/** The last line. It is never wrapped, so that the verdict and its gaps stay together in a log. */
+/**
+ * Renders the verdict line, which ends the output. It is never wrapped, so that the verdict and the list of unchecked
+ * things stay together in a log.
+ */
 export function renderVerdict(result: CheckResult, paint: Colors = NO_COLORS): string {
   const { risks = [] } = result;
   const verdict = paint[toneOfVerdict(result, risks)](verdictInWords(result, risks));
@@ -93,7 +102,10 @@ function heightOf(lines: readonly string[]): number {
   return lines.reduce((sum, line) => sum + line.split("\n").length, 0);
 }
 
-/** The texts of these rules differ only in names and figures. */
+/**
+ * The rules whose risks always have the same cause, so that they can share a paragraph. Their texts differ only in
+ * names and figures.
+ */
 const OF_ONE_CAUSE: readonly string[] = [
   "blocked-rollout",
   NOT_SIMULATED,
@@ -103,7 +115,7 @@ const OF_ONE_CAUSE: readonly string[] = [
   "probe-kills-start",
 ];
 
-/** Objects with the same cause and fix share a paragraph. */
+/** Renders the worst risks. Objects with the same cause and fix share a paragraph. */
 function worstRiskLines(risks: readonly Risk[], paint: Colors): readonly string[] {
   const groups = groupBy(risks, ({ severity, id, cause, fix, text }) =>
     JSON.stringify([severity, id, fix?.split(":")[0], OF_ONE_CAUSE.includes(id) ? "" : (cause ?? text)]),
@@ -137,7 +149,10 @@ function worstRiskLines(risks: readonly Risk[], paint: Colors): readonly string[
   return left.length === 0 ? lines : [...lines, hangingIndent(printable(rest))];
 }
 
-/** `no-drain`, or `downtime from replicas` for a rule that has many causes. */
+/**
+ * Returns a short label for a risk: its rule, such as `no-drain`, or also its field for a rule with many causes, such
+ * as `downtime from replicas`.
+ */
 function labelOf({ id, seconds, field }: Risk): string {
   return seconds === undefined || field === undefined
     ? id
@@ -148,7 +163,7 @@ function labelOf({ id, seconds, field }: Risk): string {
         .replace("selector", "no budget")}`;
 }
 
-/** `Deployment shop/web (351 s, k8s/web.yaml:7)` */
+/** Formats a risk in brief, such as `Deployment shop/web (351 s, k8s/web.yaml:7)`. */
 function inShort(risk: Risk): string {
   const time = risk.seconds === undefined ? "" : durationInWords(risk.seconds);
   const facts = [time, placeOf(risk)].filter((text) => text !== "");
@@ -170,7 +185,10 @@ function indented(text: string): string {
   return wrapText(printable(text), WIDTH, "    ");
 }
 
-/** A few guesses with their evidence; or all of them, a clause for each object; or as many as fit. */
+/**
+ * Returns alternative texts for the guesses, longest first, so that the caller can pick one that fits: the guesses with
+ * their evidence if there are few, then one clause for each object, then ever fewer clauses.
+ */
 function guessChoices(guesses: readonly Guess[]): readonly string[] {
   const full = guesses.map((guess) => `${shortNameOf(guess)} ${guess.assumed} (${guess.evidence})`).join("; ");
   const clauses = [...groupBy(guesses, displayName).values()].map((group) => {
@@ -190,7 +208,7 @@ function shortNameOf({ kind, name }: Guess): string {
   return SERVING_KINDS.includes(kind) ? name : `${kind} ${name}`;
 }
 
-/** What the figures rest on: guesses about the programs, and objects that are taken to exist. */
+/** Renders the assumptions behind the figures: guesses about the programs, and objects that are assumed to exist. */
 function basisLines({ findings, incidents }: CheckResult, guessed: string): readonly string[] {
   const taken = findings.filter(isTakenToExist).map(displayName);
   const lines = [

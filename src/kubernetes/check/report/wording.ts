@@ -5,24 +5,28 @@ import type { CheckResult, Guess, Risk, SourceLocation } from "../result.ts";
 import { subjectName } from "../worst.ts";
 import { hasUnsimulatedPods, isSilentService } from "./findings.ts";
 
-/** The sentences that all formats share. They are not escaped. */
+/** The sentences that all report formats share. They are not escaped for any format. */
 
 export function headlineOf(risk: Risk): string {
   return `${displayName(risk)} ${risk.text}`;
 }
 
-/** `k8s/web.yaml:7`; empty if the object is in no file. */
+/** Formats a source location, such as `k8s/web.yaml:7`. Returns an empty string if there is no file. */
 export function placeOf({ file, line }: Partial<SourceLocation>): string {
   return file === undefined ? "" : line === undefined ? file : `${file}:${line}`;
 }
 
-/** @param seconds null or Infinity: forever */
+/**
+ * Formats a duration as `12 s`, `< 1 s` or `forever`.
+ *
+ * @param seconds the duration. Null and Infinity mean forever
+ */
 export function durationInWords(seconds: number | null): string {
   if (seconds === null || !Number.isFinite(seconds)) return "forever";
   return seconds < 1 ? "< 1 s" : `${Math.round(seconds)} s`;
 }
 
-/** What follows the headline of a risk, each with its label. */
+/** Returns the lines that follow a risk's headline: its violations, and its labelled cause and fix. */
 export function detailsOf({ violations = [], cause, fix }: Risk, violationsMax = Number.POSITIVE_INFINITY): string[] {
   const more = violations.length - violationsMax;
   return [
@@ -38,7 +42,10 @@ export function guessInWords(guess: Guess): string {
   return `${displayName(guess)} ${guess.assumed} (${guess.evidence}). To override: ${guess.override}`;
 }
 
-/** `2 failures and 3 risks (1 blocked drain)`; empty if there are none. */
+/**
+ * Summarizes the number of risks, such as `2 failures and 3 risks (1 blocked drain)`. Returns an empty string if there
+ * are none.
+ */
 function countRisks(risks: readonly Risk[]): string {
   const open = risks.filter(({ severity }) => severity !== "note");
   const counted = (kinds: readonly (readonly [string, (risk: Risk) => boolean])[]) =>
@@ -55,7 +62,7 @@ function countRisks(risks: readonly Risk[]): string {
   return total.join(" and ") + (kinds.length === 0 ? "" : ` (${kinds.join(", ")})`);
 }
 
-/** What the verdict says nothing about, although a reader could think so. */
+/** Lists the things that the verdict does not cover, although a reader might assume that it does. */
 export function gapsIn({ loaded, findings, skipped = [], gate }: CheckResult): readonly string[] {
   const unsimulated = loaded.filter(hasUnsimulatedPods).map(displayName);
   const unmeasured = findings.filter(({ id }) => id === "not-measured").map(displayName);
@@ -67,7 +74,10 @@ export function gapsIn({ loaded, findings, skipped = [], gate }: CheckResult): r
   ];
 }
 
-/** The verdict with its counts: `VIOLATED, with 1 failure`. Beside a risk, "holds" would promise too much. */
+/**
+ * Formats the verdict with its counts, such as `VIOLATED, with 1 failure`. If there are risks, it says `NO FAILURE`
+ * instead of `HOLDS`, which would promise too much.
+ */
 export function verdictInWords({ verdict }: CheckResult, risks: readonly Risk[]): string {
   const count = countRisks(risks);
   const word = { holds: "HOLDS", violated: "VIOLATED", unknown: "UNDECIDED" }[verdict];
@@ -75,7 +85,7 @@ export function verdictInWords({ verdict }: CheckResult, risks: readonly Risk[])
   return verdict === "holds" ? `NO FAILURE, but ${count}` : `${word}, with ${count}`;
 }
 
-/** What the verdict covers, and what it does not. */
+/** Returns the sentences that say what the verdict covers, and what was not checked. */
 export function scopeInWords(result: CheckResult): string {
   const gaps = gapsIn(result);
   const sentences = [
@@ -103,7 +113,10 @@ function whatHolds({ incidents, gate }: CheckResult): string {
   return `${pluralize(limited, "Service")} ${limited === 1 ? "keeps its" : "keep their"} limits in ${where}${rest}.`;
 }
 
-/** Only a verdict without any risk, downtime or gap is shown as good. */
+/**
+ * Returns the tone in which to show the verdict. It is `good` only if there is no risk, no downtime, and nothing
+ * unchecked.
+ */
 export function toneOfVerdict(result: CheckResult, risks: readonly Risk[]): "good" | "doubtful" | "bad" {
   if (result.verdict === "violated") return "bad";
   const isWhole = result.verdict === "holds" && result.incidents.length > 0 && gapsIn(result).length === 0;

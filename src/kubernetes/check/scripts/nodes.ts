@@ -1,4 +1,4 @@
-/** The incidents of nodes. */
+/** The scripts of the incidents that target nodes. */
 import type { Pod, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isDeleting } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
@@ -32,7 +32,10 @@ export function* cutOff(trial: Trial, { nodes }: IncidentTarget): IncidentScript
   trial.waitsUntilMs += MINUTE_MS;
 }
 
-/** kubectl drain --ignore-daemonsets --delete-emptydir-data */
+/**
+ * Drains the target's nodes as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does, and adds each drain
+ * that cannot finish to `blocked`.
+ */
 export function* drain(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of nodes) {
     const block = (causes: readonly Cause[]) =>
@@ -53,7 +56,9 @@ export function* drain(trial: Trial, { nodes }: IncidentTarget, blocked: Blocked
   }
 }
 
-/** An upgrade stops at the first drain that fails. */
+/**
+ * Upgrades the nodes one at a time by draining, restarting and uncordoning each. Stops at the first drain that fails.
+ */
 export function* upgrade(trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of target.nodes) {
     const [one, before] = [{ ...target, nodes: [node] }, blocked.length];
@@ -83,7 +88,11 @@ function budgetsOf(trial: Trial, { metadata }: Pod): readonly PodDisruptionBudge
     );
 }
 
-/** @param failure the error with which kubectl has ended */
+/**
+ * Returns the causes that keep the drain of a node from finishing.
+ *
+ * @param failure the error with which kubectl exited, if any
+ */
 function whyDrainStops(trial: Trial, node: string, failure?: string): readonly Cause[] {
   const pods = podsOn(trial, node);
   const causes = pods.map((pod): Cause => {
@@ -110,7 +119,10 @@ function whyDrainStops(trial: Trial, node: string, failure?: string): readonly C
   return causes.filter(({ by }, i) => causes.findIndex((other) => other.by === by) === i);
 }
 
-/** The outermost owner of a pod. Unlike the name of the pod, it is the same in every run. */
+/**
+ * Returns the display name of a pod's top-level owner, or of the pod if it has none. Unlike a generated pod name, the
+ * owner's name is the same in every run.
+ */
 function workloadOf(trial: Trial, pod: Pod): string {
   const owners = [...podsByWorkload(trial, [pod]).keys()];
   return owners.at(-1) ?? displayName(objectNameOf(pod));

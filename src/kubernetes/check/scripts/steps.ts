@@ -6,13 +6,16 @@ export interface IncidentTarget {
   readonly name: string;
   readonly nodes: readonly string[];
   readonly workload: ObjectName | null;
-  /** Other targets for which everything is the same. */
+  /** The names of other targets that are equivalent to this one. */
   readonly equal: readonly string[];
   /** The targets of both incidents of a pair. */
   readonly parts?: readonly IncidentTarget[];
 }
 
-/** The steps of an incident. It yields conditions, and continues when they hold. Whoever gives up calls `return`. */
+/**
+ * The steps of an incident, as a generator. It yields conditions, and is resumed once they hold. A caller that stops
+ * waiting calls `return`.
+ */
 export type IncidentScript = Generator<() => boolean, void>;
 
 export const SECOND_MS = 1000;
@@ -23,7 +26,7 @@ export function after(trial: Trial, ms: number): () => boolean {
   return () => trial.nowMs >= end;
 }
 
-/** Takes some steps, and calls `onStuck` if the run ends before they do. */
+/** Runs `steps`, and calls `onStuck` if the run ends before they finish. */
 export function* attempt(steps: Iterable<() => boolean>, onStuck: () => void): IncidentScript {
   let isDone = false;
   try {

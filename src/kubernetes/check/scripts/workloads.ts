@@ -1,4 +1,4 @@
-/** The incidents of workloads. */
+/** The scripts of the incidents that target workloads. */
 import { findCondition } from "../../../../models/machinery/conditions.ts";
 import type { Deployment, KubeObject, Pod } from "../../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../../models/machinery/meta.ts";
@@ -22,7 +22,9 @@ interface Rolled extends KubeObject {
   readonly status?: Readonly<Record<string, number | undefined>>;
 }
 
-/** How often people send a command that fails, as it may while a master is lost. */
+/**
+ * The number of times that a failing kubectl command is tried. Commands may fail while a control plane node is lost.
+ */
 const ATTEMPTS = 120;
 
 export function* killPod(trial: Trial, { workload }: IncidentTarget): IncidentScript {
@@ -59,7 +61,10 @@ export function rollOut(image: string) {
   };
 }
 
-/** With the strategy OnDelete, people delete one pod after the other, and wait until all are ready again. */
+/**
+ * Rolls out a workload with the OnDelete strategy as a person would: deletes one pod at a time, and waits after each
+ * until all pods are ready again.
+ */
 function* replaceInTurn(trial: Trial, workload: ObjectName): IncidentScript {
   const old = podsOf(trial, workload);
   for (const pod of old.toReversed()) {
@@ -82,7 +87,10 @@ function current(trial: Trial, workload: ObjectName): Rolled {
     .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name)!;
 }
 
-/** Each container gets the new image, and starts and stops as before. */
+/**
+ * Returns the kubectl patch that gives every container of a workload the new image. The containers keep their simulated
+ * start and stop behaviour.
+ */
 function newImages(workload: ObjectName, object: KubeObject, image: string): KubectlCommand {
   const containers = containersOf(object).map((one) => ({ name: one.name, image: withBehaviourOf(one, image) }));
   const { namespace, name } = workload;
@@ -90,7 +98,10 @@ function newImages(workload: ObjectName, object: KubeObject, image: string): Kub
   return { kind: "patch", type: "strategic", resource: resourceOf(workload), namespace, name, patch };
 }
 
-/** Whether all pods that a rollout replaces have this image, as far as API servers have heard. */
+/**
+ * Returns whether a rollout is complete according to the workload's status: all pods that it replaces have the given
+ * image.
+ */
 function hasArrived(object: Rolled, image: string): boolean {
   if (containersOf(object).some((container) => !container.image?.endsWith(image))) return false;
   const { kind, spec, status = {}, metadata } = object;
@@ -107,7 +118,10 @@ function whyRolloutWaits(trial: Trial, workload: ObjectName): string {
   return whyNotRunning(trial, object) ?? creationFailureOf(trial, workload) ?? "the new version never arrives";
 }
 
-/** Why the API refuses the pods of a Deployment. */
+/**
+ * Returns the API server's reason for rejecting the pods of a Deployment, or null if there is none or the workload is
+ * not a Deployment.
+ */
 export function creationFailureOf(trial: Trial, { kind, namespace, name }: ObjectName): string | null {
   const found = trial
     .objects<Deployment>("deployments")

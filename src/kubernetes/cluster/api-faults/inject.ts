@@ -4,7 +4,7 @@ import { formatSeconds } from "../../../engine/reporters/format.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import type { ApiFaultCommand } from "./machine.ts";
 
-/** Begins or ends a fault in all API servers that run. They have to be made by `withApiFaults`. */
+/** Starts or ends an API fault in all running API servers. The servers must have been wrapped with `withApiFaults`. */
 export function commandApiServers(world: World<ClusterTypes>, command: ApiFaultCommand): void {
   const { name, fault, lastsUs } = command;
   if (fault === null) world.tell(() => `the fault ${name} ends`);

@@ -13,27 +13,27 @@ import type { ApiMessage, ApiWatchRequest, WatchEvent, WatchId } from "../../../
 import { tooOldResourceVersion } from "../../../../models/machinery/status.ts";
 import type { ApiFault } from "./schema.ts";
 
-/** Tells an API server to begin a fault, or, without one, to end it. */
+/** A command that tells an API server to start the fault `name`, or to end it if `fault` is null. */
 export interface ApiFaultCommand {
   readonly name: string;
   readonly fault: ApiFault | null;
-  /** After how long it ends by itself. */
+  /** The duration after which the fault ends by itself. */
   readonly lastsUs?: Micros;
 }
 
-/** How far a fault has got in one API server. */
+/** The progress of an API fault in one API server. */
 export interface ApiFaultProgress {
   readonly phase: "waiting" | "active" | "over";
-  /** The object whose change has begun it. */
+  /** The object whose change triggered the fault. */
   readonly object: {
     readonly resource: string;
     readonly name: string;
     readonly uid: string;
     readonly resourceVersion: string;
   } | null;
-  /** The reads that got an older state, or the events that watches have missed. */
+  /** The number of reads that returned a stale state, or of events that watches missed. */
   readonly affected: number;
-  /** The lists and watches that were not stale, because they asked for the latest state. */
+  /** The number of lists and watches that were not stale, because they asked for the latest state. */
   readonly fresh: number;
 }
 
@@ -42,7 +42,10 @@ type Message<Kind extends ApiMessage["kind"]> = Extract<ApiMessage, { readonly k
 interface Running extends ApiFaultProgress {
   readonly name: string;
   readonly fault: ApiFault;
-  /** The state of the stale server. States are immutable, so it is the one that this server had back then. */
+  /**
+   * The state of the simulated stale API server. States are immutable, so this is simply an earlier state of this
+   * server.
+   */
   readonly stale: ApiServerState | null;
   /** The resources that clients have listed at the stale server, so that their watches go there as well. */
   readonly listed: readonly string[];
@@ -52,23 +55,35 @@ interface Running extends ApiFaultProgress {
   readonly blind: readonly WatchId[];
 }
 
-/** A symbol, so that traces do not show a second state. */
+/**
+ * The key under which an API server's state holds its faults. It is a symbol so that traces do not show the stale
+ * server's state as well.
+ */
 const FAULTS = Symbol("faults");
 type State = ApiServerState & { readonly [FAULTS]?: readonly Running[] };
 
 const TIMER = "api fault ";
-/** A gap that waits for the end of a state ends after this time, because that end may need the client to act. */
+/**
+ * The maximum duration of a watch gap that was triggered by an object's state and waits for that state to end. The
+ * limit is needed because the state may only end if the client acts.
+ */
 const GAP_US_MAX = 10_000_000;
-/** Faults and Clocks stay visible. */
+/**
+ * The suffix of seatrial's own resources, such as Faults and Clocks. A fault on all resources does not affect these.
+ */
 const CONTROL_SUFFIX = ".seatrial.io";
 
-/** The progress of a fault. Null: the server does not know of it, perhaps because it has restarted. */
+/**
+ * Returns the progress of the fault `name`. Returns null if the server does not know the fault, for example because it
+ * has restarted.
+ */
 export function progressOf(state: ApiServerState, name: string): ApiFaultProgress | null {
   return (state as State)[FAULTS]?.find((one) => one.name === name) ?? null;
 }
 
 /**
- * An API server that takes an {@link ApiFaultCommand} as a request. Without one, it is the same as `server`.
+ * Wraps an API server so that it accepts an {@link ApiFaultCommand} as a request. Until it gets one, it behaves exactly
+ * like `server`.
  *
  * @param isOutside whether faults affect this client
  */
@@ -134,7 +149,10 @@ class FaultTurn {
     this.#effects.push({ kind: "setTimer", name: TIMER + name + suffix, minUs: us, maxUs: us });
   }
 
-  /** Stale watches catch up, and those that have missed events expire. */
+  /**
+   * Ends the fault that `timer` belongs to. Watches at the stale server catch up, and watches that have missed events
+   * expire.
+   */
   #end(timer: string): void {
     const running = this.#named(timer.replace(/ gap$/, ""));
     if (running === undefined || running.phase === "over") return;
@@ -157,7 +175,10 @@ class FaultTurn {
 
   // ---- The stale server
 
-  /** Hands a message of a client to a stale server. False: it is for the fresh one. */
+  /**
+   * Routes a client's message to a stale server if a fault applies to it. Returns false if the up-to-date server must
+   * handle the message.
+   */
   #goesToStale(input: Extract<Input<ApiServerTypes>, { readonly kind: "receive" }>): boolean {
     const { from, message } = input;
     if (message.kind === "apiWatchStop")
@@ -176,7 +197,7 @@ class FaultTurn {
       verb === "watch"
         ? resourceVersion === "0" || (resourceVersion === String(revision) && listed.includes(resource))
         : resourceVersion !== "" && Number(resourceVersion) <= revision;
-    // What the cache cannot answer at once needs the store, which is the same for both servers.
+    // A request that the stale cache cannot answer immediately needs the store, which both servers share.
     const answers = mayBeStale ? this.#server.step(stale!, input).effects.filter((one) => isSentTo(one, from)) : [];
     const answer = answers.find(({ message }) => message.kind !== "apiReview");
     if (answer === undefined) {
@@ -222,9 +243,9 @@ class FaultTurn {
   }
 
   /**
-   * Whether a watch gets an event. The event may begin a fault.
+   * Whether an event is delivered to a watch, rather than hidden by a fault. The event may also trigger a fault.
    *
-   * @param ended gets the gaps that it ends
+   * @param ended collects the names of the watch gaps that the event ends
    */
   #passes(watchId: WatchId, resource: string, event: WatchEvent, ended: Set<string>): boolean {
     const { name: objectName, uid = "", resourceVersion = "" } = event.object.metadata;

@@ -13,7 +13,7 @@ const trigger = {
   name: optional(described(Schema.String, "The name of the object that `when` waits for. Left out: any.")),
 };
 
-/** Faults in what API servers tell their outside clients. Components of the cluster do not notice them. */
+/** The faults that alter what API servers return to external clients. The cluster's own components are not affected. */
 export const API_FAULTS = {
   staleApiServer: described(
     Schema.Struct({
@@ -31,7 +31,7 @@ export const API_FAULTS = {
   ),
 };
 
-/** One such fault. Its resource has the name that the API server has for it. */
+/** The schema of one API fault. Its `resource` is named as the API server names it, not as in kubectl. */
 export const ApiFaultSchema = Schema.Struct({
   kind: Schema.Literals(["staleApiServer", "watchGap"]),
   ...API_FAULTS.watchGap.fields,

@@ -6,7 +6,7 @@ import { environmentWith } from "./library/environment.ts";
 
 const sized = (type: Type, sizeMax: number): Type => ({ ...type, sizeMax });
 
-/** Values by domain and name. */
+/** Returns the type of a two-level map of device attributes or capacities, keyed by domain and then by name. */
 function byDomain(value: Type, field?: () => Type): Type {
   const byName = { ...sized(mapOf(sized(STRING, 32), value), 32), ...(field === undefined ? {} : { field }) };
   return sized(mapOf(sized(STRING, 63), byName), 32);

@@ -3,28 +3,37 @@ import type { Target } from "../../../../models/proxy/index.ts";
 
 export type Address = Pick<Target, "ip" | "port" | "node">;
 
-/** The endpoints of a Service, from the time at which an ingress controller acts on them. */
+/** The endpoints of a Service, and the time from which an ingress controller uses them. */
 interface Update {
   readonly fromMs: number;
   readonly endpoints: readonly Address[];
 }
 
-/** How long a load balancer keeps using a useless node: a few health checks, some seconds apart. */
+/**
+ * How long a load balancer keeps sending requests to an unhealthy node: the time for a few health checks, some seconds
+ * apart.
+ */
 const NOTICED_MS = 10_000;
 
 /**
- * Remembers the nodes to which load balancers send requests from outside. A node is useful while it is up and, under
- * the traffic policy Local, has a ready endpoint. It also remembers the endpoints that ingress controllers use.
+ * Tracks the nodes to which load balancers send external requests, and the endpoints that ingress controllers use. A
+ * node is healthy for a load balancer while it is up and, under the traffic policy Local, has a ready endpoint.
  */
 export class LoadBalancers {
   /** When a load balancer or an ingress controller will next act, if nothing else changes. */
   changesAtMs = Number.POSITIVE_INFINITY;
-  /** By Service and node: since when the node has been useless; null: it is useful. */
+  /**
+   * The time since which each node has been unhealthy for a Service's load balancer, keyed by Service and node. Null
+   * while the node is healthy.
+   */
   readonly #since = new Map<string, number | null>();
   readonly #updates = new Map<string, Update[]>();
   readonly #delayMsOf: (ingress: string) => number;
 
-  /** @param delayMsOf how late the controller of an Ingress or a route, by its display name, acts on a change */
+  /**
+   * @param delayMsOf returns the delay with which the controller of an Ingress or a route reacts to a change, given
+   *   that object's display name
+   */
   constructor(delayMsOf: (ingress: string) => number = () => 0) {
     this.#delayMsOf = delayMsOf;
   }

@@ -29,7 +29,7 @@ export interface InjectedFault {
   readonly parts: ReadonlyMap<string, Fault>;
 }
 
-/** A simulated cluster that code drives. The same calls give the same run. */
+/** A simulated cluster that is controlled from code. It is deterministic: the same calls give the same run. */
 export class Cluster {
   /** The simulator, for everything that this class has no method for. */
   readonly world: World<ClusterTypes>;
@@ -37,7 +37,10 @@ export class Cluster {
   readonly proxies: ReadonlySet<string>;
   /** Listeners for the answers of kubectl. The id is the one that {@link kubectl} has returned. */
   readonly onAnswer = new Set<(id: RequestId, response: KubectlResponse) => void>();
-  /** Counts faults, heals and, from the first {@link runToChange} on, the changes at which that method stops. */
+  /**
+   * A counter of injected faults and heals. After the first call of {@link runToChange}, it also counts the changes at
+   * which that method stops.
+   */
   changes = 0;
   readonly #scenario: ClusterScenario;
   readonly #input: InputChannel;
@@ -48,10 +51,11 @@ export class Cluster {
   #stopsAtChange = false;
 
   /**
-   * Most callers want `startCluster` instead. Throws if the scenario contradicts itself.
+   * Creates a cluster from a scenario; most callers should use `startCluster` instead. Throws if the scenario is
+   * inconsistent.
    *
    * @param world a running world of this scenario, which keeps its observers until {@link observe} is called
-   * @param input carries out commands and faults, and may record them
+   * @param input applies commands and faults, and may record them
    */
   constructor(scenario: ClusterScenario, world?: World<ClusterTypes>, input: InputChannel = new DirectInput()) {
     if (world === undefined) refuseContradictions(scenario);
@@ -74,7 +78,10 @@ export class Cluster {
     return copy;
   }
 
-  /** Replaces your observers. Prefer it to `world.observe`, after which this class sees no answers or changes. */
+  /**
+   * Replaces the caller's observers. Use this method instead of `world.observe`, which would also remove the observers
+   * through which this class sees kubectl's answers and changes.
+   */
   observe(observers: readonly Observer<ClusterTypes>[]): void {
     this.#observers = observers;
     const answers: Observer<ClusterTypes> = {
@@ -139,7 +146,7 @@ export class Cluster {
     this.#stopsAtChange = this.world.stopped = false;
   }
 
-  /** Lets an observer or listener count a change of its own, and so stop {@link runToChange}. */
+  /** Reports a change that an observer or listener has detected itself, so that {@link runToChange} stops. */
   markChanged(): void {
     this.changes++;
     if (this.#stopsAtChange) this.world.stopped = true;
@@ -147,7 +154,7 @@ export class Cluster {
 
   // ---- kubectl
 
-  /** The number of commands that may wait for something at the same time. */
+  /** The number of kubectl commands that can be in progress at the same time. */
   get sessions(): number {
     return this.#scenario.system.config.kubectl.sessions;
   }
@@ -239,10 +246,11 @@ export class Cluster {
   }
 
   /**
-   * Reports the true state of nodes, pods, services, workloads and the control plane. Unlike {@link objects}, it
-   * shows at once that the pods of a lost node answer no requests.
+   * Reports the true state of nodes, pods, services, workloads and the control plane. Unlike {@link objects}, it shows
+   * immediately that the pods of a lost node answer no requests.
    *
-   * @param balancers the memory of load balancers between reports. Default: they notice every change at once
+   * @param balancers the state of the load balancers, kept between reports. By default, load balancers notice every
+   *   change immediately
    */
   health(balancers = new LoadBalancers()): ClusterHealth {
     const masters = controlPlaneSummary(this.world.processes);

@@ -10,19 +10,19 @@ import {
 } from "../kubectl/index.ts";
 import type { KubectlCommand } from "../system/requests.ts";
 
-/** A line of the console that has not ended. */
+/** A console command line that is still running. */
 interface Task {
   readonly id: number;
   readonly following: OutputStream | null;
   readonly steps: CommandStep[];
-  /** The step that kubectl works on. */
+  /** The step whose response the task is waiting for from kubectl, or null. */
   waiting: { readonly request: RequestId; readonly step: CommandStep; readonly before: KubeObject | null } | null;
 }
 
-/** Gives kubectl a command. Returns the id of the request, or what is wrong with it. */
+/** Submits a command to kubectl. Returns the id of the request, or a validation error. */
 type Ask = (command: KubectlCommand, task: number) => { readonly id: RequestId } | { readonly flaw: string };
 
-/** Carries out the lines of a console while the cluster runs. */
+/** Executes a console's command lines while the cluster runs. */
 export class CommandRunner {
   readonly #view: KubectlContext;
   readonly #ask: Ask;
@@ -61,13 +61,16 @@ export class CommandRunner {
     return this.#tasks.some((task) => task.id === id && task.following === null);
   }
 
-  /** Lets all lines continue, and returns whether this one has ended. */
+  /** Advances all running command lines, and returns whether the one with this id has ended. */
   hasEnded(id: number): boolean {
     this.goOn();
     return this.#tasks.every((task) => task.id !== id);
   }
 
-  /** Ends a command that only watches. What kubectl has begun goes on. */
+  /**
+   * Interrupts a command that only follows output, like Ctrl-C. Operations that kubectl has already started keep
+   * running.
+   */
   stop(id: number): void {
     if (!this.#tasks.some((task) => task.id === id && task.following !== null)) return;
     this.#tasks = this.#tasks.filter((task) => task.id !== id);
@@ -78,7 +81,7 @@ export class CommandRunner {
     this.#answers.set(id, response);
   }
 
-  /** Lets every task take what has happened since the last call. */
+  /** Advances every running command line with the responses and changes since the last call. */
   goOn(): void {
     this.#tasks = this.#tasks.filter((task) => (task.following === null ? this.#stepOn(task) : this.#look(task)));
   }
@@ -94,7 +97,7 @@ export class CommandRunner {
     return !hasEnded;
   }
 
-  /** Returns whether the task goes on. */
+  /** Runs the task's steps until it has to wait for kubectl. Returns whether the task is still running. */
   #stepOn(task: Task): boolean {
     for (;;) {
       if (task.waiting !== null) {
@@ -136,13 +139,13 @@ export class CommandRunner {
   }
 }
 
-/** Output of a line. */
+/** A piece of output from a console command line. */
 export interface ConsoleOutput {
   readonly id: number;
   readonly text: string;
   readonly isError: boolean;
-  /** Whether nothing more follows. */
+  /** Whether the command has ended, so that no more output follows. */
   readonly hasEnded: boolean;
-  /** Whether it goes on until somebody stops it. */
+  /** Whether the command keeps running until it is stopped. */
   readonly isEndless: boolean;
 }

@@ -5,7 +5,7 @@ import { whyUnreachable } from "../system/objects.ts";
 import type { Cluster } from "./cluster.ts";
 import { CommandRunner } from "./command-runner.ts";
 
-/** An option or a command names something that the cluster does not have, or contradicts another. */
+/** Thrown if an option or a command names something that the cluster does not have, or contradicts another one. */
 export class InvalidInputError extends Error {
   readonly reason: string;
 

@@ -3,14 +3,14 @@ import { indexValues } from "../../../../models/machinery/client/indexers.ts";
 import type { PersistentVolume, Pod } from "../../../../models/machinery/kinds/index.ts";
 import type { ObjectSource } from "./reachability.ts";
 
-/** A disk that a node has. */
+/** A disk that is attached to a node. */
 export interface AttachedDisk {
   /** `namespace/name` of its claim. */
   readonly claim: string;
   readonly node: string;
 }
 
-/** All disks that are attached to a node. Directories of a host and shares of a network are none. */
+/** Returns all disks that are attached to a node. Host directories and network shares do not count as disks. */
 export function attachedDisks(cluster: ObjectSource): readonly AttachedDisk[] {
   const attachments = cluster
     .objects<VolumeAttachment>(ATTACHMENTS)
@@ -25,7 +25,7 @@ export function attachedDisks(cluster: ObjectSource): readonly AttachedDisk[] {
   });
 }
 
-/** The disk that a pod needs and another node still has; null if there is none. */
+/** Returns a disk that the pod needs but that is still attached to another node, or null if there is none. */
 export function diskOnOtherNode(pod: Pod, disks: readonly AttachedDisk[]): AttachedDisk | null {
   const { nodeName = "" } = pod.spec;
   if (nodeName === "" || disks.length === 0) return null;

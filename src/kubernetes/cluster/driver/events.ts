@@ -21,9 +21,12 @@ export function applyClusterEvent(world: World<ClusterTypes>, event: ClusterEven
   else namedFaultsOf(world).end(event.name);
 }
 
-/** The way by which events reach a cluster. */
+/** The channel through which commands and faults reach a cluster. */
 export interface InputChannel {
-  /** False if other clients can add nodes and resources, so that the scenario cannot tell what a command may name. */
+  /**
+   * Whether this channel is the cluster's only client. If not, other clients can add nodes and resources, so the names
+   * in a command cannot be validated against the scenario.
+   */
   readonly isOnlyClient: boolean;
   /**
    * Carries out an event. For a command, returns the id of the request.
@@ -55,12 +58,15 @@ export class DirectInput implements InputChannel {
   }
 }
 
-/** Carries out events so that a scenario can repeat them, and records that scenario. Each takes a microsecond. */
+/**
+ * An input channel that applies events reproducibly, and records them as a scenario that replays them. Each event takes
+ * one microsecond of simulated time.
+ */
 export class ScenarioLog implements InputChannel {
   readonly isOnlyClient = true;
   readonly #initial: object;
   #workload: readonly (KubectlCommand & { readonly atMs: number })[] = [];
-  /** `toMs` is null while the fault lasts. */
+  /** The recorded faults by name, with the time at which each was healed. `toMs` is null while the fault is active. */
   #faults = new Map<string, { readonly fault: Fault; readonly toMs: number | null }>();
 
   /** @param initial the other fields of the scenario, such as `suite` and `system` */
@@ -108,11 +114,16 @@ function durationField(fault: Fault): "downMs" | "durationMs" | null {
   return "downMs" in fault ? "downMs" : "durationMs" in fault ? "durationMs" : null;
 }
 
-/** The faults of a world by name. Each is injected at once or waits for its point, and lasts until it is ended. */
+/**
+ * The named faults of a world. A fault is injected either immediately or when its fault point is reached, and stays
+ * active until it is ended.
+ */
 export class NamedFault<T extends MachineTypes = MachineTypes> {
   readonly #world: World<T>;
   readonly #injector: FaultInjector<T>;
-  /** Null: it waits for its point, or has found no target. */
+  /**
+   * The injected fault for each name. Null if the fault is still waiting for its fault point, or has found no target.
+   */
   readonly #faults = new Map<string, ActiveFault | null>();
 
   constructor(world: World<T>) {
@@ -124,7 +135,7 @@ export class NamedFault<T extends MachineTypes = MachineTypes> {
     this.end(name);
     this.#faults.set(name, null);
     const inject = (self: ProcessId | null) => {
-      // It may have been ended while it waited.
+      // The fault may have been ended while it was waiting for its fault point.
       if (this.#faults.get(name) === null) this.#faults.set(name, this.#injector.strike(fault, self));
     };
     if (fault.on === undefined) inject(null);
@@ -140,7 +151,9 @@ export class NamedFault<T extends MachineTypes = MachineTypes> {
     return this.#faults.has(name);
   }
 
-  /** The targets of a fault. Null: it has none so far. */
+  /**
+   * Returns the injected fault of this name, with its targets. Returns null if it has not affected any target so far.
+   */
   struck(name: string): ActiveFault | null {
     return this.#faults.get(name) ?? null;
   }

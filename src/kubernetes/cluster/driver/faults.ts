@@ -14,7 +14,9 @@ function kind<Fields extends Schema.Struct.Fields>(
   return { schema: described(Schema.Struct(fields), description), faults };
 }
 
-/** The driver decides when a fault begins and ends. */
+/**
+ * Placeholder times for a simulator fault. They are ignored, because the driver decides when a fault begins and ends.
+ */
 const LASTING = { atMs: 0, durationMs: 0 };
 
 /**
@@ -63,7 +65,7 @@ export type ClusterFaults = {
   readonly [Kind in keyof typeof CLUSTER_FAULTS]: (typeof CLUSTER_FAULTS)[Kind]["schema"]["Type"];
 };
 
-/** A fault names a node, zone or process that the cluster does not have. */
+/** Thrown if a fault names a node, zone or process that the cluster does not have. */
 export class UnknownTargetError extends Error {}
 
 /** Translates a named fault into faults of the simulator. Throws if its kind, a field or a target is unknown. */

@@ -11,13 +11,13 @@ import { servicesWithPods } from "./workloads.ts";
 
 const withoutAge = () => "";
 
-/** The worst first. */
+/** All health levels, worst first. */
 const TONES: readonly Tone[] = ["bad", "part", "leaving", "good"];
 
 /** The state of nodes, pods and services at one moment. */
 export interface ObservedStatus {
   readonly nodes: readonly NodeSummary[];
-  /** Pods on no node. */
+  /** Pods that are not assigned to any node. */
   readonly waiting: readonly PodSummary[];
   /** Services with pods, and Ingresses. `share` is the fraction of requests that get an answer, from 0 to 1. */
   readonly services: readonly { readonly namespace: string; readonly name: string; readonly share: number }[];
@@ -30,7 +30,11 @@ export interface ClusterHealth extends ObservedStatus {
   readonly masters: readonly ProcessSummary[];
 }
 
-/** @param balancers what load balancers remember */
+/**
+ * Summarizes the current state of a cluster's nodes, pods and services.
+ *
+ * @param balancers the state of the load balancers, kept between calls
+ */
 export function summarizeCluster(cluster: RoutedCluster, balancers: LoadBalancers): ObservedStatus {
   const { lost } = cluster;
   const reach = new Reachability(cluster);
@@ -67,7 +71,11 @@ export function summarizeCluster(cluster: RoutedCluster, balancers: LoadBalancer
   };
 }
 
-/** @param truth why it does not work, whatever the API says; null: it works */
+/**
+ * Summarizes a pod's readiness and health.
+ *
+ * @param truth the actual reason why the pod does not work, whatever the API reports; null if it works
+ */
 function summarizePod(pod: Pod, truth: "dead" | "out of reach" | null): PodSummary {
   const { uid = "", namespace = "default", name, deletionTimestamp } = pod.metadata;
   const [, ready, status] = podCells(pod, withoutAge).map(String) as [string, string, string];
@@ -113,9 +121,12 @@ export interface PodSummary {
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
-  /** `1/1` */
+  /** The column `READY` of kubectl, such as `1/1`. */
   readonly ready: string;
-  /** The column `STATUS` of kubectl, unless that is wrong. */
+  /**
+   * The column `STATUS` of kubectl. If kubectl wrongly shows the pod as ready, the actual state instead: `dead` or `out
+   * of reach`.
+   */
   readonly status: string;
   readonly tone: Tone;
   /** Whether kubectl still says that all its containers are ready, although they are not. */

@@ -1,11 +1,17 @@
 /** Images from this registry cannot be pulled. */
 export const BROKEN_REGISTRY = "broken.example.com";
 
-/** The image of a rollout. It answers only after a second, so that a missing readiness probe shows. */
+/**
+ * The image to which a rollout updates. It answers requests only after a second, which exposes a missing readiness
+ * probe.
+ */
 export const NEW_VERSION = "registry.example.com/new-version:2";
 export const NEW_VERSION_START_MS = 1000;
 
-/** Programs take no new connections after SIGTERM, and end once they have answered. */
+/**
+ * The default behaviour of an image: its program accepts no new connections after SIGTERM, and exits once it has
+ * answered the open requests.
+ */
 export const ORDINARY = { image: "*", closesOnSigterm: true, pullMs: 1000, stopsAfterMs: 1000 };
 
 /** The behaviour of images in a cluster for users' manifests. */

@@ -7,7 +7,7 @@ import { displayName, type ObjectName, objectNameOf } from "./names.ts";
 export interface Backend {
   readonly service: string;
   readonly port: string | number;
-  /** Left out: that of the Ingress or the route. */
+  /** The namespace of the Service. Defaults to the namespace of the Ingress or the route. */
   readonly namespace?: string;
 }
 
@@ -49,7 +49,7 @@ interface BackendField {
   readonly field: string;
 }
 
-/** Each backend once, with the first field that names it. */
+/** Returns the distinct backends of an Ingress or a route, each with the first field that refers to it. */
 function backendFieldsOf(entry: KubeObject): readonly BackendField[] {
   const found = new Map<string, BackendField>();
   for (const one of isRoute(entry) ? ofRoute(entry) : ofIngress(entry)) {
@@ -73,7 +73,10 @@ function ofIngress({ spec = {} }: Ingress): readonly BackendField[] {
   ];
 }
 
-/** No schema has checked a route. A backend without weight gets no requests (gateway-api BackendRef). */
+/**
+ * Returns the Service backends of a Gateway API route. The route has not been validated against a schema, so any field
+ * may be malformed. A backend with weight 0 gets no requests and is skipped (gateway-api BackendRef).
+ */
 function ofRoute(route: KubeObject): readonly BackendField[] {
   const listAt = (value: unknown, name: string): readonly unknown[] =>
     isObject(value) && Array.isArray(value[name]) ? value[name] : [];
@@ -99,7 +102,10 @@ export function backendService(
   return services.find((one) => one.metadata.name === service && one.metadata.namespace === namespace);
 }
 
-/** The AWS Load Balancer Controller takes such a backend from an annotation. */
+/**
+ * A special port name of an Ingress backend, which tells the AWS Load Balancer Controller to take the backend from an
+ * annotation.
+ */
 const ACTION_PORT = "use-annotation";
 
 /** Finds the backends that do not exist. An ingress controller answers their requests with an error. */
@@ -127,7 +133,10 @@ export function portOf({ spec: { ports = [] } }: Service, wanted: Backend["port"
   return ports.find(({ name, port }) => wanted === name || wanted === port);
 }
 
-/** The name of a Service or an Ingress in results, which leave out the kind of a Service. */
+/**
+ * Returns the display name of a Service or an Ingress for use in results. The kind defaults to Service, because results
+ * omit it for Services.
+ */
 export function entryPointName(name: Omit<ObjectName, "kind"> & { readonly kind?: string }): string {
   return displayName({ kind: "Service", ...name });
 }

@@ -4,7 +4,7 @@ export function objectNameOf({ kind, metadata }: KubeObject): ObjectName {
   return { kind, namespace: metadata.namespace ?? "", name: metadata.name };
 }
 
-/** `Deployment shop/web`. */
+/** Returns an object's display name, such as `Deployment shop/web`. */
 export function displayName({ kind, namespace, name }: ObjectName): string {
   return `${kind} ${namespace === "" ? name : `${namespace}/${name}`}`;
 }
@@ -21,7 +21,7 @@ export interface ObjectName {
   readonly name: string;
 }
 
-/** Something that people should know, whatever happens. */
+/** A finding about an object that is reported to the user regardless of what happens in the simulation. */
 export interface CheckFinding extends ObjectName {
   readonly id: string;
   readonly text: string;

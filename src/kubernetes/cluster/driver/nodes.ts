@@ -9,7 +9,7 @@ export function isNodeReady({ status }: Node): boolean {
   return isConditionTrue(status?.conditions, "Ready");
 }
 
-/** Empty for a node without a zone. */
+/** Returns a node's zone, or an empty string if it has none. */
 export function zoneOf({ metadata }: Node): string {
   return metadata.labels?.[ZONE_LABEL] ?? "";
 }

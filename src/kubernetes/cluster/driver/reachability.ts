@@ -31,7 +31,7 @@ export type ObjectSource = Pick<RoutedCluster, "objects">;
 /** A Service, an Ingress or a route: where clients send requests. */
 export type EntryPoint = KubeObject;
 
-/** The outcome of requests at one moment, from the rules of proxies and the programs that run. */
+/** Computes which requests would be answered at one moment, from the proxies' rules and the running programs. */
 export class Reachability {
   readonly #cluster: RoutedCluster;
   readonly #lost: ReadonlySet<string>;
@@ -40,12 +40,12 @@ export class Reachability {
   /** Whether a program answers, by node, address and port. */
   readonly #known = new Map<string, boolean>();
   #pods: ReadonlyMap<string | undefined, Pod> | undefined;
-  /** Whether the same programs run as at the earlier look. */
+  /** Whether the same programs are running as in the earlier Reachability that was passed to the constructor. */
   readonly hasSamePrograms: boolean;
-  /** Rules of which all targets answer. They go on to do so until the programs on some node change. */
+  /** A cache of the proxy rules whose targets all answer. It stays valid until the programs on some node change. */
   readonly #healthyRules: WeakSet<PortRule>;
 
-  /** @param before an earlier look at the same cluster: this one then costs less */
+  /** @param before an earlier Reachability of the same cluster, whose cached results are reused where possible */
   constructor(cluster: RoutedCluster, before: Reachability | null = null) {
     this.#cluster = cluster;
     this.#lost = cluster.lost;
@@ -84,7 +84,10 @@ export class Reachability {
     return this.#answers({ ip: status?.podIP ?? "", port, node: spec.nodeName ?? "" });
   }
 
-  /** When the next program that is starting begins to listen, in milliseconds. No step of the cluster marks that. */
+  /**
+   * The time in milliseconds at which the next starting program begins to listen. No step of the simulation marks that
+   * moment.
+   */
   get nextListensAtMs(): number {
     const { now } = this.#cluster.world;
     let next = Number.POSITIVE_INFINITY;
@@ -98,10 +101,10 @@ export class Reachability {
   }
 
   /**
-   * The share of requests that get an answer. For a Service, the worse of inside and outside; for an Ingress, that of
-   * its worst backend.
+   * Returns the fraction of requests that get an answer. For a Service, this is the lower of the fractions for internal
+   * and for external clients; for an Ingress, the fraction of its worst backend.
    *
-   * @param balancers what load balancers remember; left out: they know everything at once
+   * @param balancers the state of the load balancers. By default, they notice every change immediately
    */
   answeredShare(entryPoint: EntryPoint, balancers = new LoadBalancers()): number {
     if (hasBackends(entryPoint)) {
@@ -116,12 +119,15 @@ export class Reachability {
     return Math.min(this.#fromInside(service), this.#fromOutside(service, balancers));
   }
 
-  /** An ingress controller sends each request to a ready pod, without a proxy. Null: the backend does not exist. */
+  /**
+   * Returns the fraction of requests to an Ingress backend that get an answer, or null if the backend does not exist.
+   * An ingress controller sends each request directly to a ready pod, bypassing the proxies.
+   */
   #throughIngress(ingress: KubeObject, backend: Backend, balancers: LoadBalancers): number | null {
     const service = backendService(ingress, backend, this.#cluster.objects<Service>("services"));
     const named = service === undefined ? undefined : portOf(service, backend.port);
     if (service === undefined || named === undefined) return null;
-    // What is outside the cluster is not simulated.
+    // A Service without a selector points outside the cluster, which is not simulated, so assume that it answers.
     if (Object.keys(service.spec.selector ?? {}).length === 0) return 1;
     const endpoints = this.#namedBy(service, named.name ?? "");
     const key = `${service.metadata.uid} ${named.port}`;
@@ -130,7 +136,10 @@ export class Reachability {
     );
   }
 
-  /** The share over all nodes to which a load balancer sends requests, or clients of node ports. */
+  /**
+   * Returns the fraction of external requests to a Service that get an answer, over all nodes that a load balancer or
+   * the clients of a node port send requests to.
+   */
   #fromOutside(service: Service, balancers: LoadBalancers): number {
     const { type, externalTrafficPolicy } = service.spec;
     if (type !== "LoadBalancer" && type !== "NodePort") return 1;
@@ -150,7 +159,7 @@ export class Reachability {
     return shares.length === 0 ? 0 : shares.reduce((sum, share) => sum + share, 0) / shares.length;
   }
 
-  /** The share over all nodes that are up. */
+  /** Returns the fraction of in-cluster requests to a Service that get an answer, over all nodes that are up. */
   #fromInside(service: Service): number {
     const { name, namespace = "" } = service.metadata;
     if (service.spec.clusterIP === "None") return this.#shareOf(this.#namedBy(service));
@@ -190,7 +199,10 @@ export class Reachability {
     return answers;
   }
 
-  /** If a container declares the port, no other container of its pod answers for it. */
+  /**
+   * Whether a program on this runtime accepts connections at the IP address and port. If a container declares the port,
+   * only that container of the pod counts.
+   */
   #listensOn({ state, config }: Runtime, ip: string, port: number): boolean {
     const { now } = this.#cluster.world;
     const { container } = listenerAt({ state, config, now }, ip, port, "open") ?? {};
@@ -204,7 +216,10 @@ export class Reachability {
     return listenerAt({ state: { ...state, containers }, config, now }, ip, port, "open")?.container != null;
   }
 
-  /** The ready endpoints of a service, as DNS has them if it is headless. Without a port name, of its first port. */
+  /**
+   * Returns the ready endpoints of a Service, which are the addresses that DNS returns if it is headless. Uses the port
+   * `portName`, or by default the first port.
+   */
   #namedBy(service: Service, portName?: string): readonly Address[] {
     return slicesOf(service, this.#cluster.objects<EndpointSlice>("endpointslices")).flatMap(({ endpoints, ports }) =>
       (endpoints ?? [])
@@ -227,7 +242,10 @@ export function slicesOf({ metadata }: KubeObject, slices: readonly EndpointSlic
 
 const PROXIES_MAX = 8;
 
-/** All proxies of a small cluster, some in each part of a large one. */
+/**
+ * Returns the ids of the proxies whose rules are inspected: all proxies in a small cluster, and an evenly spread sample
+ * in a large one.
+ */
 export function sampleProxies(
   processes: readonly Pick<ProcessView<ClusterTypes>, "id" | "config">[],
 ): ReadonlySet<string> {
@@ -240,7 +258,7 @@ export function sampleProxies(
 
 const WATCHED: readonly string[] = ["pods", "nodes", "endpointslices", ATTACHMENTS];
 
-/** Whether a step changes what requests meet, or what the API says of pods and nodes. */
+/** Whether a step may change the outcome of requests, or what the API reports about pods and nodes. */
 export function affectsAvailability(before: ClusterTypes["state"], after: ClusterTypes["state"]): boolean {
   if (after.kind !== "apiServer" || before.kind !== "apiServer") return true;
   return after.caches.some(

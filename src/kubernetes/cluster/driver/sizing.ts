@@ -23,12 +23,15 @@ const NODES_MAX = 200;
 /** How many pods a simulated cluster may have; more would take hours. */
 export const PODS_MAX = 5000;
 
-/** How many pods the objects ask for; of a DaemonSet, one. */
+/** Returns the total number of pods that the objects request. A DaemonSet counts as one pod. */
 export function totalDesiredPods(objects: readonly KubeObject[]): number {
   return objects.reduce((sum, object) => sum + (podSpecOf(object) === null ? 0 : desiredPodCount(object)), 0);
 }
 
-/** A cluster for these objects, at Kubernetes' own durations, with the given nodes or as many as are needed. */
+/**
+ * Returns the options for a cluster that can run these objects, with Kubernetes' default timings. The cluster has the
+ * given nodes, or else as many as the objects need.
+ */
 export function clusterSpecFor(objects: readonly KubeObject[], nodes: readonly Node[]): ClusterOptions {
   return {
     runtime: "containerd",
@@ -68,10 +71,13 @@ function attachSettingsFor(objects: readonly NamesDriver[]): Readonly<Record<str
   return attachlessDrivers.length === 0 ? {} : { attachlessDrivers };
 }
 
-/** Kinds that only some clusters use. People may add them at any time. */
+/**
+ * Kinds whose controllers only some clusters need. An interactive cluster enables them all, because users may create
+ * such objects at any time.
+ */
 const OPTIONAL = [{ kind: "ResourceQuota" }, { kind: "LimitRange" }, { kind: "HorizontalPodAutoscaler" }];
 
-/** {@link clusterSpecFor}, for people who go on to add objects of any kind. */
+/** Like {@link clusterSpecFor}, but for interactive use, where users may later add objects of any kind. */
 export function interactiveClusterSpec(objects: readonly KubeObject[], nodes: readonly Node[]): ClusterOptions {
   const { config, ...system } = clusterSpecFor(objects, nodes);
   const controllers = controllerSettingsFor(OPTIONAL, config?.controllers as ControllerSettings);
@@ -83,11 +89,11 @@ export function withConsoleSessions<Options extends ClusterOptions>(options: Opt
   return { ...options, config: { ...options.config, kubectl: { ...options.config?.kubectl, sessions: 20 } } };
 }
 
-/** What a cluster needs to run the programs of some manifests. */
+/** The settings that a cluster needs to simulate the programs in a set of manifests. */
 export interface ProgramSetup {
-  /** The behaviours that differ from the ordinary ones. */
+  /** The behaviours of the images that differ from the default behaviour. */
   readonly images: NonNullable<ClusterOptions["images"]>;
-  /** An object as it is to be applied: its containers name those images. */
+  /** Rewrites an object before it is applied, so that its containers refer to the entries of `images`. */
   readonly prepare: (object: KubeObject) => KubeObject;
   /** The longest time that a program takes to start. */
   readonly startSeconds: number;
@@ -102,7 +108,10 @@ export const ORDINARY_PROGRAMS: ProgramSetup = {
   hasWebhooks: false,
 };
 
-/** A single master has no rival, and its renewals and heartbeats would be half of all work in a quiet cluster. */
+/**
+ * Longer election and heartbeat intervals for a cluster with a single master. That master has no competitor, and its
+ * lease renewals and heartbeats would otherwise be half of all work in an idle cluster.
+ */
 const SINGLE_MASTER = {
   election: { retryPeriodMs: 60_000, renewDeadlineMs: 120_000, leaseDurationMs: 240_000 },
   store: { heartbeatIntervalMs: 900 },
@@ -138,8 +147,9 @@ export function startClusterFor(
 }
 
 /**
- * Leaves out the processes that change no result. Nobody sends requests: their outcome is read from the rules of some
- * proxies, and each further proxy makes every change of an endpoint cost more. The traffic policy Local needs them all.
+ * Filters out the processes that cannot affect any result. No client sends real requests: their outcome is computed
+ * from the rules of a sample of proxies, and each further proxy makes every endpoint change more expensive. All proxies
+ * are kept if a Service has the traffic policy Local.
  */
 function neededProcesses(
   processes: readonly ProcessSpec<ClusterTypes>[],
@@ -156,7 +166,7 @@ function neededProcesses(
 function largeEnough(objects: readonly KubeObject[]): ClusterOptions {
   const needed = topologyNeeded(objects);
   const zones = Math.max(ZONES, Math.min(10, needed.zones));
-  // One node more than pods that must not share one, so that a lost node can be replaced.
+  // Use one node more than the number of pods that need separate nodes, so that a lost node can be replaced.
   const count = Math.min(NODES_MAX, Math.max(zones * NODES_A_ZONE, needed.nodes + 1));
   let [cpu, memory, pods] = [0, 0, 0];
   for (const object of objects) {
@@ -180,7 +190,10 @@ function largeEnough(objects: readonly KubeObject[]): ClusterOptions {
   };
 }
 
-/** The nodes of a real cluster. Their masters count only if the cluster shows them. */
+/**
+ * Returns the options for a cluster with the nodes of a real cluster. The number of masters is taken from those nodes
+ * only if the real cluster lists its masters.
+ */
 function givenNodes(nodes: readonly Node[]): ClusterOptions {
   const masters = nodes.filter(isMaster);
   return {

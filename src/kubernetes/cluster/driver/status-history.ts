@@ -5,10 +5,10 @@ import type { EntryPoint } from "../../cluster/driver/reachability.ts";
 import { slicesOf } from "../../cluster/driver/reachability.ts";
 import { podHealth, type Tone, toneOfShare } from "../../cluster/driver/status.ts";
 
-/** `gone`: it no longer exists. */
+/** The health of a service, node or pod. `gone` means that it no longer exists. */
 export type HealthLevel = Tone | "gone";
 
-/** How something in a cluster is at one moment. */
+/** The status of a service, node or pod at one moment. */
 export interface Status {
   readonly kind: "service" | "node" | "pod";
   readonly name: string;
@@ -16,7 +16,7 @@ export interface Status {
   readonly text: string;
 }
 
-/** A service, a node or a pod over time: what it was from each of these moments on. */
+/** The status of a service, node or pod over time, as a list of changes that each apply from `atSeconds` on. */
 export interface StatusSeries extends Pick<Status, "kind" | "name"> {
   readonly changes: readonly (Pick<Status, "tone" | "text"> & { readonly atSeconds: number })[];
 }
@@ -24,13 +24,13 @@ export interface StatusSeries extends Pick<Status, "kind" | "name"> {
 /** The statuses of the services, nodes and pods of a cluster over time. */
 export interface StatusHistory {
   readonly untilSeconds: number;
-  /** Only those that have changed. */
+  /** The series of the services, nodes and pods whose status changed. The others are omitted. */
   readonly tracks: readonly StatusSeries[];
-  /** How many have not. */
+  /** The number of services, nodes and pods whose status never changed. */
   readonly unchanged: number;
 }
 
-/** Looks at a cluster again and again, and remembers changes. */
+/** Samples the statuses in a cluster repeatedly, and records their changes. */
 export class StatusRecorder {
   readonly #tracks = new Map<
     string,
@@ -61,7 +61,11 @@ export class StatusRecorder {
   }
 }
 
-/** @param hasPower whether it can be reached; what the API says of a lost node is late */
+/**
+ * Returns the status of a node.
+ *
+ * @param hasPower whether the node is actually reachable. The API reports a lost node only after a delay
+ */
 export function nodeStatusOf(node: Node, hasPower: boolean): Status {
   const { name } = node.metadata;
   const cordoned = node.spec?.unschedulable === true ? ", cordoned" : "";
@@ -72,7 +76,11 @@ export function nodeStatusOf(node: Node, hasPower: boolean): Status {
   return { kind: "node", name, tone, text: `${isReady ? "ready" : "not ready"}${cordoned}` };
 }
 
-/** @param runs whether its programs run, on a node that can be reached */
+/**
+ * Returns the status of a pod.
+ *
+ * @param runs whether the pod's programs are actually running, on a reachable node
+ */
 export function podStatusOf(pod: Pod, runs: boolean): Status {
   const { name, namespace = "default", deletionTimestamp } = pod.metadata;
   const { nodeName = "" } = pod.spec;
@@ -88,9 +96,9 @@ export function podStatusOf(pod: Pod, runs: boolean): Status {
 }
 
 /**
- * A Service, or an Ingress, which has no endpoints of its own.
+ * Returns the status of a Service, or of an Ingress, which has no endpoints of its own.
  *
- * @param answeredShare the share of requests that get an answer; null: nobody sends any
+ * @param answeredShare the share of requests that get an answer, or null if no requests are sent
  */
 export function serviceStatusOf(
   entryPoint: EntryPoint,

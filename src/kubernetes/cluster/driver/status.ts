@@ -8,7 +8,10 @@ export function toneOfShare(share: number): Tone {
   return share >= 1 ? "good" : share > 0 ? "part" : "bad";
 }
 
-/** The one rule for the health of a pod. A pod that has succeeded is not ready, and yet nothing is wrong with it. */
+/**
+ * Classifies the health of a pod; all other code should use this function. `succeeded` is separate because such a pod
+ * is not ready, yet nothing is wrong with it.
+ */
 export function podHealth(pod: Pod): "ready" | "unready" | "succeeded" | "failed" {
   const phase = pod.status?.phase;
   return phase === "Succeeded" ? "succeeded" : phase === "Failed" ? "failed" : isPodReady(pod) ? "ready" : "unready";

@@ -111,7 +111,7 @@ function whyWaiting(pod: Pod, cluster: ObjectSource): string {
   return `container ${unready?.name ?? spec.containers[0]?.name} of pod ${metadata.name} is not ready`;
 }
 
-/** The message of the API that keeps a ReplicaSet from creating pods. */
+/** Returns the API's error message that explains why a workload's ReplicaSet cannot create pods, or null. */
 function whyNoPods(cluster: ObjectSource, object: KubeObject): string | null {
   const conditions = [
     ...cluster.objects<ReplicaSet>("replicasets").filter((set) => controllerOf(set)?.name === object.metadata.name),

@@ -1,4 +1,4 @@
-/** The rules of an API server that runs admission policies, and checks their objects and those of webhooks. */
+/** The API server rules that run admission policies, and that validate policy and webhook objects. */
 import { registrationStrategy } from "../../../../models/apiserver/admission/dynamic/kinds.ts";
 import { type AdmissionLibraries, GROUP } from "../../../../models/apiserver/admission/dynamic/types.ts";
 import type { ApiRules } from "../../../../models/apiserver/index.ts";
@@ -27,9 +27,9 @@ const dynamicAdmission: AdmissionLibraries = {
 };
 
 /**
- * The rules with CEL, for custom resources, for admission and for the selectors of devices.
+ * Returns the API server rules with CEL support, which custom resources, admission and device selectors use.
  *
- * @param allowsHttp whether webhooks may have a URL without TLS, as simulated programs serve them
+ * @param allowsHttp whether a webhook may have a URL without TLS, which is how simulated programs serve webhooks
  */
 export function rulesWithCel(allowsHttp: boolean): Pick<ApiRules, "strategyFor" | "dynamicAdmission"> {
   const strategies = new Map<string, Strategy | undefined>();

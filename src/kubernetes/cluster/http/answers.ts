@@ -13,7 +13,7 @@ import { asSent, warningsAboutStored } from "./sent-objects.ts";
 import { tableOf } from "./tables/index.ts";
 import { warningHeader } from "./warnings.ts";
 
-/** A request of the API, and how its client wants the answer. */
+/** A request to the API, and the format in which its client wants the response. */
 export interface ApiCall {
   readonly kind: "call";
   readonly request: ApiRequest;
@@ -21,7 +21,10 @@ export interface ApiCall {
   readonly form: ResponseFormat;
   /** Warnings for the client, beside the answer. */
   readonly warnings: readonly string[];
-  /** A deletion with `orphanDependents: false`. If its object has to wait, it gets 202 (endpoints/handlers/delete.go). */
+  /**
+   * Whether the request is a deletion with `orphanDependents: false`. Such a request gets status 202 if the object is
+   * not removed immediately (endpoints/handlers/delete.go).
+   */
   readonly cascades?: boolean;
 }
 
@@ -115,7 +118,10 @@ function metadataOf({ metadata }: KubeObject): object {
   return { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata };
 }
 
-/** Objects as the client wants to see them: one as it is, or any number as a table. */
+/**
+ * Converts objects to the response format that the client asked for: either a single object, or a table of any number
+ * of objects.
+ */
 function inForm(
   resource: ServedResource,
   form: ResponseFormat,
@@ -133,19 +139,22 @@ function inForm(
   return form.kind === "metadata" ? metadataOf(objects[0]!) : objects[0]!;
 }
 
-/** The beginning of the answer to a watch. Its body is a stream of {@link watchLines}. */
+/** The response headers of a watch. The response body is a stream of {@link watchLines}. */
 export const WATCH_HEADERS = { "content-type": "application/json", "cache-control": "no-cache, private" };
 
-/** The same for one watch: with its format, and the warning that its version is deprecated. */
+/**
+ * Returns the response headers for a specific watch: {@link WATCH_HEADERS}, plus its content type and a warning if its
+ * API version is deprecated.
+ */
 export function watchHeaders({ resource, form }: ApiWatch): HttpResponse["headers"] {
   const format = form.kind === "protobuf" ? { "content-type": `${PROTOBUF};stream=watch` } : {};
   return { ...WATCH_HEADERS, ...format, ...headersWith(resource, []) };
 }
 
 /**
- * Events of a watch as lines of its answer.
+ * Formats watch events as lines of the response body.
  *
- * @param isFirst whether they are the first ones: a table has its columns only once
+ * @param isFirst whether these are the first events of the watch; a table includes its column definitions only once
  */
 export function watchLines(
   { resource, form }: ApiWatch,
@@ -175,8 +184,8 @@ export function watchErrorLine(status: Status, watch?: ApiWatch): string {
 }
 
 /**
- * Whether a watch that the server refuses begins like any other, and says so in its first event: the client asked for
- * a version that is too old (apiserver storage/cacher, newErrWatcher).
+ * Whether a rejected watch gets a normal response with the error as its first event, instead of an HTTP error. That is
+ * the case if the client asked for a resource version that is too old (apiserver storage/cacher, newErrWatcher).
  */
 export function isWatchErrorEvent({ reason }: Status): boolean {
   return reason === "Expired" || reason === "Gone";

@@ -12,7 +12,10 @@ const DROPPED = [...CARRIED, "scale-down-tolerance", "scale-up-tolerance"].map(
   (name) => AUTOSCALER_ANNOTATION_PREFIX + name,
 );
 
-/** For each source of a metric: its fields in version 1, in Go's order, with their paths in version 2. `!`: never left out. */
+/**
+ * For each type of metric source, its fields in autoscaling/v1, in Go's order, with their paths in autoscaling/v2. A
+ * field marked `!` is never omitted.
+ */
 type Sources = Readonly<Record<string, string>>;
 
 const SPECS: Sources = {
@@ -44,7 +47,7 @@ function fieldsOf(line: string) {
   });
 }
 
-/** Patches are converted too, so a value can have any type. */
+/** Returns the value at a path, or undefined. Any step may have any type, because patches are converted too. */
 function at(value: unknown, ...path: readonly string[]): unknown {
   return path.reduce((outer, name) => (isObject(outer) ? outer[name] : undefined), value);
 }
@@ -84,7 +87,10 @@ function sourceInV2(source: Loose, line: string): Loose {
   return { ...result, target: defined({ type, value: isAverage && value === "0" ? undefined : value, ...averages }) };
 }
 
-/** Go writes the behaviour from a struct without names for JSON, and reads names in either case. */
+/**
+ * Applies `change` to the first letter of every field name, recursively. Go serialises an autoscaler's `behavior` from
+ * a struct without JSON tags, so it writes capitalised names, and it reads names in either case.
+ */
 function withInitials(value: unknown, change: (initial: string) => string): unknown {
   if (Array.isArray(value)) return value.map((item) => withInitials(item, change));
   if (!isObject(value)) return value;
@@ -119,7 +125,7 @@ function cpuIn(metric: unknown, part: "target" | "current"): unknown {
   return isCpu ? at(metric, "resource", part, "averageUtilization") : undefined;
 }
 
-/** The object with these annotations in place of those that carry fields. */
+/** Returns the object with the annotations that carry version 2 fields replaced by the values in `carried`. */
 function withCarried(object: Loose, carried: Loose): Loose {
   const { annotations: given, ...metadata } = fieldsIn(object["metadata"]);
   const own = Object.entries(fieldsIn(given)).filter(([name]) => !DROPPED.includes(name));
@@ -153,7 +159,10 @@ export function toAutoscalerV1(object: Loose): Loose {
   });
 }
 
-/** The value in an annotation. One that is no JSON is ignored. */
+/**
+ * Returns the value that one of the conversion annotations carries. Returns undefined if the annotation is missing or
+ * is not valid JSON.
+ */
 function carriedIn(object: Loose, name: (typeof CARRIED)[number]): unknown {
   try {
     return JSON.parse(String(at(object, "metadata", "annotations", AUTOSCALER_ANNOTATION_PREFIX + name)));
@@ -162,7 +171,7 @@ function carriedIn(object: Loose, name: (typeof CARRIED)[number]): unknown {
   }
 }
 
-/** An object, or a patch of one, in version 2. */
+/** Converts an autoscaling/v1 object, or a patch of one, to autoscaling/v2. */
 export function fromAutoscalerV1(object: Loose): Loose {
   const { targetCPUUtilizationPercentage: wanted, ...spec } = fieldsIn(object["spec"]);
   const { currentCPUUtilizationPercentage: used, ...status } = fieldsIn(object["status"]);

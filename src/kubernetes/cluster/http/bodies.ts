@@ -1,19 +1,22 @@
 import { parseValue } from "../manifests/documents.ts";
 import { fromProtobuf } from "./protobuf.ts";
 
-/** The types of bodies that objects may have. */
+/** The content types accepted for a request body that holds an object. */
 export const BODY_TYPES = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
 
-/** The most that a request may send (apiserver server/config.go, MaxRequestBodyBytes). */
+/** The maximum size of a request body (apiserver server/config.go, MaxRequestBodyBytes). */
 export const BODY_BYTES_MAX = 3 * 1024 * 1024;
-/** Go reads 10,000 levels. The models recurse over objects, and would exhaust the stack. */
+/**
+ * The maximum nesting depth of a request body. Go allows 10,000 levels, but the models recurse over objects and would
+ * overflow the stack.
+ */
 const DEPTH_MAX = 1000;
 
 /**
- * The content of a body.
+ * Parses a request body of the given content type.
  *
- * @param body one character for each byte
- * @throws Error if it is malformed, or nested too deeply
+ * @param body the raw body, with one character per byte
+ * @throws Error if the body is malformed, or nested too deeply
  */
 export function parseBody(body: string, type: string): unknown {
   const content = contentOf(Buffer.from(body, "latin1"), type);

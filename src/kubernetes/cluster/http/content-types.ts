@@ -6,15 +6,15 @@ import { PROTOBUF } from "./protobuf-encoding.ts";
 /** How a client wants to see objects. */
 export type ResponseFormat =
   | { readonly kind: "objects" }
-  /** The same, as protobuf. */
+  /** Full objects, encoded as protobuf. */
   | { readonly kind: "protobuf" }
-  /** Only their metadata. */
+  /** Only the objects' metadata. */
   | { readonly kind: "metadata" }
-  /** As `kubectl get` prints them. */
+  /** A table, as `kubectl get` prints it. */
   | { readonly kind: "table"; readonly includeObject: "None" | "Metadata" | "Object" }
-  /** The log of a container of a pod; empty: of its only one. */
+  /** The log of a pod's container. An empty `container` means the pod's only container. */
   | { readonly kind: "log"; readonly container: string }
-  /** The resource usage of these pods, or of their nodes. `name` empty: all of them. */
+  /** The resource usage of the listed pods, or of their nodes. An empty `name` means all of them. */
   | { readonly kind: "usage"; readonly of: string; readonly name: string }
   /** A token of a service account, for this TokenRequest. */
   | { readonly kind: "token"; readonly request: Json };
@@ -24,10 +24,10 @@ const OBJECTS: ResponseFormat = { kind: "objects" };
 const TYPES = ["", "*/*", "application/*", "application/json"];
 
 /**
- * The first supported format in the header `Accept` (apiserver endpoints/handlers/negotiation). Null: there is none.
- * Protobuf, which costs us more than JSON, is chosen last.
+ * Returns the first supported format in the `Accept` header, or null if there is none (apiserver
+ * endpoints/handlers/negotiation). Protobuf is chosen last, because it is more expensive for seatrial than JSON.
  *
- * @param hasProtobuf whether the resource is a built-in one
+ * @param hasProtobuf whether protobuf is available, which it is only for built-in resources
  */
 export function parseAccept(http: HttpRequest, query: URLSearchParams, hasProtobuf = false): ResponseFormat | null {
   const clauses = headerOf(http, "accept").split(",");

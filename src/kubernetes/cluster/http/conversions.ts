@@ -9,7 +9,7 @@ import { fromAutoscalerV1, toAutoscalerV1 } from "./autoscalers.ts";
 
 type Loose = { readonly [key: string]: unknown };
 
-/** Fields of an event, by their names in events.k8s.io/v1 (apis/events/v1/conversion.go). */
+/** Maps the field names of an Event in events.k8s.io/v1 to those in core v1 (apis/events/v1/conversion.go). */
 const OF_EVENTS: Readonly<Record<string, string>> = {
   regarding: "involvedObject",
   note: "message",
@@ -33,7 +33,10 @@ export function storedVersion(resource: Versioned): string {
 
 type Versioned = ResourceInfo & { readonly defined?: { readonly storedVersion: string } };
 
-/** What a request says of its version: the API server itself converts custom resources, and knows their definitions. */
+/**
+ * Returns the `apiVersion` field to pass with a request to the modelled API server. It is set only for custom
+ * resources, which that server converts itself, and for their definitions.
+ */
 export function versionOfRequest({ apiVersion, defined }: Versioned): { readonly apiVersion?: string } {
   return defined !== undefined || apiVersion === "apiextensions.k8s.io/v1" ? { apiVersion } : {};
 }

@@ -5,11 +5,14 @@ import { integerParameter, invalidOption, isDryRun, isObject, notSupported, Stat
 export interface DeleteRequest {
   readonly options: DeleteOptions;
   readonly isDry: boolean;
-  /** Whether it has the older option `orphanDependents: false`. */
+  /** Whether the request has the legacy option `orphanDependents: false`. */
   readonly cascades: boolean;
 }
 
-/** Options are in the body or in the query; the body counts (apiserver endpoints/handlers/delete.go). */
+/**
+ * Parses the options of a deletion from the body or the query. The body takes precedence (apiserver
+ * endpoints/handlers/delete.go).
+ */
 export function parseDeleteOptions(body: unknown, query: URLSearchParams): DeleteRequest {
   if (!isObject(body)) throw new StatusError(badRequest("the body of a deletion has to be DeleteOptions"));
   const { gracePeriodSeconds, propagationPolicy, preconditions, orphanDependents, dryRun } = body;

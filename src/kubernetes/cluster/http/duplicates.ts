@@ -3,14 +3,17 @@ import { renderPath } from "../../../engine/harness/schema.ts";
 /** A field in a JSON text. */
 interface WrittenField {
   readonly path: readonly (string | number)[];
-  /** Whether its object has had a field of this name before. `JSON.parse` keeps the last one, and says nothing. */
+  /** Whether the same object already has an earlier field of this name. `JSON.parse` silently keeps the last one. */
   readonly isRepeated: boolean;
 }
 
 /** All fields of a valid JSON text, as they are written. */
 export function fieldsInOrder(text: string): readonly WrittenField[] {
   const found: WrittenField[] = [];
-  /** The objects and lists around the present place: the names so far, or the position in a list. */
+  /**
+   * A stack of the objects and lists that enclose the current position: the field names seen so far in an object, or
+   * the index in a list.
+   */
   const around: { readonly names: Set<string> | null; at: string | number }[] = [];
   // Texts, and all marks between them.
   for (const [token] of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"\s*:?|[{}[\],]/g)) {

@@ -3,8 +3,8 @@ import type { ApiRequest, Status } from "../../../../models/machinery/api.ts";
 import { type HttpResponse, jsonResponse, statusObject } from "./http.ts";
 
 /**
- * The answer to a list whose token has expired. It has a token that goes on at the same key, in the latest state
- * (etcd3/errors.go, handleCompactedErrorForPaging). Null for any other failure.
+ * Returns the response to a list whose continue token has expired, or null for any other failure. The response includes
+ * a new token that continues at the same key in the latest state (etcd3/errors.go, handleCompactedErrorForPaging).
  */
 export function expiredPageResponse(request: ApiRequest, status: Status): HttpResponse | null {
   const token = request.verb === "list" && status.reason === "Expired" ? decodeContinue(request.continue) : null;

@@ -11,24 +11,31 @@ import { shiftTimestamps } from "./timestamps.ts";
 
 /** Carries out the requests of the API: one API server, or a client that knows several. */
 export interface ApiBackend {
-  /** @param answer gets the response; null: the connection to the API server broke, and the outcome is unknown */
+  /**
+   * Executes a request.
+   *
+   * @param answer called with the response, or with null if the connection to the API server broke and the outcome is
+   *   unknown
+   */
   call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void;
   /** Opens a watch, and returns a function that ends it. */
   watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void;
   /** The calendar time at the API server, in microseconds since 2026 began. */
   wallUs(): Micros;
-  /** The calendar time of the clients. Left out: the same. */
+  /** The wall-clock time of the clients. Defaults to the API server's time. */
   clientsWallUs?(): Micros;
-  /** The custom resources that are defined; see `customResources`. Left out: none. */
+  /** Returns the custom resources that are defined; see `customResources`. Defaults to none. */
   custom?(): readonly ServedResource[];
 }
 
-/** Gets what happens to a watch. */
+/** The callbacks that receive a watch's events and state changes. */
 export interface Watcher {
   /** The watch is open. */
   opened(): void;
   events(events: readonly WatchEvent[]): void;
-  /** The API server has ended or refused the watch. `status` null: its time is over. */
+  /**
+   * Called when the API server has ended or rejected the watch. `status` is null if the watch has reached its timeout.
+   */
   ended(status: Status | null): void;
   /** The connection to the API server broke. */
   broken(): void;
@@ -55,11 +62,12 @@ interface Outgoing {
 }
 
 /**
- * The API of Kubernetes as a listener for `createServer` of node:http.
+ * Returns a request listener for `createServer` of node:http that serves the Kubernetes API.
  *
  *     createServer(createApiListener(backend)).listen(8001);
  *
- * @param auth gives what is needed to authenticate and authorise a request. Left out: all clients are administrators
+ * @param auth returns the data needed to authenticate and authorise a request. By default, all clients are
+ *   administrators
  */
 export function createApiListener(
   backend: ApiBackend,
@@ -78,10 +86,16 @@ export function createApiListener(
   };
 }
 
-/** The commands of kubectl that work out ages by themselves. For others, the server does it. */
+/**
+ * Matches the kubectl commands that compute the ages of objects themselves. For other commands, the server computes
+ * them.
+ */
 const SHOWS_AGES = /^kubectl (describe|events)$/;
 
-/** For people who look at ages, all times of an answer are by the clock of their machine. */
+/**
+ * Shifts all timestamps in a response from simulated time to the client's clock, if the request comes from a kubectl
+ * command that computes ages itself.
+ */
 function onClientsClock(http: HttpRequest, response: HttpResponse, backend: ApiBackend): HttpResponse {
   if (backend.clientsWallUs === undefined || !SHOWS_AGES.test(headerOf(http, "kubectl-command"))) return response;
   return { ...response, body: shiftTimestamps(response.body, backend.clientsWallUs() - backend.wallUs()) };
@@ -149,7 +163,10 @@ function writeHead(response: Outgoing, status: number, headers: HttpResponse["he
   if (headers["warning"] !== undefined) response.write("", "latin1");
 }
 
-/** A bug of ours in one request or answer must not end the server and all its other clients. */
+/**
+ * Calls `make`, and returns the result of `failed` if it throws. A seatrial bug in one request or response must not
+ * bring down the server for all other clients.
+ */
 function attempt<T>(make: () => T, failed: (error: unknown) => T): T {
   try {
     return make();

@@ -6,9 +6,9 @@ export interface HttpRequest {
   readonly method: string;
   /** Path and query. */
   readonly url: string;
-  /** By their names in lower case. */
+  /** The request headers, keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
-  /** One character stands for one byte. */
+  /** The raw request body, with one character per byte. */
   readonly body: string;
 }
 
@@ -29,7 +29,10 @@ export function toGoJson(value: unknown): string {
   return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, escaped);
 }
 
-/** A line of an answer about objects of a kind. Only revisions need Go's escapes: clients compare their bytes. */
+/**
+ * Serialises a response about objects of `kind` as one line of JSON. Only ControllerRevisions get Go's escapes, because
+ * clients compare their bytes.
+ */
 export function jsonLine(content: unknown, kind: unknown): string {
   const isRevision = kind === "ControllerRevision" || kind === "ControllerRevisionList";
   return `${isRevision ? toGoJson(content) : JSON.stringify(content)}\n`;

@@ -1,4 +1,4 @@
-/** The API of Kubernetes over http, in front of whoever carries out its requests. */
+/** The Kubernetes HTTP API, as a front end for any backend that executes its requests. */
 export {
   type ApiCall,
   type ApiWatch,

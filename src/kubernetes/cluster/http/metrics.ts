@@ -10,13 +10,13 @@ import { type HttpResponse, jsonResponse, toStatusResponse } from "./http.ts";
 import type { ResourcePath } from "./resource-paths.ts";
 
 /**
- * metrics.k8s.io, by which `kubectl top` shows what pods and nodes use. A simulated container uses what it requests,
- * as long as it runs. A node without pods has no metrics.
+ * The metrics.k8s.io API, which `kubectl top` uses to show the resource usage of pods and nodes. A simulated container
+ * uses exactly its resource requests while it runs. A node without pods has no metrics.
  */
 
 type Usage = Extract<ResponseFormat, { readonly kind: "usage" }>;
 
-/** The request for the pods from which the metrics follow. */
+/** Returns the request that lists the running pods from which the requested metrics are computed. */
 export function podRequestForMetrics({ resource, namespace, name }: ResourcePath, labelSelector: string): ApiRequest {
   const isPods = resource.plural === "pods";
   const at = name === "" ? "" : `${isPods ? "metadata.name" : "spec.nodeName"}=${name}`;

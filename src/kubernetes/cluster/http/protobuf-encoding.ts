@@ -10,7 +10,7 @@ export const PROTOBUF = "application/vnd.kubernetes.protobuf";
 
 type Loose = Readonly<Record<string, unknown>>;
 
-/** An object, a list or a status, as its JSON has it. */
+/** Encodes an object, a list or a status, given in its JSON form, as protobuf. */
 export function toProtobuf(content: object): string {
   const { apiVersion, kind, metadata = {}, items } = content as Loose & { apiVersion: string; kind: string };
   let raw: string;
@@ -28,7 +28,7 @@ export function toProtobuf(content: object): string {
   );
 }
 
-/** An event of a watch, behind its length in four bytes (apimachinery util/framer). */
+/** Encodes a watch event as a protobuf frame, prefixed with its length in four bytes (apimachinery util/framer). */
 export function toProtobufFrame(type: string, object: object): string {
   const event = textField(1, type) + bytesField(2, bytesField(1, toProtobuf(object)));
   return String.fromCharCode(...[24, 16, 8, 0].map((shift) => (event.length >>> shift) & 255)) + event;
@@ -49,7 +49,10 @@ function messageOf(struct: Struct, object: Loose): string {
   return bytes;
 }
 
-/** A stored schema has no list of `items` and no `dependencies`. */
+/**
+ * Encodes a schema keyword that can have one of two types, such as a boolean or a schema. A stored schema never has a
+ * list as `items`, and has no `dependencies`, so those cases are not handled.
+ */
 function eitherOf(schema: Struct, name: string, value: unknown): string {
   if (name === "items") return bytesField(1, messageOf(schema, value as Loose));
   if (typeof value === "boolean") return integerField(1, value);

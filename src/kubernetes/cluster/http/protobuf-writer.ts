@@ -8,7 +8,7 @@ function varint(value: number): string {
   return text + String.fromCharCode(Number(rest));
 }
 
-/** An integer or a boolean. */
+/** Encodes an integer or a boolean as protobuf field `number`. */
 export function integerField(number: number, value: number | boolean): string {
   // JavaScript rounds the largest integer of 64 bits up, to one that does not fit.
   return varint(number * 8) + (Number(value) >= 2 ** 63 ? `${"\xff".repeat(8)}\x7f` : varint(Number(value)));
@@ -20,7 +20,7 @@ export function doubleField(number: number, value: number): string {
   return varint(number * 8 + 1) + String.fromCharCode(...new Uint8Array(view.buffer));
 }
 
-/** A message, or other bytes. */
+/** Encodes a nested message or raw bytes as the length-delimited protobuf field `number`. */
 export function bytesField(number: number, bytes: string): string {
   return varint(number * 8 + 2) + varint(bytes.length) + bytes;
 }
@@ -29,7 +29,7 @@ export function textField(number: number, text: string): string {
   return bytesField(number, /[\u0080-\uffff]/.test(text) ? Buffer.from(text, "utf8").toString("latin1") : text);
 }
 
-/** How the body of an answer with these headers becomes bytes. */
+/** Returns the encoding that turns the body of a response with these headers into bytes. */
 export function bodyEncoding(headers: Readonly<Record<string, string>>): "latin1" | "utf8" {
   return headers["content-type"]?.includes("protobuf") === true ? "latin1" : "utf8";
 }

@@ -6,7 +6,7 @@ import { type Field, type FieldType, type Struct, structOfKind } from "../../../
  * messages are those of Kubernetes' `generated.proto` files; numbers and types come from the table of all types.
  */
 
-/** Each body begins with these bytes. The message `runtime.Unknown` follows. */
+/** The bytes with which every Kubernetes protobuf body begins. They are followed by a `runtime.Unknown` message. */
 export const MAGIC = [0x6b, 0x38, 0x73, 0x00];
 
 type Loose = Record<string, unknown>;
@@ -31,7 +31,10 @@ export function fromProtobuf(bytes: Uint8Array): unknown {
   return { kind, apiVersion, ...structIn(struct, raw) };
 }
 
-/** The events in whole frames of a watch. Each has its length in four bytes, and then a `WatchEvent`. */
+/**
+ * Decodes the watch events in a sequence of complete frames. Each frame is a four-byte length followed by a
+ * `WatchEvent`.
+ */
 export function fromProtobufFrames(bytes: Uint8Array): readonly { readonly type: string; readonly object: unknown }[] {
   const events = [];
   for (const reader = new Reader(bytes); reader.at < bytes.length; ) {
@@ -145,7 +148,7 @@ function addEither(result: Loose, schema: Struct, name: string, value: Part["val
   }
 }
 
-/** A key may be `__proto__`. */
+/** Sets an entry in the map field `name`. Uses `defineProperty` because the key may be `__proto__`. */
 function setEntry(result: Loose, name: string, key: string, value: unknown): void {
   result[name] ??= {};
   Object.defineProperty(result[name], key, { value, enumerable: true, writable: true, configurable: true });
@@ -182,7 +185,10 @@ function isEmpty(value: unknown): boolean {
   return value === "" || value === 0 || value === false;
 }
 
-/** A list as a value of a map is a message with the one field `items`. */
+/**
+ * Decodes a list that is the value of a map entry. Protobuf wraps such a list in a message with the single field
+ * `items`.
+ */
 function itemsIn(type: FieldType, bytes: Uint8Array): unknown[] {
   return Array.from(partsOf(bytes), ({ value }) => valueIn(type, value));
 }
@@ -222,7 +228,7 @@ function basicIn(name: string, value: Part["value"]): unknown {
   }
 }
 
-/** Types that are messages in protobuf, and plain values in JSON. */
+/** Decodes a type that is a message in protobuf but a plain value in JSON, such as Quantity. */
 function messageIn(name: string, parts: ReadonlyMap<number, Part["value"]>): unknown {
   const integer = (number: number) => signed((parts.get(number) ?? 0n) as bigint);
   const text = (number: number) => textIn(parts.get(number) ?? new Uint8Array());

@@ -20,9 +20,9 @@ import { answerAuthReview, type TokenFormat } from "./reviews.ts";
 import { integerParameter, invalidOption, isDryRun, isTrue, StatusError } from "./status-errors.ts";
 import { bodyOf, objectInBody, patchInBody, patchType } from "./write-requests.ts";
 
-/** The meaning of a request over http. */
+/** The result of parsing an HTTP request. */
 export type ParsedApiRequest =
-  /** Something that needs no API server: a document, a review, or a request that is wrong in itself. */
+  /** A request that was answered without an API server: a discovery document, a review, or a malformed request. */
   { readonly kind: "answered"; readonly response: HttpResponse } | ApiCall | ApiWatch;
 
 /** The user of the kubeconfig that a served cluster writes. */
@@ -40,14 +40,14 @@ const SUBRESOURCES: readonly string[] = [
   "ephemeralcontainers",
 ] satisfies Subresource[];
 
-/** Subresources that need a program in a container. */
+/** The subresources that are rejected, because they need a real program in a container. */
 const REFUSED = ["exec", "attach", "portforward", "proxy"];
 
 /**
- * The request of the API that a request over http stands for.
+ * Parses an HTTP request into the API request that it stands for.
  *
  * @param custom the custom resources that are defined; see `customResources`
- * @param from the server that authenticates and authorises the request, or the name of a user who may do everything
+ * @param from the context that authenticates and authorises the request, or the name of a user who may do everything
  */
 export function parseApiRequest(
   http: HttpRequest,
@@ -67,7 +67,10 @@ export function parseApiRequest(
   }
 }
 
-/** Admission has to know who writes. The administrator is the sender of the message anyway. */
+/**
+ * Attaches the calling user to a write request, because admission must know who is writing. The administrator need not
+ * be attached, being the default sender.
+ */
 function withCaller(asked: ParsedApiRequest, { user }: Caller): ParsedApiRequest {
   if (asked.kind !== "call" || asked.request.verb === "get" || asked.request.verb === "list") return asked;
   return deepEqual(user, userNamed(ADMINISTRATOR)) ? asked : { ...asked, request: onBehalfOf(user, asked.request) };
@@ -125,7 +128,10 @@ const NOT_ALLOWED = new StatusError(
 
 const NOT_HERE = toStatusResponse(failure("NotFound", 404, "the server could not find the requested resource", {}));
 
-/** A built-in group answers in JSON, everything else is a path without a handler. */
+/**
+ * Returns the 404 response for a path that names no resource: a JSON status within a built-in group, and plain text
+ * anywhere else.
+ */
 function nothingAt([first, group, version]: readonly string[]): HttpResponse {
   const apiVersion = first === "api" ? group : `${group}/${version}`;
   const isServed = BUILT_IN_RESOURCES.some((resource) => resource.apiVersion === apiVersion);
@@ -144,7 +150,10 @@ function answered(response: HttpResponse): ParsedApiRequest {
   return { kind: "answered", response };
 }
 
-/** Parts of an object whose answer follows from the object itself: the log of a pod, a token of a service account. */
+/**
+ * Handles a subresource whose response is computed from the object itself: the log of a pod, or a token for a service
+ * account.
+ */
 function derivedSubresource(
   http: HttpRequest,
   place: ResourcePath,

@@ -3,21 +3,21 @@ import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.t
 /** The target of a request: a resource, or one of its objects. */
 export interface ResourcePath {
   readonly resource: ServedResource;
-  /** Empty: all namespaces, or an object without one. */
+  /** The namespace. Empty for all namespaces, or for a cluster-scoped object. */
   readonly namespace: string;
-  /** Empty: the whole collection. */
+  /** The object's name. Empty for the whole collection. */
   readonly name: string;
   readonly subresource: string;
 }
 
-/** Parts of a namespace itself. Anything else after its name is a resource in that namespace. */
+/** The subresources of a Namespace. Any other path segment after a namespace's name is a resource in that namespace. */
 const OF_NAMESPACES: readonly string[] = ["status", "finalize"];
 
 /**
- * The place that a path below `/api` or `/apis` names. Null: the API has no such resource
- * (apiserver pkg/endpoints/request/requestinfo.go).
+ * Parses a path below `/api` or `/apis` into resource, namespace, name and subresource. Returns null if the API has no
+ * such resource (apiserver pkg/endpoints/request/requestinfo.go).
  *
- * @param parts the parts of the path, decoded
+ * @param parts the decoded segments of the path
  * @param custom the custom resources that are defined
  */
 export function parseResourcePath(parts: readonly string[], custom: readonly ServedResource[]): ResourcePath | null {

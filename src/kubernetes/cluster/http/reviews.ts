@@ -1,4 +1,7 @@
-/** Questions about users and their rights. They are sent like objects, and answered at once; nothing is stored. */
+/**
+ * Authentication and authorisation reviews, such as TokenReview. Clients create them like objects, but they are
+ * answered immediately and never stored.
+ */
 import { canonical } from "../../../../models/apiserver/kinds/stored/forms.ts";
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { UserName } from "../../../../models/machinery/api.ts";
@@ -18,14 +21,16 @@ interface Review extends KubeObject {
   readonly status?: object;
 }
 
-/** The server clears these before it looks at a new object (apiserver registry/rest/meta.go). */
+/**
+ * The metadata fields that the API server clears before it processes a new object (apiserver registry/rest/meta.go).
+ */
 const SYSTEM_FIELDS = ["uid", "creationTimestamp", "selfLink", "deletionTimestamp", "deletionGracePeriodSeconds"];
 
 /**
- * The answer to a review, or null if the kind is not one.
+ * Returns the response to an authentication or authorisation review, or null if `kind` is not a review.
  *
- * @param from whoever asks
- * @param namespace the one in the path
+ * @param from the user who sent the review
+ * @param namespace the namespace in the request's path
  * @throws StatusError if the review is not valid
  */
 export function answerAuthReview(
@@ -70,7 +75,10 @@ export function answerAuthReview(
   }
 }
 
-/** kubernetes pkg/registry/authentication/tokenreview. */
+/**
+ * Authenticates the token in a TokenReview, and returns the review's status (kubernetes
+ * pkg/registry/authentication/tokenreview).
+ */
 function tokenReviewStatus(auth: AuthContext, { spec: { token = "", audiences = [] } = {} }: Review): object {
   if (token === "") throw new StatusError(badRequest("token is required for TokenReview in authentication"));
   const found = authenticateToken(auth, token, audiences.length > 0 ? audiences : [API_AUDIENCE]);

@@ -1,4 +1,4 @@
-/** What a client gets of a stored object. */
+/** Converts stored objects into the form in which they are sent to clients. */
 import { encoded } from "../../../../models/apiserver/kinds/stored/forms.ts";
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
@@ -6,7 +6,7 @@ import { noEffectWarnings } from "../manifests/not-simulated.ts";
 import { toRequestedVersion } from "./conversions.ts";
 import type { ServedResource } from "./discovery/resources.ts";
 
-/** Every watch and list of an object needs the same form. */
+/** A cache of the encoded form of each object, which every watch and list of that object shares. */
 const ENCODED = new WeakMap<KubeObject, KubeObject>();
 
 /** An object as Go writes it, in the version for which the client has asked. */
@@ -25,11 +25,14 @@ const DEPRECATED: Readonly<Record<string, string>> = {
   componentstatuses: "v1 ComponentStatus is deprecated in v1.19+",
 };
 
-/** registry/batch/job/storage, deleteOptionWarnings. */
+/** The warning for deleting a Job without a propagation policy (registry/batch/job/storage, deleteOptionWarnings). */
 const PODS_STAY =
   "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning";
 
-/** The warnings about a resource, and about what a request has stored although nothing in the simulation acts on it. */
+/**
+ * Returns the warnings about a request's resource, and about anything that the request has stored but that has no
+ * effect in the simulation.
+ */
 export function warningsAboutStored(
   resource: ServedResource,
   request: ApiRequest,

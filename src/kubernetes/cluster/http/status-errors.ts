@@ -1,7 +1,7 @@
 import type { Status } from "../../../../models/machinery/api.ts";
 import { badRequest, invalid } from "../../../../models/machinery/status.ts";
 
-/** Ends the reading of a request that is wrong in itself. */
+/** Thrown to reject an invalid request with the given status. */
 export class StatusError extends Error {
   readonly status: Status;
 
@@ -11,7 +11,10 @@ export class StatusError extends Error {
   }
 }
 
-/** An option of a request is wrong: `DeleteOptions`, `PatchOptions`, … */
+/**
+ * Returns the error for an invalid request option. `options` names the type of the options: `DeleteOptions`,
+ * `PatchOptions`, …
+ */
 export function invalidOption(options: string, field: string, reason: string, message: string): StatusError {
   return new StatusError(invalid("", `${options}.meta.k8s.io`, "", [{ field, reason, message }]));
 }

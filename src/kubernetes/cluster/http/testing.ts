@@ -29,7 +29,7 @@ const PATCHES: Readonly<Record<string, string>> = {
 
 const SERVER = apiServerOf({ ...API_RULES, ...rulesWithCel(false) });
 
-/** An API server of the models that is asked over http, without sockets. */
+/** A modelled API server that tests call with HTTP requests, without sockets. */
 export class TestApi {
   readonly world = new ServerWorld();
 
@@ -40,7 +40,7 @@ export class TestApi {
     this.world.advance(5_000_000);
   }
 
-  /** Undefined: all clients are administrators. */
+  /** Returns the context for authenticating requests. Returns undefined if all clients are administrators. */
   protected auth(): AuthContext | undefined {
     return undefined;
   }
@@ -81,9 +81,12 @@ export class TestApi {
 
 const TOKEN = "administrator";
 
-/** An API server with the default plugins and objects that checks its clients. Without other headers, `admin` asks. */
+/**
+ * A test API server that authenticates and authorises its clients, and has the default admission plugins and objects.
+ * Requests come from `admin` unless their headers say otherwise.
+ */
 export class SecuredApi extends TestApi {
-  /** The clock by which tokens expire. */
+  /** The wall-clock time against which the expiry of tokens is checked. */
   wallUs = 0;
 
   constructor(config: Partial<ApiServerConfig> = {}) {

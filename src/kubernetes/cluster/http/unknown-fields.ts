@@ -9,7 +9,7 @@ type JsonObject = { readonly [key: string]: Json };
 export interface PrunedObject {
   /** The object without the fields that its kind does not have. */
   readonly value: Json;
-  /** The paths of those fields. */
+  /** The paths of the unknown fields that were removed. */
   readonly unknown: readonly string[];
 }
 
@@ -49,7 +49,10 @@ function knownIn(type: FieldType, value: Json, path: string, unknown: string[]):
   return shared(value as JsonObject, result);
 }
 
-/** The value as it was, if it has not changed. */
+/**
+ * Returns `before` if `after` has the same fields and values, so that unchanged objects keep their identity. Otherwise
+ * returns `after`.
+ */
 function shared<T extends object>(before: T, after: T): T {
   const names = Object.keys(before) as (keyof T)[];
   const isSame = names.length === Object.keys(after).length && names.every((name) => before[name] === after[name]);

@@ -38,7 +38,10 @@ function unsupported(accepted: readonly string[]): StatusError {
   return new StatusError(failure("UnsupportedMediaType", 415, message));
 }
 
-/** Strategic merge patches need Go structs, so custom resources have none. */
+/**
+ * Returns the patch type for the request's content type, and throws if it is unsupported. Custom resources do not
+ * support strategic merge patches, because those need Go structs.
+ */
 export function patchType(http: HttpRequest, { resource }: ResourcePath): PatchRequest["type"] {
   const type = contentType(http);
   const accepted = Object.keys(PATCHES).filter((one) => resource.defined === undefined || !one.includes("strategic"));
@@ -50,7 +53,7 @@ function tooLarge(why: string): StatusError {
   return new StatusError(failure("RequestEntityTooLarge", 413, `Request entity too large: ${why}`));
 }
 
-/** The content of the body. Undefined: there is none. */
+/** Parses the request's body. Returns undefined if the body is empty. */
 export function bodyOf(http: HttpRequest): unknown {
   if (http.body === "") return undefined;
   if (http.body.length > BODY_BYTES_MAX) throw tooLarge(`limit is ${BODY_BYTES_MAX}`);
@@ -63,7 +66,7 @@ export function bodyOf(http: HttpRequest): unknown {
   }
 }
 
-/** The kind that a body has to have. */
+/** Returns the kind that the body of a request to this path must have. */
 function kindAt({ resource, subresource }: ResourcePath): KindName {
   const part = resource.subresources.find(({ name }) => name === subresource);
   return part?.kind ?? { group: resource.group, version: resource.version, kind: resource.kind };
@@ -110,7 +113,10 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
   return { value: wanted.kind === place.resource.kind ? toStoredVersion(place.resource, object) : object, warnings };
 }
 
-/** A body that is not what its place asks for (endpoints/handlers/rest.go, transformDecodeError). */
+/**
+ * Returns the error for a body that cannot be decoded as the kind that its path requires (endpoints/handlers/rest.go,
+ * transformDecodeError).
+ */
 function unreadable(given: Pick<KindName, "version" | "kind">, { kind }: KindName, text: string) {
   return badRequest(`${given.kind} in version "${given.version}" cannot be handled as a ${kind}: ${text}`);
 }
@@ -153,7 +159,7 @@ export function patchInBody(
   return { value: toStoredVersion(place.resource, value), warnings };
 }
 
-/** The most operations of a JSON patch (endpoints/handlers/patch.go, maxJSONPatchOperations). */
+/** The maximum number of operations in a JSON patch (endpoints/handlers/patch.go, maxJSONPatchOperations). */
 const OPERATIONS_MAX = 10_000;
 
 function operationsIn(body: Json): readonly Operation[] {
@@ -171,7 +177,7 @@ const PERCENTAGES: ReadonlyMap<string, string> = new Map([
   ["/status/currentCPUUtilizationPercentage", "currentMetrics"],
 ]);
 
-/** An operation of a JSON patch, with its field as the stored version has it. */
+/** Translates the field that a JSON patch operation addresses into the resource's stored version. */
 function storedOperation({ resource }: ResourcePath, operation: Operation): Operation {
   const { path, value = null } = operation;
   if (resource.defined !== undefined || storedVersion(resource) === resource.apiVersion || typeof path !== "string")
@@ -186,7 +192,10 @@ function storedOperation({ resource }: ResourcePath, operation: Operation): Oper
   return { ...operation, path: ["", stored, ...rest].join("/"), ...("value" in operation ? { value: converted } : {}) };
 }
 
-/** An apply has to name its object, and cannot have unknown fields (managedfields internal/structuredmerge.go). */
+/**
+ * Validates the body of a server-side apply, which must identify its object and must not have unknown fields
+ * (managedfields internal/structuredmerge.go).
+ */
 function applyIn(place: ResourcePath, value: Json, unknown: readonly string[]): Json {
   const { resource } = place;
   const config = value as unknown as KubeObject;
@@ -228,7 +237,10 @@ function isJson(http: HttpRequest): boolean {
   return type === "" || type.endsWith("json") || (type.endsWith("yaml") && http.body.startsWith('{"'));
 }
 
-/** The message about the keys that a body in YAML has twice (sigs.k8s.io/yaml, YAMLToJSONStrict), or null. */
+/**
+ * Returns the error message about duplicate keys in a YAML body, or null if there are none (sigs.k8s.io/yaml,
+ * YAMLToJSONStrict).
+ */
 function repeatedKeys(http: HttpRequest): string | null {
   if (!contentType(http).endsWith("yaml")) return null;
   const text = Buffer.from(http.body, "latin1").toString();
@@ -239,7 +251,10 @@ function repeatedKeys(http: HttpRequest): string | null {
   return lines.length === 0 ? null : `yaml: unmarshal errors:\n${lines.join("\n")}`;
 }
 
-/** endpoints/handlers/patch.go, applyPatcher. */
+/**
+ * Returns warnings about duplicate keys in a YAML body, or throws if field validation is `Strict`
+ * (endpoints/handlers/patch.go, applyPatcher).
+ */
 function repeatedKeyWarnings(http: HttpRequest, directive: Directive): readonly string[] {
   const text = directive === "Ignore" ? null : repeatedKeys(http);
   if (text === null) return [];
@@ -248,7 +263,10 @@ function repeatedKeyWarnings(http: HttpRequest, directive: Directive): readonly 
   return asWarnings(text);
 }
 
-/** A header cannot have several lines (endpoints/handlers/rest.go, parseYAMLWarnings). */
+/**
+ * Splits a multi-line YAML error into one warning per line, because a header cannot hold several lines
+ * (endpoints/handlers/rest.go, parseYAMLWarnings).
+ */
 function asWarnings(text: string): readonly string[] {
   return text.startsWith("yaml: ") ? text.split("\n  ").slice(1) : [text];
 }

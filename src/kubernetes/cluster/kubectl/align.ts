@@ -1,6 +1,6 @@
 /**
- * Aligns the cells of lines, which tabs end. A column is as wide as its widest cell in adjacent lines that have it.
- * The text after the last tab of a line belongs to no column (Go's text/tabwriter).
+ * Aligns tab-terminated cells into columns. A column is as wide as its widest cell among the adjacent lines that have
+ * that column. The text after a line's last tab belongs to no column (Go's text/tabwriter).
  */
 export function alignColumns(
   lines: readonly string[],

@@ -52,7 +52,9 @@ function targetsOf(given: ParsedCommand, words: readonly string[]): readonly Tar
   });
 }
 
-/** A command for one object, which then says `deployment.apps/web scaled`. */
+/**
+ * Returns the step that runs a command on one object, and then prints a message such as `deployment.apps/web scaled`.
+ */
 function stepFor(target: Target, command: KubectlCommand, verb: string | CommandStep["says"]): CommandStep {
   const { resource, name } = target;
   const says = typeof verb === "string" ? () => `${kindName(resource)}/${name} ${verb}` : verb;

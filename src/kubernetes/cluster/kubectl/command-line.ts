@@ -1,7 +1,7 @@
 import { split } from "shlex";
 import { CommandError } from "./types.ts";
 
-/** A line as its words, and what follows a pipe. */
+/** A command line split into words, with the part after a pipe kept separately. */
 export interface CommandLine {
   readonly words: readonly string[];
   /** The words after `|`; null: there is no pipe. */

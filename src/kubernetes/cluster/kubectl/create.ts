@@ -92,7 +92,7 @@ export function kubectlRun(given: ParsedCommand): CommandResult {
   return { kind: "steps", text: "", steps: [applyObjectStep("create", pod as KubeObject)] };
 }
 
-/** The backend of a service: a workload, a pod, or another service. */
+/** An object that `kubectl expose` can create a Service for: a workload, a pod, or another Service. */
 interface Exposable extends KubeObject {
   readonly spec: {
     readonly selector?: { readonly matchLabels?: object };

@@ -2,7 +2,7 @@ import { parseSeconds } from "../../../../models/machinery/duration.ts";
 import { didYouMean } from "../../../engine/narration/nearest.ts";
 import { CommandError } from "./types.ts";
 
-/** A flag of a command. `switch` needs no value. */
+/** A command-line flag. A flag of kind `switch` takes no value. */
 export interface Flag {
   readonly name: string;
   readonly letter?: string;
@@ -52,7 +52,7 @@ export const KUBECTL_FLAGS = {
   watch: toggle("watch", "w"),
 } as const;
 
-/** The flags of one command. */
+/** Returns the definitions of the named flags, for declaring which flags a command accepts. */
 export function flagsNamed(...names: readonly (keyof typeof KUBECTL_FLAGS)[]): Flag[] {
   return names.map((name) => KUBECTL_FLAGS[name]);
 }

@@ -104,7 +104,10 @@ function tableText(
   return alignColumns(lines, { cellMin: 6, padding: 3 });
 }
 
-/** Only the first line of a text (cli-runtime pkg/printers/tableprinter.go, printTable). */
+/**
+ * Formats a table cell. A multi-line string is cut after its first line (cli-runtime pkg/printers/tableprinter.go,
+ * printTable).
+ */
 function cellText(cell: Table["rows"][number]["cells"][number] | undefined): string {
   if (cell === null || cell === undefined) return "";
   if (typeof cell !== "string") return JSON.stringify(cell);

@@ -1,4 +1,7 @@
-/** kubectl's command line for a simulated cluster. It knows nothing about time: its caller carries out the steps. */
+/**
+ * The kubectl command line for a simulated cluster. This module does not advance time: it returns steps, which its
+ * caller executes.
+ */
 
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
 import { nearestName } from "../../../engine/narration/nearest.ts";
@@ -134,7 +137,10 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   help: { summary: "List all commands", example: "help", flags: [], run: () => ({ kind: "printed", text: HELP() }) },
 };
 
-/** Runs a line, or begins to. */
+/**
+ * Runs a kubectl command line. Returns its output, or the steps or the output stream with which the caller must
+ * continue it.
+ */
 export function runCommandLine(text: string, view: KubectlContext): CommandResult {
   try {
     const { words, piped } = parseCommandLine(text);
@@ -183,7 +189,7 @@ function logs(given: ParsedCommand): CommandResult {
   };
 }
 
-/** As in a cluster without a metrics server. */
+/** `kubectl top` always fails, as in a cluster without a metrics server. */
 function top(): CommandResult {
   throw new CommandError("error: Metrics API not available");
 }
@@ -198,7 +204,7 @@ function apiResources({ view }: ParsedCommand): CommandResult {
 
 // ---- Completion
 
-/** The words that could stand at the end of a line, in place of its last word. */
+/** Returns the tab completions for the last word of a command line. */
 export function completionsOf(text: string, view: KubectlContext): readonly string[] {
   const words = text
     .trimStart()

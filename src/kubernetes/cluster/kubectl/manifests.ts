@@ -7,7 +7,7 @@ import { KUBECTL_FLAGS } from "./flags.ts";
 import { kindName, nameOf } from "./resources.ts";
 import { CommandError, type CommandStep, type ParsedCommand } from "./types.ts";
 
-/** The objects in the files that `-f` names, and warnings about them. Secrets lose their values. */
+/** Returns the objects in the files that `-f` names, and warnings about them. The values of Secrets are removed. */
 export function objectsInFiles({ flags, view }: ParsedCommand): {
   readonly objects: readonly KubeObject[];
   readonly warnings: string;
@@ -36,7 +36,7 @@ export function objectsInFiles({ flags, view }: ParsedCommand): {
   };
 }
 
-/** Applies or creates an object, and says what became of it. */
+/** Returns the step that applies or creates an object, and then prints the result. */
 export function applyObjectStep(kind: "apply" | "create", object: KubeObject): CommandStep {
   const resource = resourceOfKind(object.apiVersion, object.kind);
   return {

@@ -29,7 +29,10 @@ function cordonStep(kind: "cordon" | "uncordon", node: string): CommandStep {
   return { command: { kind, node }, about: aboutNode(node), says: () => `node/${node} ${kind}ed` };
 }
 
-/** kubectl drain refuses pods that would be lost, unless a flag allows it (kubectl pkg/drain/filters.go). */
+/**
+ * Implements `kubectl drain`, which refuses to evict pods that would be lost unless a flag allows it (kubectl
+ * pkg/drain/filters.go).
+ */
 export function kubectlDrain(given: ParsedCommand): CommandResult {
   const { flags, view } = given;
   const { metadata } = nodeMeant(given);

@@ -33,7 +33,7 @@ export function resolveResource(view: Pick<KubectlContext, "objects">, word: str
   throw new CommandError(`error: the server doesn't have a resource type "${word}"${hint}`);
 }
 
-/** Objects that a command names: some of a resource, or all. */
+/** The objects of one resource that a command selects: those in `names`, or all if `names` is null. */
 export interface ResourceSelection {
   readonly resource: ServedResource;
   readonly names: readonly string[] | null;
@@ -99,7 +99,7 @@ export function selectObjects(
   return { objects: there.filter(({ metadata }) => matchesLabels(selector, metadata.labels)), missing: [] };
 }
 
-/** One object that must exist. */
+/** Returns the single object that the command's arguments name. Throws if it does not exist. */
 export function selectObject<O extends KubeObject>(
   given: ParsedCommand,
   words: readonly string[],

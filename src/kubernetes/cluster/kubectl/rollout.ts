@@ -49,7 +49,10 @@ export function kubectlRollout(given: ParsedCommand): CommandResult {
   return { kind: "steps", text: "", steps: [{ command, about, says }] };
 }
 
-/** Tells how far a rollout is until it has ended (kubectl pkg/polymorphichelpers/rollout_status.go). */
+/**
+ * Implements `kubectl rollout status`: reports the rollout's progress until it has finished (kubectl
+ * pkg/polymorphichelpers/rollout_status.go).
+ */
 function statusOf({ resource, namespace, name }: ObjectName): OutputStream {
   let last = "";
   return {

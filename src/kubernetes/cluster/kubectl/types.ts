@@ -25,11 +25,15 @@ export interface ObjectName {
 export interface CommandStep {
   readonly command: KubectlCommand;
   readonly about: ObjectName;
-  /** @param before the object as it was before the command; null: there was none */
+  /**
+   * Returns the message to print when the command has finished.
+   *
+   * @param before the object before the command, or null if it did not exist
+   */
   readonly says: (before: KubeObject | null, after: KubeObject | null) => string;
 }
 
-/** Prints more and more, as the cluster changes. */
+/** The output of a command that keeps printing as the cluster changes. */
 export interface OutputStream {
   /** Returns the output since the last call. */
   look(view: KubectlContext): { readonly text: string; readonly hasEnded: boolean };
@@ -39,11 +43,11 @@ export interface OutputStream {
 export type CommandResult =
   | { readonly kind: "printed"; readonly text: string }
   | { readonly kind: "failed"; readonly text: string }
-  /** The steps follow one another. `text` comes first. */
+  /** Steps for the caller to execute in order, after it has printed `text`. */
   | { readonly kind: "steps"; readonly text: string; readonly steps: readonly CommandStep[] }
   | { readonly kind: "follows"; readonly following: OutputStream };
 
-/** A command that was read. */
+/** A parsed kubectl command. */
 export interface ParsedCommand {
   /** The words that are neither the command nor flags. */
   readonly words: readonly string[];

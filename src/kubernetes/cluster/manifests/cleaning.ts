@@ -34,7 +34,9 @@ export function withoutServerFields(object: KubeObject): KubeObject {
   return cleaned;
 }
 
-/** The selector of a Job contains its UID, which differs in another cluster. */
+/**
+ * Removes the generated selector and UID labels from a Job, because the Job gets a different UID in another cluster.
+ */
 function withoutJobUid(job: Job): KubeObject {
   const { spec } = job;
   if (typeof spec !== "object" || spec === null || spec.manualSelector === true) return job;

@@ -7,9 +7,9 @@ export type FieldPath = readonly (string | number)[];
 /** A document of a file: its value, and the line and column of each part. */
 export interface ManifestDocument {
   readonly value: unknown;
-  /** The place of the value at a path; of its parent, if the key is missing. */
+  /** Returns the source position of the value at a path, or that of its parent if the key is missing. */
   placeOf(path: FieldPath): SourcePosition;
-  /** The line of its first key. Unlike `placeOf`, this does not parse the document again. */
+  /** Returns the line of the document's first key. Unlike `placeOf`, this does not parse the document again. */
   firstLine(): number;
 }
 
@@ -23,10 +23,16 @@ interface Documents {
   readonly flaws: readonly ManifestSyntaxError[];
 }
 
-/** YAML takes about ten times as long to read as JSON. */
+/**
+ * The maximum length of a YAML file. It is lower than the limit for JSON, because YAML takes about ten times as long to
+ * parse.
+ */
 export const YAML_CHARACTERS_MAX = 20_000_000;
 export const JSON_CHARACTERS_MAX = 200_000_000;
-/** Aliases may repeat values, so that a short text stands for a huge one. */
+/**
+ * The maximum number of values that YAML aliases may repeat. Without a limit, a short text could expand to a huge
+ * value.
+ */
 const ALIASED_VALUES_MAX = 1_000_000;
 
 /**
@@ -46,7 +52,8 @@ export function parseDocuments(text: string): Documents {
 }
 
 /**
- * Reads the one value of a request's body, a patch or an editor, as {@link parseDocuments} does. Null: it is empty.
+ * Parses a text with a single value, such as a request body, a patch or an editor's content, in the same way as
+ * {@link parseDocuments}. Returns null if the text is empty.
  *
  * @throws SyntaxError with line and column
  */
@@ -60,7 +67,7 @@ export function parseValue(text: string): unknown {
   return documents[0]?.value ?? null;
 }
 
-/** A part of a file with a document of its own. */
+/** The part of a file that holds one document, with its offset in the file. */
 interface Chunk {
   readonly at: number;
   readonly text: string;
@@ -131,7 +138,7 @@ function jsonValues(text: string): readonly { readonly at: number; readonly valu
   }
 }
 
-/** Cuts a text after each bracket that ends an object. */
+/** Splits a sequence of JSON objects into one chunk per top-level object. */
 function* objectsIn(text: string): Generator<Chunk> {
   let depth = 0;
   let start = 0;
@@ -191,7 +198,11 @@ function childOf({ value, parts }: YamlNode, key: string | number): { part: Yaml
 
 // ---- Limits
 
-/** @param hasAliases whether values may be repeated */
+/**
+ * Returns an error message if the value is nested too deeply or its aliases repeat too many values, and null otherwise.
+ *
+ * @param hasAliases whether the value comes from YAML with aliases, which may repeat values
+ */
 function sizeProblem(value: unknown, hasAliases: boolean): string | null {
   const seen = new Set<object>();
   let repeated = 0;

@@ -16,15 +16,16 @@ import type { ManifestFile } from "./types.ts";
 
 export type RenderOptions = ChartOptions & KustomizeOptions;
 
-/** The user's own files: manifests, and how messages name them. */
+/** Reads the user's manifest files, and formats their paths for messages. */
 
 const MANIFEST = /\.(ya?ml|json)$/;
 const OVERLAYS_SHOWN = 5;
 
 /**
- * The file at a path, or all manifests below a directory by name, without hidden folders and installed packages.
+ * Returns `path` itself if it is a file, or else the paths of all manifests below that directory, sorted by name.
+ * Hidden folders and installed packages are skipped.
  *
- * @throws Error for the folder of a chart, whose files are templates
+ * @throws Error if the directory contains a Helm chart, whose files are templates
  */
 export function readManifestTree(path: string): readonly string[] {
   if (!isDirectory(path)) return [path];
@@ -117,7 +118,10 @@ function outsideCharts(files: readonly string[]): readonly string[] {
   return files.filter((file) => !charts.some((chart) => isBelow(chart, file)));
 }
 
-/** Whether the files mean nothing without their kustomizations: there is no object, or one that is only a patch. */
+/**
+ * Whether the files are usable only through their kustomizations, because they contain no object, or an invalid one
+ * that is only a patch.
+ */
 function needsKustomize(kustomizations: readonly string[], files: readonly ManifestFile[]): boolean {
   if (kustomizations.length === 0) return false;
   const { objects, flaws } = readManifests(files);

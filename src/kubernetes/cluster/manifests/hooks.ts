@@ -5,7 +5,7 @@ const ANNOTATIONS = ["helm.sh/hook", "argocd.argoproj.io/hook"];
 /** The hooks of Helm and Argo CD that run when an application is installed. */
 const OF_INSTALL: readonly string[] = ["pre-install", "post-install", "PreSync", "Sync", "PostSync"];
 
-/** The events for which Helm or Argo CD creates an object. Empty: it is no hook. */
+/** Returns the Helm or Argo CD hook events on which an object is created. Empty if the object is not a hook. */
 export function hooksOf({ metadata }: KubeObject): readonly string[] {
   return ANNOTATIONS.flatMap((name) => String(metadata.annotations?.[name] ?? "").split(","))
     .map((event) => event.trim())
@@ -18,7 +18,10 @@ export function isInstalled(object: KubeObject): boolean {
   return hooks.length === 0 || hooks.some((event) => OF_INSTALL.includes(event));
 }
 
-/** Whether the tool creates an object, and waits for it, before any object that is no hook. */
+/**
+ * Whether the object is a pre-install or PreSync hook, which Helm or Argo CD creates and waits for before any ordinary
+ * object.
+ */
 export function comesFirst(object: KubeObject): boolean {
   return hooksOf(object).some((event) => event === "pre-install" || event === "PreSync");
 }

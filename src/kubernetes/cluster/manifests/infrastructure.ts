@@ -10,12 +10,12 @@ import { classOfClaim, hasClass } from "../../../../models/machinery/storage-cla
 import { DEFAULT_STORAGE_CLASS_ANNOTATION, HOSTNAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { desiredPodCount, podSpecOf } from "./pod-specs.ts";
 
-/** Every cluster has these. */
+/** The namespaces that every cluster has. */
 const NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
 /**
- * The objects that a cluster has before these are applied: their namespaces, a default StorageClass, and the classes
- * that their claims name. Only those that are needed and not given.
+ * Returns the objects that must exist before `objects` are applied: their namespaces, a default StorageClass, and the
+ * StorageClasses that their claims name. Objects that are not needed, or are already among `objects`, are omitted.
  */
 export function prerequisitesOf(objects: readonly KubeObject[]): readonly KubeObject[] {
   const given = new Set(objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`));
@@ -42,7 +42,10 @@ function isDefaultClass(object: KubeObject): boolean {
   return object.kind === "StorageClass" && annotationOf(object, DEFAULT_STORAGE_CLASS_ANNOTATION) === "true";
 }
 
-/** A class as managed clusters have it: volumes are made where their pod runs, and may grow. */
+/**
+ * Returns a StorageClass like those of managed clusters: volumes are provisioned where their pod runs, and can be
+ * expanded.
+ */
 export function storageClass(name: string, isDefault: boolean): KubeObject {
   const made = {
     apiVersion: "storage.k8s.io/v1",
@@ -55,7 +58,7 @@ export function storageClass(name: string, isDefault: boolean): KubeObject {
   return made as unknown as StorageClass;
 }
 
-/** How many nodes and zones a cluster needs for pods that must not share one. */
+/** Returns how many nodes and zones a cluster needs for pods that must run on different nodes or in different zones. */
 export function topologyNeeded(objects: readonly KubeObject[]): { readonly nodes: number; readonly zones: number } {
   let [nodes, zones] = [1, 1];
   for (const object of objects) {

@@ -3,7 +3,7 @@ import { KNOWN_RESOURCES, parseApiVersion } from "../../../../models/machinery/r
 /** The version whose behaviour the models have. */
 export const KUBERNETES_VERSION = "v1.36.3";
 
-/** Kinds of Kubernetes that the models do not know. They are accepted as plain objects. */
+/** The built-in Kubernetes kinds that the models do not know, by API version. They are accepted as plain objects. */
 const OTHERS: Readonly<Record<string, readonly string[]>> = {
   v1: ["Binding", "ComponentStatus", "Endpoints", "PodTemplate", "ReplicationController", "ServiceAccount"],
   "apps/v1": [],

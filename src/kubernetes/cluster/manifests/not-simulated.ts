@@ -11,7 +11,7 @@ import { POD_SPEC_PATHS } from "./pod-specs.ts";
  * nothing about them. `not-simulated.test.ts` compares the fields with those that the models read.
  */
 
-/** Kinds that no model uses, and the consequence. */
+/** Kinds that no model uses, each with the consequence that its warning states. */
 const KINDS: Readonly<Record<string, string>> = {
   HorizontalPodAutoscaler: "replicas stay as they are, unless it is written as autoscaling/v2",
   Ingress: "no requests come in through it",
@@ -36,7 +36,7 @@ const KINDS: Readonly<Record<string, string>> = {
   MutatingAdmissionPolicyBinding: "it changes nothing",
 };
 
-/** Kinds that pods and their clients would not notice in a real cluster either. */
+/** Kinds that need no warning, because they would not affect pods or their clients in a real cluster either. */
 const PASSIVE: readonly string[] = ["ServiceAccount", "PodTemplate", "IngressClass", "CSIDriver", "CSINode"];
 
 /** Custom resources that one of the modelled controllers acts on. */
@@ -71,10 +71,13 @@ const PLACES: Readonly<Record<string, Readonly<Record<string, readonly Path[]>>>
 
 /** A kind or field that is accepted but has no effect. */
 export interface IgnoredField {
-  /** Identifies the warning: objects with the same text here share one warning. */
+  /** The name of the ignored kind or field. Objects with the same value here share one warning. */
   readonly what: string;
   readonly why: string;
-  /** `spec.containers[0].lifecycle.stopSignal`; empty for the whole object. */
+  /**
+   * The path of the ignored field, such as `spec.containers[0].lifecycle.stopSignal`. Empty if the whole object is
+   * ignored.
+   */
   readonly field: string;
 }
 
@@ -86,7 +89,7 @@ export function ignoredFieldsIn(object: KubeObject): readonly IgnoredField[] {
   return kind === "Namespace" ? [...found, ...podSecurityOf(object)] : found;
 }
 
-/** Kinds and fields that have their effect if clients use the API, as with `serve` and operators. */
+/** Kinds and fields that do take effect when external clients use the API, as with `serve` and operators. */
 const SIMULATED_FOR_CLIENTS: readonly string[] = [
   ...["CustomResourceDefinition", "APIService", "CertificateSigningRequest"],
   ...["ReplicationController", "Endpoints", "RuntimeClass", "runtimeClassName"],
@@ -106,7 +109,10 @@ export function ignoredInClientManifests(object: KubeObject): readonly IgnoredFi
   return isCustom ? [] : [...ignoredFieldsForClients(object), ...uncalledWebhooksIn(object)];
 }
 
-/** The webhooks behind a Service that a definition or a configuration of webhooks names. */
+/**
+ * Returns a warning for a CustomResourceDefinition or a webhook configuration that refers to a webhook behind a
+ * Service, because the simulation does not call that webhook.
+ */
 export function uncalledWebhooksIn(object: KubeObject): readonly IgnoredField[] {
   const { kind } = object;
   const isConverted = kind === "CustomResourceDefinition" && (object as Definition).spec.versions.length > 1;
@@ -119,20 +125,23 @@ export function uncalledWebhooksIn(object: KubeObject): readonly IgnoredField[] 
 const NOT_CALLED =
   "the webhook is never called, and only fails while its Service has no ready pod; give it a url instead";
 
-/** The API's warnings about a built-in object that a client has written, as the server has stored it. */
+/**
+ * Returns the API warnings about those parts of a built-in object that have no effect in the simulation. `object` is a
+ * client's object as the server has stored it.
+ */
 export function noEffectWarnings(object: KubeObject): readonly string[] {
   return ignoredFieldsForClients(object).map(
     ({ what, why, field }) => `seatrial: ${field || `this ${what}`} is stored, but has no effect: ${why}`,
   );
 }
 
-/** Kinds that could change or refuse a pod before a scheduler sees it. */
+/** Kinds that could change or reject a pod before a scheduler sees it, each with the consequence of ignoring it. */
 const BEFORE_SCHEDULING: Readonly<Record<string, string>> = {
   ResourceQuota: "it refuses nothing",
   LimitRange: "containers get no requests or limits from it",
 };
 
-/** As {@link ignoredFieldsIn}, but only kinds that matter to the question which node a pod gets. */
+/** As {@link ignoredFieldsIn}, but only for kinds that could affect which node a pod is scheduled on. */
 export function ignoredKindsAffectingScheduling({ kind }: KubeObject): readonly IgnoredField[] {
   const why = BEFORE_SCHEDULING[kind];
   return why === undefined ? [] : [{ what: kind, why, field: "" }];
@@ -145,7 +154,7 @@ function whyKindIsIgnored({ apiVersion, kind }: KubeObject): string | null {
   return (isOfKubernetes ? KINDS[kind] : undefined) ?? NO_CONTROLLER;
 }
 
-/** Each struct of an object that may have ignored fields, with its path. */
+/** Yields the name and path of each struct in an object that may have ignored fields. */
 function* structsIn(object: KubeObject): Generator<readonly [struct: string, path: Path]> {
   const pods = POD_SPEC_PATHS[object.kind];
   if (pods !== undefined) {
@@ -163,7 +172,7 @@ function ignoredFields(object: KubeObject, struct: string, path: Path): readonly
   });
 }
 
-/** The first field with a value that matches a path; null if there is none. */
+/** Returns the concrete path of the first field that matches `path` and has a value, or null if there is none. */
 function firstPlace(value: unknown, path: Path, at: string, depth = 0): string | null {
   if (value === undefined || value === null) return null;
   const name = path[depth];
@@ -179,7 +188,10 @@ function firstPlace(value: unknown, path: Path, at: string, depth = 0): string |
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** In a real cluster, PodSecurity admission refuses some pods in a namespace with this label. */
+/**
+ * Returns a warning for a namespace that enforces a Pod Security level. A real cluster's PodSecurity admission would
+ * reject some pods there, but the simulation rejects none.
+ */
 function podSecurityOf({ metadata }: KubeObject): readonly IgnoredField[] {
   const level = metadata.labels?.[POD_SECURITY_ENFORCE_LABEL];
   if (level === undefined || level === "privileged") return [];

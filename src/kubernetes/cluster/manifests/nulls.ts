@@ -11,7 +11,10 @@ export function withoutNulls<T>(value: T): T {
   return Object.fromEntries(entries.map(([name, field]) => [name, withoutNulls(field)])) as T;
 }
 
-/** A new object as the API reads it: a field that is null is left out, and a null in a list or a map is a zero value. */
+/**
+ * Returns a new object as the API server decodes it: a null field is dropped, and a null in a list or a map becomes a
+ * zero value.
+ */
 export function asDecoded(object: KubeObject): KubeObject {
   if (!hasNull(object)) return object;
   const struct = structOfKind(object.apiVersion, object.kind);
@@ -23,8 +26,9 @@ function hasNull(value: unknown): boolean {
 }
 
 /**
- * Go cannot tell `imagePullPolicy: ""` or `periodSeconds: 0` from a missing field, so both get the default. Unlike the
- * API's canonical form, this keeps unknown fields, which are errors, and quantities as the user wrote them.
+ * Removes the fields that have Go's zero value. Go cannot tell `imagePullPolicy: ""` or `periodSeconds: 0` from a
+ * missing field, so both get the default. Unlike the API's canonical form, the result keeps unknown fields, which are
+ * errors, and keeps quantities as the user wrote them.
  */
 export function withoutZeroValues(object: KubeObject): KubeObject {
   const struct = structOfKind(object.apiVersion, object.kind);

@@ -16,7 +16,7 @@ export const POD_SPEC_PATHS: Readonly<Record<string, Path>> = {
   CronJob: ["spec", "jobTemplate", "spec", "template", "spec"],
 };
 
-/** The spec of the pods that an object is, or that it asks for; null if it has none. */
+/** Returns the spec of a Pod, or the spec in a workload's pod template. Returns null if the object has none. */
 export function podSpecOf(object: KubeObject): PodSpec | null {
   let at: unknown = POD_SPEC_PATHS[object.kind] === undefined ? null : object;
   for (const name of POD_SPEC_PATHS[object.kind] ?? [])
@@ -24,7 +24,7 @@ export function podSpecOf(object: KubeObject): PodSpec | null {
   return (at as PodSpec | null | undefined) ?? null;
 }
 
-/** How many pods an object asks for; of a DaemonSet, one. */
+/** Returns the number of pods that an object requests. A DaemonSet counts as one pod. */
 export function desiredPodCount(object: KubeObject): number {
   const { replicas, parallelism } =
     (object as unknown as { readonly spec?: Readonly<Record<string, number>> }).spec ?? {};
@@ -36,7 +36,7 @@ export function podSpecFieldOf({ kind }: KubeObject): string {
   return POD_SPEC_PATHS[kind]?.join(".") ?? "";
 }
 
-/** The labels and annotations of the pods that an object is, or asks for. */
+/** Returns the metadata (labels and annotations) of a Pod, or of a workload's pod template. */
 export function podMetadataOf(object: KubeObject): NonNullable<PodTemplateSpec["metadata"]> {
   const template = (POD_SPEC_PATHS[object.kind] ?? [])
     .slice(0, -1)

@@ -27,10 +27,16 @@ interface Candidate {
 
 type StrategyFor = ApiRules["strategyFor"];
 
-/** The rules of an API server without CEL. Patterns in definitions are Go's. */
+/**
+ * The validation rules of an API server without CEL. Patterns in CustomResourceDefinitions use Go's regular expression
+ * syntax.
+ */
 const USUAL_RULES: StrategyFor = withSchemaLibraries(strategyFor, { compilePattern: compileRe2 });
 
-/** These also check the types of built-in kinds that have no rules, such as webhook configurations. */
+/**
+ * The usual validation rules, plus type checks for built-in kinds that have no rules of their own, such as webhook
+ * configurations.
+ */
 const TYPED_RULES: StrategyFor = (resource) =>
   USUAL_RULES(resource, { apiVersion: resource.apiVersion, kind: resource.kind, metadata: { name: "" } });
 
@@ -41,7 +47,10 @@ interface Reading {
   readonly objects: ManifestObject[];
   readonly warnings: ManifestDiagnostic[];
   readonly errors: ManifestDiagnostic[];
-  /** Ignored kinds and fields by `Ignored.what`, with the first place and the names of all objects. */
+  /**
+   * The ignored kinds and fields, keyed by their `what`. Each entry has the first occurrence and the names of all
+   * affected objects.
+   */
   readonly ignored: Map<
     string,
     { readonly candidate: Candidate; readonly ignored: IgnoredField; readonly names: string[] }
@@ -55,12 +64,12 @@ function startReading(ignoredIn: Reading["ignoredIn"], rules = USUAL_RULES): Rea
 const DEFAULT_NAMESPACE = "default";
 
 /**
- * Reads the objects of manifest files: YAML documents, JSON, lists, and the output of `kubectl get -o yaml`. Checks
- * each object as the API server would on creation. Unknown fields are kept and give a warning, as with kubectl's
+ * Reads the objects in manifest files: YAML documents, JSON, lists, and the output of `kubectl get -o yaml`. Validates
+ * each object as the API server would on creation. Unknown fields are kept and cause a warning, as with kubectl's
  * `--validate=warn`.
  *
- * @param ignoredIn finds what has no effect in the cluster that gets the objects
- * @param rules those of its API server
+ * @param ignoredIn finds the kinds and fields that have no effect in the target cluster
+ * @param rules the validation rules of the target cluster's API server
  */
 export function readManifests(
   files: readonly ManifestFile[],
@@ -81,17 +90,17 @@ export function readManifests(
 }
 
 export interface InstallationRules {
-  /** For objects that name none. */
+  /** The namespace for objects that do not specify one. */
   readonly namespace: string;
-  /** Whether the cluster has a controller for this owner, which then creates its dependents anew. */
+  /** Whether the cluster has a controller for this owner, which will then recreate the owner's dependents. */
   readonly isSimulated: (owner: OwnerReference) => boolean;
-  /** Gives an object in the version that the cluster stores. */
+  /** Converts an object to the version that the cluster stores. */
   readonly convert: (object: KubeObject) => KubeObject;
 }
 
 /**
- * Reads what an installation consists of. Unlike {@link readManifests}, it decodes nulls as the API does, keeps what
- * a dump says about each object, and can find the line of any field.
+ * Reads the objects of an installation. Unlike {@link readManifests}, it decodes nulls as the API server does, keeps
+ * what a cluster dump says about each object, and can find the line of any field.
  */
 export function readInstallation(
   files: readonly ManifestFile[],
@@ -125,7 +134,7 @@ export function readInstallation(
   return { objects: found.objects, warnings: found.warnings, flaws: found.errors, nothingRuns: false, stored, locate };
 }
 
-/** Adds what the installing tool would: a namespace, and the name of a hook that has only `generateName`. */
+/** Fills in what the installing tool would add: a namespace, and a name for a hook that has only `generateName`. */
 function completed(value: unknown, namespace: string): unknown {
   if (!isObject(value) || !isObject(value["metadata"])) return value;
   const object = value as unknown as KubeObject;
@@ -185,7 +194,10 @@ function candidatesIn(source: ManifestFile, found: Reading): readonly Candidate[
   return candidates;
 }
 
-/** The file of kustomize beside the manifests is no manifest. */
+/**
+ * Whether the value is a kustomization, which may lie next to the manifests but is not one. If so, adds a warning to
+ * `found`.
+ */
 function isKustomization(candidate: Candidate, found: Reading): boolean {
   const { file, value } = candidate;
   const isOne =
@@ -199,8 +211,8 @@ function isKustomization(candidate: Candidate, found: Reading): boolean {
 }
 
 /**
- * The items of a list (`List`, `PodList`), including lists inside it; for anything else, the object itself. In a typed
- * list as the API gives it, items have no kind and version of their own.
+ * Returns the items of a list (`List`, `PodList`), including those of nested lists, or the object itself if it is not a
+ * list. The items of a typed list get their kind and version from the list, because the API omits them.
  */
 function itemsIn(candidate: Candidate): readonly Candidate[] {
   const { value, path } = candidate;
@@ -291,7 +303,10 @@ function shapeErrors(candidate: Candidate): readonly ManifestDiagnostic[] {
   return [error("metadata.name", `${kind}: resource name may not be empty`)];
 }
 
-/** The errors that the API server would find while it decodes the object. With any, it checks nothing else. */
+/**
+ * Returns the type errors that the API server would find while decoding the object. If there are any, the server
+ * validates nothing else.
+ */
 function decodingErrors(object: KubeObject, strategy: Strategy): readonly FieldError[] {
   return strategy.validate(strategy.defaults(object)).filter(({ reason }) => reason === "FieldValueTypeInvalid");
 }
@@ -316,7 +331,10 @@ function inNamespace(object: KubeObject, resource: ResourceInfo): KubeObject {
   return namespace ? object : { ...object, metadata: { ...object.metadata, namespace: DEFAULT_NAMESPACE } };
 }
 
-/** Whether another given object will create this one, as a ReplicaSet creates the pods listed beside it. */
+/**
+ * Whether the object is skipped because another of the given objects will create it, as a ReplicaSet creates the pods
+ * listed next to it.
+ */
 function isLeftOut(candidate: Candidate, given: KubeObject, owners: ReadonlySet<string>, found: Reading): boolean {
   const references = (given.metadata as { readonly ownerReferences?: unknown }).ownerReferences;
   if (!Array.isArray(references) || !references.every(isObject)) return false;
@@ -356,7 +374,7 @@ function warnOfDuplicates(found: Reading): void {
 
 const NAMES_MAX = 3;
 
-/** One warning for each kind and each field that no model uses, with the line of the first object that has it. */
+/** Adds one warning for each kind and each field that no model uses, at the line of the first object that has it. */
 function warnOfIgnored(found: Reading): void {
   for (const { candidate, ignored, names } of found.ignored.values()) {
     const { kind } = candidate.value as KubeObject;
@@ -413,7 +431,10 @@ function placeOf({ file, document, path, value }: Candidate, field: string): Sou
   return { file: file.path, line, column: col };
 }
 
-/** The path in the manifest. The API says `template.labels` for the labels in `template.metadata`. */
+/**
+ * Translates a field path from an API error into the corresponding path in the manifest. For example, the API says
+ * `template.labels` for the labels in `template.metadata`.
+ */
 function existing(value: unknown, path: FieldPath): FieldPath {
   const found: (string | number)[] = [];
   let at = value;

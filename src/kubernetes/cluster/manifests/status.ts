@@ -5,7 +5,10 @@ import { quantityError } from "../../../../models/machinery/quantity.ts";
 
 const LISTS = ["capacity", "allocatable"];
 
-/** Invalid quantities in the status of a node or claim. No API server returns them, but people edit files. */
+/**
+ * Returns errors for invalid quantities in the status of a node or claim. No API server returns such quantities, but
+ * users edit files by hand.
+ */
 export function statusErrors(object: KubeObject): readonly FieldError[] {
   const { status } = object as KubeObject & { readonly status?: unknown };
   if (!isObject(status)) return [];

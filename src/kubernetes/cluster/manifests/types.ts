@@ -4,11 +4,11 @@ export interface ManifestFile {
   /** The path that messages show. */
   readonly path: string;
   readonly text: string;
-  /** Only if a tool has rendered the text. */
+  /** Maps a field of a rendered object to its source line. Present only if a tool has rendered the text. */
   readonly sourceOf?: SourceOf;
   /**
-   * Only for a chart: renders its next upgrade, if this template draws random values and cannot look up the old ones.
-   * Null: it does not, or the chart refuses such an upgrade.
+   * Present only for a chart: renders the chart's next upgrade, provided that `template` generates random values and
+   * cannot look up the old ones. Returns null if the template does not, or if the chart rejects such an upgrade.
    */
   readonly redraw?: (template: string) => string | null;
 }
@@ -26,18 +26,21 @@ export type SourceOf = (object: unknown, path: readonly (string | number)[], lin
 export interface ManifestObject {
   readonly object: KubeObject;
   readonly file: string;
-  /** Its first line; lines count from 1. */
+  /** The line on which the object begins, counted from 1. */
   readonly line: number;
 }
 
 /** An error or a warning about a manifest. */
 export interface ManifestDiagnostic {
-  /** The object that is meant; left out: none can be named. */
+  /** The object that the diagnostic is about. Omitted if no object can be identified. */
   readonly object?: { readonly kind: string; readonly namespace: string; readonly name: string };
   readonly file: string;
   readonly line: number;
   readonly column: number;
-  /** `spec.containers[0].image`; empty for the whole file or object. */
+  /**
+   * The path of the field, such as `spec.containers[0].image`. Empty if the diagnostic is about the whole file or
+   * object.
+   */
   readonly field: string;
   /** In the words of the API or of kubectl: `Deployment.apps "web" is invalid: spec.replicas: Invalid value: …`. */
   readonly message: string;
@@ -54,8 +57,14 @@ export interface Manifests {
 
 /** Manifests, with what `check` needs to know beyond their objects. */
 export interface Installation extends Manifests {
-  /** All objects as they are written, with owners and statuses, those that are left out included. */
+  /**
+   * All objects exactly as written, with their owners and statuses, including the objects that were omitted from
+   * `objects`.
+   */
   readonly stored: readonly KubeObject[];
-  /** The line of a field, such as `spec.ports[0].port`, or of its nearest parent. Null: there is no such object. */
+  /**
+   * Returns the source line of a field, such as `spec.ports[0].port`, or of its nearest parent. Returns null if there
+   * is no such object.
+   */
   locate(object: Required<ManifestDiagnostic>["object"], field?: string): SourceLine | null;
 }

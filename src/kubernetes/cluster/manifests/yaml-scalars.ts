@@ -20,7 +20,7 @@ const WORDS = new Map<string, PlainScalar>([
 const INTEGER = /^([-+]?)(0b[01]+|0o?[0-7]+|0x[\da-f]+|0|[1-9]\d*)$/i;
 const FLOAT = /^[-+]?(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?$/i;
 
-/** The type and value of a scalar without quotes. Undefined: it is a string. */
+/** Returns the type and value of an unquoted scalar. Returns undefined if the scalar is a string. */
 export function resolveScalar(text: string): PlainScalar | undefined {
   if (!/^[-+.\d]/.test(text) || WORDS.has(text)) return WORDS.get(text);
   // Underscores may stand anywhere, but after a leading dot only between digits.
@@ -35,7 +35,10 @@ export function resolveScalar(text: string): PlainScalar | undefined {
   return FLOAT.test(plain) && Number.isFinite(Number(plain)) ? { tag: "float", value: Number(plain) } : undefined;
 }
 
-/** The string that a float becomes as a key: its shortest form with 32 bits (Go's FormatFloat with 'g'). */
+/**
+ * Returns the string that a float becomes when it is used as a mapping key: its shortest 32-bit form (Go's FormatFloat
+ * with 'g').
+ */
 export function formatFloatKey(value: number): string {
   const single = Math.fround(value);
   if (!Number.isFinite(single)) return Number.isNaN(single) ? ".nan" : single > 0 ? ".inf" : "-.inf";

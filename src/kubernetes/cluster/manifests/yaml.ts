@@ -1,4 +1,4 @@
-/** The one reader and writer of Kubernetes objects in YAML. It reads what kubectl reads, and nothing else. */
+/** The project's only reader and writer of Kubernetes objects in YAML. It accepts exactly what kubectl accepts. */
 import { type EventType, FAILSAFE_SCHEMA, type LoadOptions, loadAll, type State, Type } from "js-yaml";
 import { type ScalarTag, Schema, stringify } from "yaml";
 import { base64Flaw } from "../../../../models/machinery/base64.ts";
@@ -56,7 +56,10 @@ export interface YamlProblem {
   readonly message: string;
 }
 
-/** A part of a document: where it begins, and its own parts. The parts of a mapping are its keys and values in turn. */
+/**
+ * A node of a YAML document, with its start offset and its children. The children of a mapping alternate between keys
+ * and values.
+ */
 export interface YamlNode {
   readonly start: number;
   readonly value: unknown;
@@ -85,12 +88,17 @@ export function parseYaml(text: string): ParsedYaml {
   return { ...lenient, repeated: nodes.flatMap((node) => repeatedKeys(node, [])) };
 }
 
-/** The parts of the documents, to find out where something is. This takes longer than {@link parseYaml}. */
+/**
+ * Parses documents into nodes with their offsets, for finding source positions. This is slower than {@link parseYaml}.
+ */
 export function parseYamlNodes(text: string): readonly YamlNode[] {
   return load(text, { keepsNodes: true, allowsRepeats: true }).nodes;
 }
 
-/** Strings that one of these matches get quotes. The first covers kubectl's additions to YAML 1.1, such as `0o644`. */
+/**
+ * The tags that decide which strings are quoted on output: any string that one of them matches. The first tag covers
+ * kubectl's additions to YAML 1.1, such as `0o644`.
+ */
 const NOT_STRINGS = [
   { tag: "!", default: true, test: { test: resolveScalar } } as unknown as ScalarTag,
   ...new Schema({ schema: "yaml-1.1" }).tags,
@@ -141,7 +149,10 @@ function load(text: string, { keepsNodes, allowsRepeats }: { keepsNodes: boolean
 
 const BLOCK_HEADER = /(?:[ \t]*(?:#.*)?\r?\n)+( *)(?=[|>])/y;
 
-/** go-yaml takes a `|` or `>` right below its key, where `toYaml | indent` puts it. js-yaml wants it indented. */
+/**
+ * Moves the parser to a block scalar header (`|` or `>`) that stands on the line below its key at the same indentation,
+ * where `toYaml | indent` puts it. go-yaml accepts that, but js-yaml requires the header to be indented.
+ */
 function skipToBlockHeader(state: State): void {
   const { input, position, lineStart } = state;
   if (input[position - 1] !== ":") return;
@@ -164,7 +175,10 @@ function refuse({ position }: State, reason: string): never {
   throw Object.assign(new SyntaxError(reason), { reason, mark: { position } });
 }
 
-/** An object ends up as JSON, whose keys are strings and whose numbers are finite (sigs.k8s.io/yaml, YAMLToJSON). */
+/**
+ * Converts the node just read so that JSON can hold it: keys must be strings, and numbers must be finite
+ * (sigs.k8s.io/yaml, YAMLToJSON).
+ */
 function convertForJson(state: State): void {
   const { result } = state;
   if (!isKey(state)) {
@@ -174,7 +188,10 @@ function convertForJson(state: State): void {
   else if (tagOf(state) === `${TAG}float`) state.result = formatFloatKey(result);
 }
 
-/** In go-yaml v2, a merge also replaces the keys that stand before it (decode.go, merge). In js-yaml it does not. */
+/**
+ * Applies a mapping's keys and `<<` merges in source order. In go-yaml v2, a merge also overrides the keys before it
+ * (decode.go, merge); in js-yaml it does not.
+ */
 function mergeInOrder(state: State, parts: readonly LoadedNode[]): void {
   if (Array.isArray(state.result)) return;
   for (const [i, { role, value: key }] of parts.entries()) {
@@ -187,14 +204,17 @@ function mergeInOrder(state: State, parts: readonly LoadedNode[]): void {
   }
 }
 
-/** The first character of a value from `at` on, after spaces, line breaks and comments. */
+/** Returns the offset of the first character at or after `at` that is not whitespace or part of a comment. */
 function beginning(text: string, at: number): number {
   const space = /(?:\s|(?<=\s)#.*)*/y;
   space.lastIndex = at;
   return at + (space.exec(text)?.[0].length ?? 0);
 }
 
-/** Keys that a mapping has more than once, each at the value that counts. */
+/**
+ * Finds the duplicate keys in all mappings below a node. Each is reported at the position of the value that takes
+ * effect.
+ */
 function repeatedKeys({ value, parts }: YamlNode, path: RepeatedKey["path"]): readonly RepeatedKey[] {
   if (Array.isArray(value)) return parts.flatMap((item, i) => repeatedKeys(item, [...path, i]));
   const seen = new Set<string>();

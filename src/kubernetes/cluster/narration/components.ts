@@ -60,7 +60,7 @@ function narrateElection({ election: before }: Elected, { election: after }: Ele
   );
 }
 
-/** The node that the scheduler chose for a pod, or why it found none. */
+/** Narrates a scheduling decision: the node that the scheduler chose for a pod, or why it found none. */
 function narrateDecision(result: Decision, say: Say): void {
   const pod = podKey(result.pod);
   const about = [pod, ...result.unschedulablePlugins];
@@ -80,7 +80,7 @@ function podKey({ pod }: Decision["pod"]): string {
   return `${pod.metadata.namespace}/${pod.metadata.name}`;
 }
 
-/** Unschedulable pods that return to the active queue. */
+/** Narrates the unschedulable pods that a step has moved back to the scheduler's active queue. */
 function narrateQueue({ queue: before }: Of<"scheduler">, { queue: after }: Of<"scheduler">, say: Say): void {
   if (before.unschedulable === after.unschedulable) return;
   mapDifference(before.unschedulable, after.unschedulable, (_, was, is) => {
@@ -150,7 +150,7 @@ function narrateRules({ kernel: before }: Of<"proxy">, { kernel: after }: Of<"pr
     if (was !== undefined && is !== undefined && endpointsOf(was) === endpoints) return;
     const what =
       is === undefined ? `removes the rules of Service ${service}` : `routes Service ${service} to ${endpoints}`;
-    // Each node has a proxy, and all do the same.
+    // Every node's proxy makes the same change, so mark these lines as alike.
     say(WEIGHT.change, what, [service], { alike: `rules of ${service}` });
   });
 }

@@ -19,7 +19,7 @@ type Message = ClusterTypes["message"];
 /** The person who uses kubectl. */
 const USER = "user";
 
-/** A request without an answer yet. */
+/** A request that has not been answered yet. */
 interface PendingRequest {
   readonly client: ProcessId;
   readonly request: ApiRequest;
@@ -87,7 +87,10 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     return [];
   }
 
-  /** Watch events that a client receives. They matter if they are late, or if a scheduler should react to them. */
+  /**
+   * Returns the trace lines for watch events that a client receives. The events matter if they are late, or if a
+   * scheduler should react to them.
+   */
   #watchLines(
     id: string,
     server: string,
@@ -177,7 +180,9 @@ function stillWaiting(before: State, after: State): readonly string[] {
     .filter((pod) => waited.has(pod));
 }
 
-/** A request that a server refuses. Successful ones have a line when they are committed. */
+/**
+ * Returns the trace line for a request that a server rejects. A successful request gets its line when it is committed.
+ */
 function refusal(id: string, { client, request }: PendingRequest, response: ApiResponse): NarratedLine[] {
   if (response.kind !== "status" || response.status.status === "Success") return [];
   const { code, reason, message } = response.status;

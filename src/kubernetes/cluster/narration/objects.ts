@@ -7,7 +7,7 @@ import { redactSecret } from "../scenario/secrets.ts";
 
 type Plain = Readonly<Record<string, unknown>>;
 
-/** `Pod default/web-1`, `Node node-1`. */
+/** Returns an object's kind and key, such as `Pod default/web-1` or `Node node-1`. */
 export function objectLabel(object: KubeObject): string {
   return `${object.kind} ${keyOf(object)}`;
 }
@@ -31,14 +31,14 @@ export function describeNewObject(object: KubeObject): string {
   return parts.length === 0 ? "" : `: ${parts.join(", ")}`;
 }
 
-/** Fields whose changes are not worth a word: they follow from other fields, or change all the time. */
+/** Matches the fields whose changes are not narrated, because they follow from other fields or change all the time. */
 const IGNORED_FIELDS =
   /^(resourceVersion|managedFields|generation|observedGeneration|observedTime|uid|hash|podHash|currentHash|collisionCount|.*Time|.*Timestamp|.*Hash|message|containerID|imageID|terminatingReplicas|fullyLabeledReplicas|hostIPs?|podIPs|started)$/;
 
 /** Conditions that follow from other conditions. */
 const DERIVED_CONDITIONS = /^(ContainersReady|PodReadyToStartContainers|Initialized)$/;
 
-/** The most important changes, which come first. */
+/** Matches the most important changes, which are listed first. */
 const FIRST = /^(marked|phase|node|replicas|finalizers|succeeded|failed|Ready|unschedulable|taints)/;
 
 /** The changes of an object: `replicas 3 → 0`, `phase Pending → Running`. Empty if nothing important has changed. */
@@ -124,7 +124,10 @@ function compare(before: unknown, after: unknown, path: readonly string[], chang
   }
 }
 
-/** The fields of an object, or the elements of a list by their name or type; null if there are none. */
+/**
+ * Returns the fields of an object, or the elements of a list keyed by their name or type. Returns null if the value has
+ * no such fields.
+ */
 function fieldsOf(value: unknown): Plain | null {
   if (typeof value !== "object" || value === null) return null;
   if (!Array.isArray(value)) return value as Plain;
@@ -185,7 +188,7 @@ export function relatedNames(object: KubeObject): string[] {
   return names;
 }
 
-/** ` (2.5 s late)`, or nothing below one second. */
+/** Formats a delay as a suffix such as ` (2.5 s late)`. Returns an empty string for less than one second. */
 export function delayText(us: number, words: string): string {
   return us < 1e6 ? "" : ` (${formatMicros(us)} ${words})`;
 }

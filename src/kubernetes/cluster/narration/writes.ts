@@ -16,13 +16,13 @@ import { delayText, describeNewObject, describeObjectChanges, objectLabel, relat
 /** A write that an API server has sent to the store. */
 interface Write {
   readonly key: string;
-  /** Null if the object is deleted. */
+  /** The value to write. Null if the write deletes the object. */
   readonly value: string | null;
   readonly server: string;
   /** The request that caused it; null if the server writes on its own. */
   readonly flight: Flight | null;
   readonly askedAtUs: number;
-  /** Whether it is only done if the object is still as the server has read it. */
+  /** Whether the write is conditional on the object being unchanged since the server read it. */
   readonly isChecked: boolean;
 }
 
@@ -38,13 +38,16 @@ export class WriteNarrator {
   readonly #committedAt = new Map<number, number>();
   #revision = 1;
 
-  /** A client has sent a request. */
+  /** Records the time at which a client sent a request. */
   asked(id: string, atUs: number): void {
     this.#askedAt.set(id, atUs);
     evictOldest(this.#askedAt, WRITES_MAX);
   }
 
-  /** An API server sends something to the store. */
+  /**
+   * Records the writes in a message that an API server sends to the store, so that their commits can be attributed to a
+   * client.
+   */
   sent(server: string, state: ApiServerState, message: StoreMessage, atUs: number): void {
     if (message.kind !== "call" || message.request.kind !== "txn") return;
     const call = mapGet(state.calls, message.id);
@@ -112,7 +115,7 @@ export class WriteNarrator {
   }
 }
 
-/** A command in the log of the store. Values stay out: they may be secret. */
+/** Describes a command in the store's log. Values are omitted, because they may be secret. */
 export function logEntryText(text: string): string {
   const { op } = COMMANDS.read(text);
   if (op.kind === "leaseCheckpoint") return "a lease checkpoint";
@@ -128,7 +131,7 @@ export function logEntryText(text: string): string {
   return `${joinNames(writes)} ${condition}`;
 }
 
-/** `minions/node-1` */
+/** Returns a store key without its `/registry/` prefix, such as `minions/node-1`. */
 function shortKey(key: string): string {
   return key.replace(/^\/registry\//, "");
 }
@@ -174,7 +177,7 @@ function verbOf(request: ApiRequest | null): string {
   return request.verb;
 }
 
-/** As `kubectl get events` shows it. */
+/** Formats an Event as `kubectl get events` shows it. */
 function eventText(event: KubeObject): string {
   const { reason, message, involvedObject } = event as unknown as {
     readonly reason?: string;
@@ -184,7 +187,10 @@ function eventText(event: KubeObject): string {
   return `event ${reason ?? ""} ${involvedObject?.kind ?? ""} ${involvedObject?.name ?? ""}: ${message ?? ""}`;
 }
 
-/** A lease only matters when its holder changes. */
+/**
+ * Returns the text and weight of the trace line for a change of a Lease. The line has the lowest weight unless the
+ * holder changes.
+ */
 function leaseText(before: Lease | null, after: Lease | null): Pick<NarratedLine, "what" | "weight"> {
   const [was, is] = [before?.spec?.holderIdentity ?? "", after?.spec?.holderIdentity ?? ""];
   const name = objectLabel((after ?? before)!);

@@ -34,7 +34,7 @@ const TargetSchema = described(
   "The target of the requests.",
 );
 
-/** Requests that a client repeats. */
+/** The schema of a traffic plan: a request that a client sends repeatedly. */
 const PlanSchema = Schema.Struct({
   name: described(Schema.String, "A name for these requests, which messages show."),
   target: TargetSchema,

@@ -28,7 +28,11 @@ const values = described(
   "Labels or annotations by name; null removes one.",
 );
 
-/** @param description the kubectl command that the operation stands for */
+/**
+ * Returns the schema of one kind of operation.
+ *
+ * @param description the kubectl command that the operation stands for
+ */
 function command<const Kind extends string, Fields extends Schema.Struct.Fields>(
   kind: Kind,
   fields: Fields,

@@ -7,7 +7,7 @@ import { bytesOfValue, isPlaceholder, replaceInPatch, replaceSecretValues, type 
 /** Finds and hides the values of Secrets for all suites with a cluster. */
 export const CLUSTER_SECRETS: Secrets = { find: secretValuesIn, hide: withoutSecretValues };
 
-/** Any scenario, or a part of one. */
+/** A scenario of any suite, or a part of one, that may contain values of Secrets. */
 interface Holder {
   readonly workload?: readonly unknown[];
 }
@@ -23,7 +23,10 @@ export function secretValuesIn(scenario: object): ReadonlySet<string> {
   return values;
 }
 
-/** From this length on, a placeholder is as long as its value, because the server refuses oversized Secrets. */
+/**
+ * The length from which a placeholder is padded to the length of the value that it replaces, so that the server still
+ * rejects oversized Secrets.
+ */
 const LARGE = 10_000;
 
 /**
@@ -49,7 +52,7 @@ export function withoutSecretValues<T extends object>(scenario: T): T {
   return JSON.parse(result, unquoted) as T;
 }
 
-/** The scenario as JSON, with its values replaced. */
+/** Returns the scenario as JSON, with the values of its Secrets replaced by `replace`. */
 function replaced(scenario: Holder, replace: SecretReplacer): string {
   const workload = scenario.workload === undefined ? {} : { workload: replacedInReviews(scenario.workload, replace) };
   return JSON.stringify({ ...scenario, ...workload }, (_, value: unknown) => replaceSecretValues(value, replace));
@@ -64,7 +67,10 @@ interface Recorded {
   };
 }
 
-/** A webhook changes a Secret with a JSON patch in base64. */
+/**
+ * Replaces the values of Secrets in recorded responses of admission webhooks, which change a Secret with a
+ * base64-encoded JSON patch.
+ */
 function replacedInReviews(workload: readonly unknown[], replace: SecretReplacer): readonly unknown[] {
   const forSecrets = new Set<string | undefined>();
   return (workload as readonly (Recorded | null)[]).map((event, index) => {

@@ -7,7 +7,7 @@ import { type ClusterSpec, SystemSchema } from "./schema.ts";
 /** A scenario of any suite with a cluster. */
 export type ClusterScenario = Scenario<ClusterSpec, ClusterOperation>;
 
-/** The fields of such a scenario, without `suite`. */
+/** The fields of a cluster scenario, without `suite`. */
 export const clusterFields = {
   ...scenarioFields,
   // With the durations of a real cluster, recovery takes minutes. A run ends as soon as everything has settled.

@@ -8,7 +8,7 @@ export const SECRET_KEY_PREFIX = "/registry/secrets/";
 
 type Plain = Readonly<Record<string, unknown>>;
 
-/** Gives what is to stand in place of one value of a Secret. In `data`, values are in base64. */
+/** Returns the replacement for one value of a Secret. Values in `data` are base64-encoded. */
 export type SecretReplacer = (value: string | number, isBase64: boolean) => unknown;
 
 const hide: SecretReplacer = () => HIDDEN;
@@ -32,7 +32,10 @@ export function redactSecret(secret: Plain): Plain {
   return replaceAt([], secret, hide) as Plain;
 }
 
-/** Replaces the values in a Secret, a list of Secrets, or a request or command for one. Other values stay. */
+/**
+ * Replaces the secret values in a Secret, a list of Secrets, or a request or command for one. Any other input is
+ * returned unchanged.
+ */
 export function replaceSecretValues(value: unknown, replace: SecretReplacer): unknown {
   if (!isRecord(value)) return value;
   const { kind, resource, items, object, patch, values } = value;
@@ -63,13 +66,19 @@ export function replaceInPatch(patch: unknown, replace: SecretReplacer): unknown
   });
 }
 
-/** The names in a JSON pointer (RFC 6901). The server refuses one without the first slash, but traces show it. */
+/**
+ * Splits a JSON pointer into its field names (RFC 6901). A pointer without the leading slash is accepted too: the
+ * server rejects it, but traces still show it.
+ */
 function pathOf(pointer: string): readonly string[] {
   const names = pointer === "" ? [] : pointer.replace(/^\//, "").split("/");
   return names.map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
 }
 
-/** Whether a field of a Secret has values. So has a misspelt one, such as `stringdata`, which the server drops. */
+/**
+ * Whether a path in a Secret leads to secret values. That includes misspelt fields such as `stringdata`, which the
+ * server drops.
+ */
 function isContent([field]: readonly string[]): boolean {
   return field !== undefined && !/^(apiVersion|kind|metadata|type|immutable|\$.*)$/.test(field);
 }
@@ -88,7 +97,10 @@ function replaceAt(path: readonly string[], part: unknown, replace: SecretReplac
   return path[1] === "annotations" && typeof part === "string" ? replaceInAnnotation(path[2], part, replace) : part;
 }
 
-/** kubectl and other tools keep the manifest that they have applied in an annotation. */
+/**
+ * Replaces the secret values in an annotation of a Secret, because kubectl and other tools store the applied manifest
+ * in one.
+ */
 function replaceInAnnotation(name: string | undefined, text: string, replace: SecretReplacer): unknown {
   const manifest = objectIn(text);
   if (manifest === null) return name === LAST_APPLIED ? replace(text, false) : text;
@@ -109,17 +121,25 @@ export function isRecord(value: unknown): value is Plain {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The bytes of a value, one in each character. Text that should be base64, and is not, stands for itself. */
+/**
+ * Returns the bytes of a Secret's value, one per character. A value that should be base64 but is not is taken
+ * literally.
+ */
 export function bytesOfValue(value: string | number, isBase64: boolean): string {
   return isBase64 && typeof value === "string" && base64Flaw(value) < 0 ? atob(value) : bytesOf(String(value));
 }
 
-/** Whether these bytes only stand in place of a value: `***`, or `***hidden-3`, which asterisks may follow. */
+/**
+ * Whether these bytes are a placeholder for a secret value: `***`, or `***hidden-3`, optionally followed by asterisks.
+ */
 export function isPlaceholder(bytes: string): boolean {
   return /^\*{3}(hidden-\d+\**)?$/.test(bytes);
 }
 
-/** A Secret for a scenario: valid and with its keys, but without its values. No model reads these. */
+/**
+ * Returns a Secret that is safe to put in a scenario: it is valid and keeps its keys, but its values are replaced. No
+ * model reads the values.
+ */
 export function withoutSecrets(object: KubeObject): KubeObject {
   if (object.kind !== "Secret") return object;
   const { annotations, ...metadata } = object.metadata;

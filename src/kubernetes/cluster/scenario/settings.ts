@@ -40,7 +40,7 @@ function counts<Name extends string>(
   return Object.fromEntries(names.map((name) => [name, count(model[name], minimum)])) as CountFields<Name>;
 }
 
-/** The members of the store: the same fields as in the store suite, with etcd's defaults. */
+/** The settings of the store's members: the same fields as in the store suite, with etcd's defaults. */
 const store = {
   ...raftConfigFields,
   inflightAppendsMax: withDefault(integer(1, 1024), 512),
@@ -102,7 +102,7 @@ const apiServer = {
   ),
 } as const;
 
-/** All clients of the API: controllers, schedulers, kubelets, kubectl. */
+/** The settings of all API clients: controllers, schedulers, kubelets and kubectl. */
 const client = durations(API_DEFAULTS, [
   "requestTimeoutUs",
   "pingAfterUs",
@@ -152,7 +152,10 @@ const kubelet = {
     "evictionUs",
     "pressureTransitionUs",
   ]),
-  /** Has no effect, because kubelets sync a pod when something happens to it. Stored scenarios may have the field. */
+  /**
+   * Has no effect, because kubelets sync a pod only when something happens to it. The field is kept because stored
+   * scenarios may have it.
+   */
   syncFrequencyMs: duration(60_000, 0.001),
   evictionMemoryMi: count(100, 0),
   systemMemoryMi: count(500, 0),
@@ -181,7 +184,7 @@ const kubectl = {
   drainPollMs: duration(1000, 0.001),
 } as const;
 
-/** Overrides of each controller's `defaults`, by its name. Durations are in microseconds, as they are there. */
+/** Overrides of each controller's `defaults`, by controller name. Durations are in microseconds, as in `defaults`. */
 const Settings = Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Unknown));
 
 /** The configuration of all components. The defaults are those of a real cluster. */

@@ -18,10 +18,10 @@ import { isRecord, withoutSecrets } from "./secrets.ts";
 import { planOfManifest, WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
 
 /**
- * Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets.
+ * Reads the user's manifests for a suite: validates them as the API server would, and removes the values of Secrets.
  *
- * @param ignoredIn finds what has no effect in the suite's clusters
- * @param rules those of their API servers
+ * @param ignoredIn finds the kinds and fields that have no effect in the suite's clusters
+ * @param rules the validation rules of those clusters' API servers
  */
 export function readUserManifests(
   files: readonly InputFile[],
@@ -56,8 +56,9 @@ export const manifestReader: ManifestReader = {
 };
 
 /**
- * Remarks on the first objects of a scenario that the API refuses. Release 366bd7d hardly checked the kinds that no
- * controller reads, such as definitions and roles, so its scenarios may have invalid ones.
+ * Returns a remark for each initial object of a scenario that the API rejects. Release 366bd7d barely validated the
+ * kinds that no controller reads, such as CustomResourceDefinitions and roles, so scenarios saved by it may contain
+ * invalid objects.
  */
 export function remarksOnRefusals(
   objects: readonly ManifestSpec[],
@@ -87,15 +88,24 @@ function withObjects(holder: Fields, read: (names: readonly string[]) => readonl
 export interface UserObjects {
   readonly objects: readonly ManifestSpec[];
   readonly plans: readonly WorkloadPlan[];
-  /** How many nodes and zones a cluster needs for them, also during a rollout and without a lost node. */
+  /**
+   * The minimum numbers of nodes and zones that the objects need, with room for a rollout and for the loss of a node.
+   */
   readonly nodesMin: number;
   readonly zonesMin: number;
 }
 
-/** One place for the additional pod of a rollout, and one for a place that is lost. */
+/**
+ * The number of spare nodes or zones: one for the additional pod of a rollout, and one to replace a lost node or zone.
+ */
 const SPARE = 2;
 
-/** @param given the objects that {@link manifestReader} has read */
+/**
+ * Sorts the user's objects into installation order, and derives the workload plans and the minimum cluster size from
+ * them.
+ *
+ * @param given the objects that {@link manifestReader} has read
+ */
 export function planUserObjects(given: readonly unknown[]): UserObjects {
   const manifests = given as readonly ManifestSpec[];
   const { nodes, zones } = topologyNeeded(given as readonly KubeObject[]);

@@ -13,7 +13,7 @@ export interface WorkloadPlan {
   readonly replicas: number;
   readonly image: string;
   readonly graceSeconds: number;
-  /** How long its pods stay on a node that is not ready or unreachable. */
+  /** How long the workload's pods stay on a node that is not ready or unreachable. */
   readonly tolerationSeconds: number;
   /** For Deployments, ReplicaSets, StatefulSets and DaemonSets. */
   readonly minReadySeconds: number;
@@ -23,19 +23,22 @@ export interface WorkloadPlan {
   readonly unavailable: number | string;
   readonly recreate: boolean;
   readonly parallel: boolean;
-  /** The disruption budget for its pods, if it has one. */
+  /** The disruption budget for the workload's pods, or null if it has none. */
   readonly budget: { readonly minAvailable: number } | { readonly maxUnavailable: number } | null;
-  /** Whether it has a service. */
+  /** Whether the workload has a Service. */
   readonly service: boolean;
   /** For StatefulSets: the binding mode of the claims of its pods. */
   readonly claims: "none" | "Immediate" | "WaitForFirstConsumer";
-  /** The manifest of a user's own workload. The other fields only describe it. */
+  /** The manifest, if the workload comes from the user. The other fields then only describe that manifest. */
   readonly given?: ManifestSpec;
-  /** The changes that its features make to its manifests, in order. */
+  /** The patches that the workload's features apply to its manifests, in order. */
   readonly patches?: readonly WorkloadPatch[];
 }
 
-/** Parts of the manifests of a workload. Each is merged into its place; `null` removes a field. */
+/**
+ * A patch of a workload's manifests. Each field is merged into the corresponding part of a manifest; a `null` value
+ * removes a field.
+ */
 export interface WorkloadPatch {
   readonly metadata?: ManifestSpec;
   readonly spec?: ManifestSpec;
@@ -45,7 +48,7 @@ export interface WorkloadPatch {
   readonly pod?: ManifestSpec;
   /** The container `main`. */
   readonly container?: ManifestSpec;
-  /** Whether the volumes of its claims are CSI disks. */
+  /** Whether the volumes of the workload's claims are CSI disks. */
   readonly csi?: boolean;
 }
 

@@ -4,11 +4,12 @@ import { parseApiVersion, STORED_RESOURCES } from "../../../../models/machinery/
 import type { ClusterOptions } from "./system.ts";
 
 /**
- * Turns on what a cluster needs whose clients may create objects of any kind: garbage collection and quotas of all
- * kinds, the controllers of the older kinds, and the kubelet's checks of Secrets and host ports. Settings that the
- * system has are kept.
+ * Enables what a cluster needs if its clients may create objects of any kind: garbage collection and quotas for all
+ * kinds, the controllers of the legacy kinds, and the kubelet's checks of Secrets and host ports. Settings that
+ * `system` already has are kept.
  *
- * @param objects all that the scenario stores. Their kinds are known even without a definition
+ * @param objects all objects that the scenario stores. Their kinds are known to the cluster even without a
+ *   CustomResourceDefinition
  */
 export function withAllKinds<Options extends ClusterOptions>(
   system: Options,

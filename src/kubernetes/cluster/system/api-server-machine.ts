@@ -5,16 +5,22 @@ import { STORED_OBJECTS } from "../../../../properties/cluster/stored-objects.ts
 import { rulesWithCel } from "../http/admission-rules.ts";
 import { compileRe2 } from "../re2.ts";
 
-/** Patterns in the schemas of custom resources are Go's. */
+/** The strategies of all kinds, with Go's regular expression syntax for patterns in the schemas of custom resources. */
 const strategyFor = withSchemaLibraries(API_RULES.strategyFor, { compilePattern: compileRe2 });
 
-/** An API server as in all clusters, with some rules of its own. */
+/** Returns the standard API server machine with some of its rules replaced. */
 export function apiServerWith(rules: Partial<ApiRules>): Machine<ApiServerTypes> {
   return apiServerOf({ ...API_RULES, strategyFor, ...STORED_OBJECTS, ...rules });
 }
 
-/** In a module of its own, so that a suite with edits in other models keeps this very machine. */
+/**
+ * The standard API server machine. It has its own module so that a suite that edits other models still uses this same
+ * instance.
+ */
 export const API_SERVER = apiServerWith({});
 
-/** That of a cluster with the default admission plugins. It runs admission policies and the rules of custom resources. */
+/**
+ * The API server machine of a cluster with the default admission plugins. It evaluates admission policies and the CEL
+ * rules of custom resources.
+ */
 export const API_SERVER_WITH_CEL = apiServerWith(rulesWithCel(false));

@@ -174,17 +174,17 @@ export function messageDetail(message: Message): string {
   return kind;
 }
 
-/** The name of all requests that change an object, apart from heartbeats and events. */
+/** The group name for all API requests that change an object, apart from heartbeats and events. */
 export const API_WRITE = "apiWrite";
 
-/** {@link API_WRITE} for such a request, otherwise null. */
+/** Returns {@link API_WRITE} if the message is an API write to anything but leases and events, and null otherwise. */
 export function messageGroup(message: Message): string | null {
   if (message.kind !== "apiCall") return null;
   const { verb, resource } = message.request;
   return verb === "get" || verb === "list" || resource === "leases" || resource === "events" ? null : API_WRITE;
 }
 
-/** Names by verb, resource and subresource, so that each one is only built once. */
+/** A cache of message names by verb, resource and subresource, so that each name is built only once. */
 const NAMES = new NameTable(
   (verb) => new NameTable((resource) => new NameTable((subresource) => interned(nameOf(verb, resource, subresource)))),
 );
@@ -193,7 +193,10 @@ function callName(verb: string, resource: string, subresource: string): string {
   return NAMES.get(verb).get(resource).get(subresource);
 }
 
-/** `apiCall create pods/binding`, `apiWatch pods`, `apiWatchEvents pods`, `criCall startContainer`. */
+/**
+ * Builds the name of a message, such as `apiCall create pods/binding`, `apiWatch pods`, `apiWatchEvents pods` or
+ * `criCall startContainer`.
+ */
 function nameOf(verb: string, resource: string, subresource: string): string {
   const what = subresource === "" ? resource : `${resource}/${subresource}`;
   if (verb === "watch") return `apiWatch ${what}`;

@@ -6,8 +6,8 @@ import { membersOf } from "./roles.ts";
 type View = ProcessView<ClusterTypes>;
 
 /**
- * Why nothing in a cluster has to converge, or null: it has lost a quorum of the store, or all processes of one kind.
- * Exemptions of single objects are in `properties/exemptions`.
+ * Returns the reason why the whole cluster is exempt from converging, or null. It is exempt if it has lost the store's
+ * quorum, or all processes of one kind. Exemptions of single objects are in `properties/exemptions`.
  */
 export function lostProcessExemption(processes: readonly View[]): string | null {
   return quorumExemption(membersOf(processes)) ?? nobodyLeft(processes);

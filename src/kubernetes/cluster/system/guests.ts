@@ -5,8 +5,8 @@ import type { ClusterSpec } from "../scenario/schema.ts";
 import { clusterSystem } from "./system.ts";
 
 /**
- * A cluster with guests: processes that use its API from hosts of their own. They have no roles, and the system need
- * not survive their loss. `T` has the types of both.
+ * Returns a cluster with guests: processes that use its API from their own hosts. Guests have no roles, and the system
+ * need not survive their loss. `T` covers the types of both the cluster and the guests.
  *
  * @param api the machine of the API servers, and the process that calls their admission webhooks
  */

@@ -15,7 +15,7 @@ export function isServing({ status, state }: View): boolean {
 }
 
 /**
- * Why a person's kubectl reaches no API server, in its words; null: it reaches one.
+ * Returns the error that kubectl would print because it cannot reach any API server, or null if it can reach one.
  *
  * @param lost hosts without power or network
  */

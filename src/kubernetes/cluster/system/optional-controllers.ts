@@ -10,8 +10,8 @@ const CONTROLLERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The settings of a controller manager for a cluster with these objects. They enable the controllers that only some
- * clusters need, and have their objects deleted with their namespaces.
+ * Returns the controller manager settings for a cluster with these objects. The settings enable the optional
+ * controllers that the objects need, and make the deletion of a namespace also delete objects of those kinds.
  */
 export function controllerSettingsFor(
   objects: readonly { readonly kind?: unknown }[],
@@ -29,7 +29,10 @@ export function controllerSettingsFor(
   };
 }
 
-/** The system of a scenario, with the controllers for the objects that only its operations create. */
+/**
+ * Returns a scenario's system with the optional controllers enabled that are needed by objects that its operations
+ * create later.
+ */
 export function withControllersOfWorkload<Spec extends ClusterSpec>(scenario: {
   readonly system: Spec;
   readonly workload: readonly ClusterOperation[];

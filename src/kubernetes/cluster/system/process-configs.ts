@@ -32,7 +32,10 @@ export class ProcessConfigs {
     this.#topology = topology;
   }
 
-  /** The settings of etcd; those of Raft come from the scenario. */
+  /**
+   * Returns the configuration of a store member. The Raft settings come from the scenario; the others are etcd's
+   * defaults.
+   */
   member(id: ProcessId): MemberConfig {
     const { members } = this.#topology;
     const initial: Configuration = { voters: members, votersOutgoing: [], learners: [], learnersNext: [] };
@@ -164,13 +167,16 @@ export class ProcessConfigs {
       kind: "kubectl",
       api: this.#api(id, "admin", 0),
       ...inMicros(config.kubectl),
-      // One session more than operations may use: `forgetLostNodes` needs it at the end of a run.
+      // Add one session that operations cannot use, because `forgetLostNodes` needs it at the end of a run.
       sessions: config.kubectl.sessions + 1,
       objects: objects.map(asKubeObject),
     };
   }
 
-  /** A process on a master first tries the API server of that master. Nodes are spread over all API servers. */
+  /**
+   * Returns the API client configuration of a process. A process on a master first tries that master's API server;
+   * nodes are spread over all API servers.
+   */
   #api(id: ProcessId, user: string, index: number): ApiConfig {
     const servers = rotated(this.#topology.apiServers, index);
     return { id, user, servers, ...inMicros(this.#system.config.client), informers: [] };
@@ -185,7 +191,10 @@ export class ProcessConfigs {
     return { namespace: "kube-system", name, ...inMicros(this.#system.config.election) };
   }
 
-  /** As a kubelet and a cloud set them, the deprecated ones included (kubelet_node_status.go, initialNode). */
+  /**
+   * Returns a node's labels as a kubelet and a cloud provider set them, including the deprecated ones
+   * (kubelet_node_status.go, initialNode).
+   */
   #labels(name: string, index: number, own: Readonly<Record<string, string>>, ownZone?: string) {
     const zone = ownZone ?? `zone-${(index % this.#system.zones) + 1}`;
     return {

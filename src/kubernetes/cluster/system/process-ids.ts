@@ -13,7 +13,10 @@ export interface Topology {
   readonly masters: readonly string[];
   /** The host of each member. */
   readonly memberHosts: readonly string[];
-  /** One proxy and one client of services per node, in suites that simulate the network of the nodes. */
+  /**
+   * The ids of the proxies and of the Service clients: one of each per node, in suites that simulate the nodes'
+   * network.
+   */
   readonly proxies: readonly string[];
   readonly clients: readonly string[];
 }

@@ -131,7 +131,10 @@ function taintOf({ node, key, value, effect, remove }: Extract<ClusterOperation,
   return { kind: "taint", node, add: [taint], remove: [] };
 }
 
-/** The cast is safe, because manifests are checked when a scenario is loaded or generated. */
+/**
+ * Casts a manifest to a KubeObject. The cast is safe because manifests are validated when a scenario is loaded or
+ * generated.
+ */
 export function asKubeObject(manifest: ManifestSpec): KubeObject {
   return manifest as unknown as KubeObject;
 }

@@ -90,7 +90,10 @@ export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
   };
 }
 
-/** The answer to a client of the store, the API or a runtime if the process at the other end does not run. */
+/**
+ * Returns the `connectionRefused` message that a client of the store, the API or a runtime gets if the receiving
+ * process is not running.
+ */
 function refusalOf(message: ClusterTypes["message"]): ClusterTypes["message"] | null {
   switch (message.kind) {
     case "apiCall":
@@ -105,8 +108,8 @@ function refusalOf(message: ClusterTypes["message"]): ClusterTypes["message"] | 
 }
 
 /**
- * Whether a cluster must survive the loss of these processes: a minority of the store, all but one of each kind of
- * process on the masters, and all but one of the nodes, each as a whole.
+ * Whether a cluster is required to survive the loss of these processes. It must survive losing a minority of the store,
+ * all but one of each kind of master process, and all but one of the nodes, provided that each node is lost as a whole.
  */
 function survives(lost: ReadonlySet<string>, processes: readonly ProcessView<ClusterTypes>[]): boolean {
   if (quorumLost(lost, membersOf(processes)) !== null) return false;
@@ -128,19 +131,19 @@ function kubeletLost(host: string, lost: ReadonlySet<string>, processes: readonl
 const FIELDS = [
   /** Member: the state of its store. */
   "application",
-  /** API server. */
+  /** API server: its watch caches. */
   "caches",
-  /** All clients of the API. */
+  /** All API clients: their informers. */
   "informers",
-  /** Controller manager. */
+  /** Controller manager: the states of its controllers. */
   "slots",
-  /** Kubelet. */
+  /** Kubelet: its pod workers. */
   "workers",
-  /** Runtime. */
+  /** Runtime: its containers. */
   "containers",
-  /** Controller manager and scheduler. */
+  /** Controller manager and scheduler: their leader election state. */
   "election",
-  /** kubectl. */
+  /** kubectl: its sessions. */
   "sessions",
   /** Kubelet: the statuses that it reports for its pods. */
   "reports",
@@ -159,7 +162,7 @@ const BIT = fieldBits(FIELDS);
 type State = ClusterTypes["state"];
 type Of<K extends State["kind"]> = Extract<State, { readonly kind: K }>;
 
-/** Which of {@link FIELDS} differ. */
+/** Returns a bit mask of the {@link FIELDS} that differ between two states. */
 export function changedFields(before: State, after: State): number {
   if (before === after) return 0;
   switch (after.kind) {

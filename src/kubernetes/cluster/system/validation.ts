@@ -8,9 +8,10 @@ import { hostsOf, KUBECTL, processIdsOf, type Topology, topologyOf } from "./pro
 import { CLUSTER_ROLES, isKubeletOf } from "./roles.ts";
 
 /**
- * The first mistake that the schema cannot find, such as an unknown process or contradictory durations.
+ * Returns the first error in a scenario that its schema cannot detect, such as an unknown process or inconsistent
+ * durations. Returns null if there is none.
  *
- * @param others processes that are not of the cluster
+ * @param others additional valid process names that do not belong to the cluster
  */
 export function findScenarioError(
   { system, workload, faults, phases }: ClusterScenario,
@@ -30,14 +31,17 @@ export function findScenarioError(
   return all.unknownInFaults(faults) ?? stayDownContradiction(phases.stayDown, topology, hosts);
 }
 
-/** Names of processes and hosts, roles, and `kubeletOf/namespace/pod`. */
+/** A name validator that also accepts `kubeletOf/namespace/pod`, besides the names of processes, hosts and roles. */
 class ClusterNames extends NameValidator {
   override unknown(path: readonly (string | number)[], name: string | undefined, self = false): ScenarioError | null {
     return name !== undefined && isKubeletOf(name) ? null : super.unknown(path, name, self);
   }
 }
 
-/** Only a whole node may stay down. If only its kubelet did, its containers would run forever. */
+/**
+ * Returns an error if `phases.stayDown` names anything but a host or a control plane process. A node may stay down only
+ * as a whole: if only its kubelet did, its containers would run forever.
+ */
 function stayDownContradiction(
   list: readonly string[],
   topology: Topology,
@@ -110,7 +114,10 @@ type RawOperation = Extract<ClusterOperation, { kind: "raw" }>;
 const SELECTORS = ["labelSelector", "fieldSelector"] as const;
 const OF_WRITES = ["name", "subresource", "dryRun", "fieldManager", "fieldValidation"] as const;
 
-/** The server would ignore any other parameter: a deletecollection with `dryRun` would delete. */
+/**
+ * The parameters that a raw request may have for each verb. Others are rejected because the server would silently
+ * ignore them: a deletecollection with `dryRun` would really delete.
+ */
 const PARAMETERS: Readonly<Record<RawOperation["verb"], readonly (keyof RawOperation)[]>> = {
   get: ["name", "subresource", "resourceVersion"],
   list: [...SELECTORS, "resourceVersion", "resourceVersionMatch", "limit"],
@@ -134,7 +141,10 @@ function requestContradiction(operation: RawOperation, path: readonly (string | 
   return type === "apply" ? manifestContradiction((patch ?? {}) as ManifestSpec, [...path, "patch"]) : null;
 }
 
-/** A resource has a plural name, and a custom one also its group: `widgets.example.com`. */
+/**
+ * Returns an error message unless `resource` is a valid resource name: a built-in plural name, or a plural name with
+ * its group, such as `widgets.example.com`.
+ */
 function resourceNameError(resource: string): string | null {
   if (resource.includes(".") || STORED_RESOURCES.some(({ name }) => name === resource)) return null;
   const singular = resource.toLowerCase();

@@ -33,8 +33,8 @@ export interface NetworkSettings {
 }
 
 /**
- * Adds the network of its nodes to a cluster: a proxy (`proxy-1`, …) and a client (`client-1`, …) on each node,
- * a DNS server, and a client outside that uses one node after the other.
+ * Adds the nodes' network to a cluster: a proxy (`proxy-1`, …) and a client (`client-1`, …) on each node, a DNS server,
+ * and an external client that sends its requests to each node in turn.
  */
 export function withNetwork(
   system: System<ClusterTypes>,
@@ -87,7 +87,10 @@ export function withNetwork(
   return { ...system, processes: [...system.processes, ...added] };
 }
 
-/** The cast is needed because the types of the world are unions over all kinds of process. */
+/**
+ * Casts the machine of one kind of process to the cluster's machine type. The cast is needed because the world's types
+ * are unions over all kinds of process.
+ */
 function as(machine: unknown): Machine<ClusterTypes> {
   return machine as Machine<ClusterTypes>;
 }

@@ -1,9 +1,12 @@
-/** Compares the outcome of a run with those of fault-free runs. What differs among these may have any value. */
+/**
+ * Compares the outcome of a run with the outcomes of fault-free reference runs. A field that differs between the
+ * references may have any value.
+ */
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames, truncate } from "../../../engine/narration/text.ts";
 import { type Content, keyOfId, resourceOfId } from "./objects.ts";
 
-/** What a run has left behind, by the ids of objects. */
+/** The final objects of a run and how often they were created and deleted, by object id. */
 export interface Outcome {
   readonly objects: ReadonlyMap<string, readonly Content[]>;
   readonly created: ReadonlyMap<string, number>;
@@ -17,11 +20,13 @@ export interface Outcome {
 const DIFFERENCES_SHOWN = 3;
 const NAMES_SHOWN = 5;
 const VALUE_LENGTH_MAX = 120;
-/** A string that nobody takes for another value without its quotes. */
+/** Matches a JSON string that cannot be mistaken for another kind of value when shown without quotes. */
 const WORD = /^"(?!(true|false|null|unset)")[A-Za-z]{1,40}"$/;
 const CONDITIONS = "status.conditions";
 
-/** How the final objects differ from those of all references; null if they do not. */
+/**
+ * Describes how the final objects differ from those of all fault-free reference runs, or returns null if they do not.
+ */
 export function differenceInObjects(outcome: Outcome, references: readonly Outcome[]): string | null {
   const groupOf = groupingOf(references);
   const [own, ...others] = [outcome, ...references].map(({ objects }) => {
@@ -48,7 +53,10 @@ export function differenceInObjects(outcome: Outcome, references: readonly Outco
   return all.length === 0 ? null : [...all.slice(0, DIFFERENCES_SHOWN), ...more].join("; ");
 }
 
-/** Which objects all references replace after the last command, such as a pod that must read new settings; or null. */
+/**
+ * Names the objects that all reference runs replace after the last command but this run does not, such as a pod that
+ * must read new settings. Returns null if there are none.
+ */
 export function unreplacedIn({ objects, recentlyDeleted }: Outcome, references: readonly Outcome[]): string | null {
   const kept = [...objects.keys()].filter(
     (id) => !recentlyDeleted.has(id) && references.every((reference) => reference.recentlyDeleted.has(id)),
@@ -56,7 +64,10 @@ export function unreplacedIn({ objects, recentlyDeleted }: Outcome, references: 
   return kept.length === 0 ? null : `${joinNames(kept, DIFFERENCES_SHOWN)} is replaced without faults, but not here`;
 }
 
-/** Which objects were deleted or created more often than in any reference, or rolled out only here; null if none was. */
+/**
+ * Names the objects that were deleted or created more often than in any reference run, or rolled out only in this run.
+ * Returns null if there are none.
+ */
 export function surplusIn(outcome: Outcome, references: readonly Outcome[]): string | null {
   const groupOf = groupingOf(references);
   for (const change of ["deleted", "created"] as const) {
@@ -73,7 +84,10 @@ export function surplusIn(outcome: Outcome, references: readonly Outcome[]): str
   return rolled === undefined ? null : `${rolled} replaces its pods in a rollout, but never without faults`;
 }
 
-/** The objects of which the references create different numbers. That may be a race in the operator. */
+/**
+ * Names the objects that the reference runs create a varying number of times, which may indicate a race in the
+ * operator. Returns null if there are none.
+ */
 export function unsteadyObjects(references: readonly Outcome[]): string | null {
   const groupOf = groupingOf(references);
   const totals = references.map(({ created }) => totalsOf(created, groupOf));
@@ -82,7 +96,10 @@ export function unsteadyObjects(references: readonly Outcome[]): string | null {
   return unsteady.length === 0 ? null : joinNames(unsteady, 3);
 }
 
-/** If the names of a resource differ among the references, those that not all have form one group. */
+/**
+ * Returns a function that maps an object id to its group for comparison. The objects of a resource whose names do not
+ * occur in all reference runs form one group.
+ */
 function groupingOf(references: readonly Outcome[]): (id: string) => string {
   const idsOf = ({ created, objects }: Outcome) => [...created.keys(), ...objects.keys()];
   const isCommon = (id: string) => references.every(({ created, objects }) => created.has(id) || objects.has(id));
@@ -111,12 +128,16 @@ function describeCount(group: string, count: number, min: number, max: number): 
   return `there ${count === 1 ? "is" : "are"} ${count} of ${group}, but ${min === max ? min : `${min} to ${max}`} without faults`;
 }
 
-/** @param expected the same field in the references; undefined where it is absent */
+/**
+ * Describes the differences between a field and its values in the reference runs.
+ *
+ * @param expected the same field in each reference run; undefined where it is absent
+ */
 function differences(found: Content | undefined, expected: readonly (Content | undefined)[], path: string): string[] {
   const trees = expected.filter((one) => typeof one === "object");
   const values = new Set(expected.filter((one) => typeof one === "string"));
   const mayBeAbsent = expected.includes(undefined);
-  // A condition may appear only once it has been true.
+  // An operator may add a condition only when it first becomes true, so an absent condition equals a false one.
   const isFalseCondition = path.startsWith(`${CONDITIONS}.`) && values.has('"False"');
   if (found === undefined && (mayBeAbsent || isFalseCondition)) return [];
   if (typeof found === "string" && (values.has(found) || values.size > 1 || (values.size === 1 && mayBeAbsent)))
@@ -133,8 +154,8 @@ function differences(found: Content | undefined, expected: readonly (Content | u
   }
   const childrenOf = (key: string) => expected.map((one) => (typeof one === "object" ? one.get(key) : undefined));
   const known = new Set(trees.flatMap((tree) => [...tree.keys()]));
-  // If the references have different keys, such as generated names, there may be others still.
-  // Some operators keep a history of conditions, with the errors that a fault has caused.
+  // If the references have different keys, such as generated names, allow further keys. Also allow further conditions,
+  // because some operators keep a history of them, with the errors that a fault has caused.
   const isOpen = path === CONDITIONS || trees.some(({ size }) => size < known.size);
   const keys = isOpen ? known : new Set([...known, ...(found?.keys() ?? [])]);
   return [...keys].flatMap((key) =>
@@ -144,7 +165,8 @@ function differences(found: Content | undefined, expected: readonly (Content | u
 
 function describeValue(content: Content | undefined, path: string): string {
   if (content === undefined) return "unset";
-  // Reports group violations without regard to quoted text, and ending in another phase is another bug.
+  // Omit the quotes, because reports ignore quoted text when they group violations, and ending in a different phase is
+  // a different bug.
   if (typeof content === "string" && path.startsWith("status.") && WORD.test(content)) return content.slice(1, -1);
   return typeof content === "string" ? truncate(content, VALUE_LENGTH_MAX) : `with ${joinNames([...content.keys()])}`;
 }

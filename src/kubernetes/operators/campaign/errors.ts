@@ -1,4 +1,4 @@
-/** The errors and panics in what an operator prints. */
+/** Finds the errors and panics in an operator's output. */
 import { truncate } from "../../../engine/narration/text.ts";
 import { exitMessageOf } from "../../../programs/program-output.ts";
 import { describeEntry, describePanic, findPanic, readOutput } from "../../../programs/sandbox/go/output/index.ts";
@@ -7,11 +7,17 @@ const LENGTH_MAX = 500;
 
 export interface PrintedError {
   readonly text: string;
-  /** False for a log entry that is about something else, such as a watch or a certificate. */
+  /**
+   * Whether the error may come from a reconcile. False for a log entry about something else, such as a watch or a
+   * certificate.
+   */
   readonly mayBeOfReconcile: boolean;
 }
 
-/** A panic of Go, recovered or not, or an uncaught exception of Node. */
+/**
+ * Describes a Go panic, recovered or not, or an uncaught Node exception in the printed lines. Returns null if there is
+ * none.
+ */
 export function panicIn(printed: readonly string[], hasExited: boolean): string | null {
   const panic = findPanic(printed);
   if (panic !== null) return describePanic(panic);
@@ -19,7 +25,7 @@ export function panicIn(printed: readonly string[], hasExited: boolean): string 
 }
 
 export function errorsIn(printed: readonly string[]): readonly PrintedError[] {
-  // Most lines are no errors, and parsing them all would take longer than the run.
+  // Filter cheaply first: most lines are not errors, and parsing them all would take longer than the run.
   if (!printed.some((line) => /err|fail|fatal|panic|^[EF]\d{4} /i.test(line))) return [];
   return readOutput(printed).flatMap((item): PrintedError[] => {
     if (item.kind === "panic") return [{ text: describePanic(item.panic), mayBeOfReconcile: true }];

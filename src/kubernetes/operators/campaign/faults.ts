@@ -1,4 +1,6 @@
-/** Faults that wait for a write of the operator. They are a part of the workload, because only clusters have them. */
+/**
+ * Faults that are triggered by a write of the operator. They are part of the workload, because only clusters have them.
+ */
 import * as Schema from "effect/Schema";
 import { described, integer, withDefault } from "../../../engine/harness/schema.ts";
 import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
@@ -60,7 +62,7 @@ export function selects({ verb, resource, key }: WriteSelector, write: Write): b
   );
 }
 
-/** `create secrets default/a` */
+/** Describes a write, such as `create secrets default/a`. */
 export function describeWrite({ verb, resource, key }: Write): string {
   return `${verb} ${resource} ${key}`;
 }

@@ -7,9 +7,10 @@ import type { Ignores } from "./objects.ts";
 export type IgnoreRules = (resource: ResourceName, name: string) => Ignores;
 
 /**
- * Reads the option `ignore`: `resource`, `resource/name`, and either with `:path`. A name may end with `*`.
+ * Parses the option `ignore`. Each entry is `resource` or `resource/name`, optionally followed by `:path`. A name may
+ * end with `*`.
  *
- * @throws Error if an entry has another form, or names no resource
+ * @throws Error if an entry has another form, or names an unknown resource
  */
 export function parseIgnore(entries: readonly string[]): IgnoreRules {
   const rules = entries.map((entry, i) => {

@@ -1,4 +1,7 @@
-/** Stands between the operator and the API servers: reports its requests, and injects the faults that wait for them. */
+/**
+ * Sits between the operator and the API servers. It reports the operator's requests, and injects the faults that they
+ * trigger.
+ */
 import type { ApiServerState, ApiServerTypes } from "../../../../models/apiserver/types.ts";
 import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
 import type { ApiMessage, ApiResponse, ResourceName, WatchEvent } from "../../../../models/machinery/api.ts";
@@ -13,25 +16,28 @@ import { type Call, leaseSecondsIn, writeOf } from "./requests.ts";
 type Message<Kind extends ApiMessage["kind"]> = Extract<ApiMessage, { readonly kind: Kind }>;
 type Send = Extract<Effect<ApiServerTypes>, { readonly kind: "send" }>;
 
-/** A stored object. */
+/** Identifies a stored object by its resource and key. */
 export interface Place {
   readonly resource: ResourceName;
   readonly key: string;
 }
 
-/** The run around the interceptor. Its methods are called in the middle of a step of an API server. */
+/**
+ * The callbacks through which the interceptor talks to its run. They are called in the middle of a step of an API
+ * server.
+ */
 export interface Surroundings {
-  /** Hears of every request, and of the resource that it watches, if any. */
+  /** Called for every request of the operator, with the resource that the request watches, if any. */
   onRequest(watched: ResourceName | null): void;
-  /** Hears of a write. The result hears of its answer. */
+  /** Called for each write. The returned function is called with the response. */
   onWrite(write: Write, call: Call): (response: ApiResponse) => void;
-  /** Hears that a replica has acquired or renewed its lock. */
+  /** Called when a replica has acquired or renewed its leader election lock. */
   onLease(seconds: number): void;
-  /** The object that controls the target of a write. */
+  /** Returns the controller owner of the object that a write targets, or null if there is none. */
   ownerOf(call: Call): Place | null;
-  /** Counts a fault, and does whatever it needs outside the API server. */
+  /** Counts a fault as injected, and performs its effects outside the API server. */
   strike(fault: WriteFault, write: Write, program: ProcessId): void;
-  /** How long a fault that begins now lasts. Null: the faults have ended. */
+  /** Returns the duration of a fault that begins now, or null if the fault phase has ended. */
   lastsUs(fault: WriteFault): Micros | null;
 }
 
@@ -39,23 +45,26 @@ export interface Surroundings {
 const SELF = "interceptor";
 const LAG_TIMER = "lagging cache ";
 
-/** What it remembers about one start of an API server. */
+/** The interceptor's state for one API server, from the server's last start. */
 class ServerMemory {
-  /** What becomes of the answer to a request. */
+  /** For each pending request id, the handler that passes on, replaces or drops the response. */
   readonly waiting = new Map<string, (response: ApiResponse, turn: Turn) => ApiResponse | null>();
   readonly watches = new Map<string, Message<"apiWatch">["request"]>();
   /** The messages that are held back, by the resource that lags. */
   readonly held = new Map<ResourceName, Send[]>();
 }
 
-/** It belongs to one run and is not pure. Like the programs beside it, it cannot be copied. */
+/** Intercepts the operator's requests in one run. It is not pure and, like the programs, cannot be copied. */
 export class Interceptor {
   #surroundings: Surroundings | null = null;
   #armed: { readonly fault: WriteFault; left: number }[] = [];
   readonly #programs: ReadonlySet<ProcessId>;
   readonly #servers = new Map<ProcessId, ServerMemory>();
   #touches = 0;
-  /** The touches whose first change the operator must not see. */
+  /**
+   * The touch events that were already hidden from the operator, as a touch id and a watch id. A touch is a no-op
+   * update that adds an annotation and removes it.
+   */
   readonly #hidden = new Set<string>();
 
   constructor(programs: readonly ProcessId[]) {
@@ -125,7 +134,11 @@ export class Interceptor {
     const fault = this.#faultAt(write);
     const strike = () => around.strike(fault!, write, from);
     const tell = around.onWrite(write, call);
-    /** @param change is called if the write succeeds */
+    /**
+     * Passes the write on to the API server.
+     *
+     * @param change is called if the write succeeds, and may replace or drop the response
+     */
     const pass = (now: Turn, change?: (response: ApiResponse, later: Turn) => ApiResponse | null) => {
       now.memory.waiting.set(call.id, (response, later) => {
         tell(response);
@@ -163,7 +176,7 @@ export class Interceptor {
         turn.memory.held.set(resource, turn.memory.held.get(resource) ?? []);
         turn.effects.push({ kind: "setTimer", name: LAG_TIMER + resource, minUs: us, maxUs: us });
         pass(turn, (response, later) => {
-          // A change of the owner makes the operator look at its cache while that is behind.
+          // Touch the owner, so that the operator reconciles while its cache is still stale.
           if (owner !== null) this.#touch(owner, call, later, () => {});
           return response;
         });
@@ -178,7 +191,10 @@ export class Interceptor {
     }
   }
 
-  /** Of several faults that are due at one write, the others wait for their next one. */
+  /**
+   * Returns the armed fault that this write triggers, or null. If several are due, the others wait for their next
+   * matching write.
+   */
   #faultAt(write: Write): WriteFault | null {
     let due: WriteFault | null = null;
     for (const armed of this.#armed) if (selects(armed.fault.write, write) && --armed.left <= 0) due ??= armed.fault;
@@ -208,7 +224,7 @@ export class Interceptor {
     });
   }
 
-  /** What an API server really sends in place of a message; null: nothing now. */
+  /** Returns the message that an API server really sends in place of `send`, or null if it is dropped or held back. */
   #filter(send: Send, turn: Turn): Send | null {
     const { to, message } = send;
     if (to !== SELF && !this.#programs.has(to)) return send;
@@ -232,7 +248,10 @@ export class Interceptor {
     return held.get(request.resource)?.push(shown) === undefined ? shown : null;
   }
 
-  /** Hides only the first event of a touch, in case the annotation stays because its removal fails. */
+  /**
+   * Whether a watch event is delivered to the operator. Only the first event with a touch annotation is hidden, because
+   * the annotation stays if its removal fails.
+   */
   #isShown({ type, object }: WatchEvent, watchId: string): boolean {
     const touch = type === "MODIFIED" ? annotationOf(object, TOUCH_ANNOTATION) : null;
     if (touch === null || this.#hidden.has(`${touch} ${watchId}`)) return true;
@@ -241,7 +260,7 @@ export class Interceptor {
   }
 }
 
-/** One step, in which the API server itself may take several. */
+/** A single step of the interceptor, during which the wrapped API server may take several steps. */
 class Turn {
   readonly effects: Effect<ApiServerTypes>[] = [];
   readonly memory: ServerMemory;
@@ -271,7 +290,8 @@ class Turn {
   step(input: Input<ApiServerTypes>): void {
     const { state, effects } = this.#server.step(this.#state, input);
     this.#state = state;
-    // An answer may start another step, whose messages have to follow all of this one.
+    // Handle answers last, because an answer may start another step, whose messages must follow all messages of this
+    // one.
     const isAnswer = (effect: Effect<ApiServerTypes>) => effect.kind === "send" && effect.message.kind === "apiAnswer";
     for (const effect of effects) if (!isAnswer(effect)) this.#carryOut(effect);
     for (const effect of effects) if (isAnswer(effect)) this.#carryOut(effect);

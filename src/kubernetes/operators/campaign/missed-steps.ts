@@ -1,11 +1,14 @@
-/** What a user's commands look like to an operator that a fault has kept from seeing some of them in time. */
+/** Computes how a user's commands appear to an operator that missed some of them because of a fault. */
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergePatch } from "../../../../models/machinery/patch.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
 
-/** The steps without those that were overtaken, and with creations that already have the edits which overtook them. */
+/**
+ * Returns the step sequences that the operator may have seen: without steps that a later one overtook, or with later
+ * edits already merged into a creation.
+ */
 export function seenVariantsOf(scenario: Scenario): readonly (readonly ClusterOperation[])[] {
   const steps = scenario.workload.filter(isStep);
   const missed = overtakenSteps(scenario).filter(({ kind }) => kind !== "delete");
@@ -16,7 +19,10 @@ export function seenVariantsOf(scenario: Scenario): readonly (readonly ClusterOp
   ];
 }
 
-/** For each of the edits that follow a creation: the steps in which the object is created as that edit leaves it. */
+/**
+ * For each edit that follows the creation at index `at`, returns a step sequence in which the object is created with
+ * that edit already applied.
+ */
 function createdWithEdits(steps: readonly ClusterOperation[], at: number): readonly (readonly ClusterOperation[])[] {
   const [creation, edit] = steps.slice(at);
   if (creation?.kind !== "apply" || creation.objects.length !== 1) return [];

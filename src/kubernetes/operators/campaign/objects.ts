@@ -1,4 +1,7 @@
-/** Which objects and fields of two runs are compared. After Sieve (OSDI 2022), whose masks are in its config.json. */
+/**
+ * Decides which objects and fields of two runs are compared. Based on Sieve (OSDI 2022), whose masks are in its
+ * config.json.
+ */
 
 import { PROGRAM_ANNOTATION } from "../../../../models/apiserver/admission/dynamic/services.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
@@ -14,13 +17,13 @@ import {
 import { isObject } from "../../../engine/checkers/plain-data.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
 
-/** The annotation by which seatrial gives an object a new resource version. */
+/** The annotation that seatrial adds and removes to give an object a new resource version. */
 export const TOUCH_ANNOTATION = "seatrial.io/touch";
 
-/** The fields of an object that are compared: a tree whose leaves are JSON texts. It has no empty parts. */
+/** The compared fields of an object, as a tree whose leaves are JSON strings. Empty subtrees are omitted. */
 export type Content = string | ReadonlyMap<string, Content>;
 
-/** The cluster keeps these for itself, and their history depends on timing. */
+/** The resources that the cluster maintains for its own bookkeeping. Their history depends on timing. */
 const BOOKKEEPING = new Set(
   "controllerrevisions csinodes endpoints endpointslices ipaddresses leases nodes persistentvolumes volumeattachments".split(
     " ",
@@ -36,14 +39,20 @@ export function isCustom(resource: ResourceName): boolean {
   return resource.includes(".") && !BUILT_IN.has(resource);
 }
 
-/** Whether changes of an object say nothing about the progress of the operator or of its pods. */
+/**
+ * Whether an object is bookkeeping, such as an Event or a Lease, whose changes say nothing about the progress of the
+ * operator or its pods.
+ */
 export function isBookkeeping(resource: ResourceName, object: KubeObject): boolean {
   const name = isCustom(resource) ? "" : resource.split(".")[0]!;
   const isOwn = [LEADER_ANNOTATION, PROGRAM_ANNOTATION].some((annotation) => annotationOf(object, annotation) !== null);
   return isEvents(resource) || BOOKKEEPING.has(name) || isOwn || labelOf(object, BOOTSTRAPPING_LABEL) !== null;
 }
 
-/** Whether a built-in controller makes the object from another one, and replaces it whenever it sees fit. */
+/**
+ * Whether a built-in controller creates the object from another one and may replace it at any time, such as a
+ * Deployment's pod.
+ */
 export function isDerived(resource: ResourceName, object: KubeObject): boolean {
   if (resource === "persistentvolumeclaims") return false;
   const isOfWorkload = /^(apps|batch)\//.test(controllerOf(object)?.apiVersion ?? "");
@@ -60,7 +69,7 @@ export function startsRollout(before: KubeObject, after: KubeObject, ignores: Ig
   return hasPods && !isHeld && !isSameContent(templateOf(before), templateOf(after));
 }
 
-/** Operators label and restart such pods themselves. */
+/** Whether an object is a pod of a StatefulSet. Operators label and restart such pods themselves. */
 export function isOfStatefulSet(object: KubeObject): boolean {
   return labelOf(object, POD_NAME_LABEL) !== null;
 }
@@ -72,7 +81,10 @@ export function nameOf({ metadata }: KubeObject): string {
   return generateName !== "" && (name === "" || /^[a-z0-9]{5}$/.test(suffix)) ? `${generateName}*` : name;
 }
 
-/** What identifies an object across runs: `secrets default/a`. Objects with generated names share theirs. */
+/**
+ * Returns the id that identifies an object across runs: `secrets default/a`. Objects with the same `generateName` share
+ * an id.
+ */
 export function idOf(resource: ResourceName, object: KubeObject): string {
   return `${resource} ${keyFor(object.metadata.namespace ?? "", nameOf(object))}`;
 }
@@ -85,7 +97,10 @@ export function keyOfId(id: string): string {
   return id.slice(id.indexOf(" ") + 1);
 }
 
-/** Values that a correct operator gives differently after a delay or a restart. */
+/**
+ * Patterns and placeholders for values that may differ after a delay or a restart even with a correct operator, such as
+ * times and UIDs.
+ */
 const VOLATILE: readonly (readonly [RegExp, string])[] = [
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d( UTC)?)?( m=[+-][\d.]+)?/g, "<time>"],
   [/\b17[67]\d{7}(\d{3}){0,3}\b/g, "<time>"],
@@ -97,7 +112,10 @@ const VOLATILE: readonly (readonly [RegExp, string])[] = [
 const VOLATILE_KEY = /^(resourceVersion|nodePort|healthCheckNodePort)$|[gG]eneration$/;
 const VOLATILE_ANNOTATION = /last-applied|^(deployment|pv|volume|volume\.beta)\.kubernetes\.io\/|^seatrial\.io\//;
 
-/** Says whether a field is left out. Paths have no list items: `spec.containers.image`. The empty one is the object. */
+/**
+ * Returns whether the field at a path is excluded from comparisons. Paths have no list indexes:
+ * `spec.containers.image`. The empty path means the whole object.
+ */
 export type Ignores = (path: string) => boolean;
 
 export function contentOf(resource: ResourceName, object: KubeObject, ignores: Ignores = () => false): Content {
@@ -125,13 +143,16 @@ export function contentOf(resource: ResourceName, object: KubeObject, ignores: I
   return treeOf(fields, "", ignores) ?? new Map();
 }
 
-/** Reports must not show the values of a Secret. */
+/** Replaces each value of a Secret by a short hash, because reports must not show the values. */
 function hidden(data: unknown): Record<string, string> {
   const entries = Object.entries(isObject(data) ? data : {});
   return Object.fromEntries(entries.map(([key, value]) => [key, `<secret ${hashTexts([String(value)]).slice(0, 6)}>`]));
 }
 
-/** Of a built-in kind, only what tells whether it is ready. Of a condition, only its status. */
+/**
+ * Reduces a status to the part that is compared. For a built-in kind, keeps only the fields that tell whether it is
+ * ready. For each condition, keeps only its status.
+ */
 function statusOf(resource: ResourceName, status: Readonly<Record<string, unknown>>, generation?: number): object {
   const conditions = [status["conditions"] ?? []].flat().filter(isObject);
   const isTrue = (condition: (typeof conditions)[number]) => condition["status"] === "True";
@@ -147,7 +168,10 @@ function statusOf(resource: ResourceName, status: Readonly<Record<string, unknow
   };
 }
 
-/** Undefined for what Go's `omitempty` would leave out. */
+/**
+ * Converts a value to the tree that is compared. Returns undefined for ignored fields, and for values that Go's
+ * `omitempty` would omit.
+ */
 function treeOf(value: unknown, path: string, ignores: Ignores): Content | undefined {
   if (!value || (path !== "" && ignores(path))) return undefined;
   if (typeof value !== "object") return masked(JSON.stringify(value));
@@ -161,7 +185,7 @@ function treeOf(value: unknown, path: string, ignores: Ignores): Content | undef
     const isNamed = !names.includes("") && new Set(names).size === names.length;
     for (const [i, item] of value.entries()) add(`[${isNamed ? names[i] : i}]`, treeOf(item, path, ignores));
   } else if (value.length > 0) {
-    // The order often is that of a Go map, or that in which things have happened.
+    // Sort the items, because their order often comes from a Go map or from the order of events.
     return `[${value.map((item) => masked(JSON.stringify(item))).sort()}]`;
   }
   return tree.size === 0 ? undefined : tree;

@@ -1,4 +1,7 @@
-/** The runs of a campaign: each workload without faults, then its fault points, and random faults. */
+/**
+ * Plans the runs of an operator campaign: each workload without faults, then with each of its fault points, and runs
+ * with random faults.
+ */
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import type { FaultPlan, Profile } from "../../../engine/harness/suite.ts";
@@ -11,11 +14,11 @@ import type { Scenario } from "./scenario.ts";
 import { type Stage, stagesOf } from "./stages.ts";
 
 export interface PlanSetup {
-  /** Scenarios without a workload, with more and more nodes. */
+  /** Base scenarios without a workload, in order of increasing node count. */
   readonly bases: readonly Scenario[];
-  /** Null: the user does nothing. */
+  /** The workloads on custom resources, or null if there are none. */
   readonly workloads: ResourceWorkloads | null;
-  /** Whether the user has written the workloads. */
+  /** Whether the workloads were written by the user, rather than derived from the samples. */
   readonly areOwn: boolean;
   readonly ids: readonly ProcessId[];
   readonly kinds: readonly Fault["kind"][];
@@ -23,22 +26,25 @@ export interface PlanSetup {
   failureOf(reference: Reference): string | null;
 }
 
-/** While points are left, one run in this many has random faults. */
+/** While fault points remain to be tried, one run in this many has random faults instead. */
 const RANDOM_EVERY = 8;
-/** Generated workloads are added while their points take less than this share of the profile's runs. */
+/**
+ * Generated workloads are added as long as the planned fault points take up less than this share of the profile's runs.
+ */
 const POINT_SHARE = 0.75;
-/** After this many runs, the next workload begins even if promising points are left. */
+/** The number of runs after which the next workload is added, even if promising fault points remain. */
 const WORKLOAD_EVERY = 24;
 const GENERATED_MAX = 50;
-/** Added to the rank of a point whose theme an earlier one has. */
+/** The rank penalty for a fault point that has the same theme as an earlier one. */
 const REPEAT_RANK = 4;
 
-/** What is known after some workloads. */
+/** The part of the plan that is known from the workloads added so far. */
 type Known = Omit<FaultPlan<Scenario>, "runAt">;
 
 /**
- * Decides the runs one after the other. The points of a workload cost a fault-free run for each of its steps, so it is
- * planned only when its turn comes. What a run gets does not depend on which runs were asked for before.
+ * Plans the runs of a campaign lazily, in order. Finding a workload's fault points costs one fault-free run per step,
+ * so each workload is planned only when it is needed. The scenario of a run does not depend on which runs were
+ * requested before.
  */
 export class Planner {
   readonly #setup: PlanSetup;
@@ -46,9 +52,9 @@ export class Planner {
   readonly #plan: Plan;
   readonly #additions: Iterator<void>;
   readonly #runs: { readonly run: ReturnType<FaultPlan<Scenario>["runAt"]>; readonly known: Known }[] = [];
-  /** The names of the listed workloads that are planned. */
+  /** The names of the listed workloads that have been added to the plan. */
   readonly #begun = new Set<string>();
-  /** The points and the fault-free scenarios that have a run. */
+  /** The fault points and fault-free scenarios that are already assigned to a run. */
   readonly #taken = new Set<RankedPoint | Scenario>();
   #pending: RankedPoint[] = [];
   #known: Known | null = null;
@@ -62,7 +68,7 @@ export class Planner {
     this.#additions = this.#addWorkloads(seed);
   }
 
-  /** The plan with the workloads that have begun by this run. */
+  /** Returns the plan as of the given run, with the workloads that have been added by then. */
   upTo(run: number): FaultPlan<Scenario> {
     return { ...this.#at(run).known, runAt: (other) => this.#at(other).run };
   }
@@ -93,7 +99,10 @@ export class Planner {
     return this.#plan.faultFree.length > 0 ? this.#plan.faultFree : this.#plan.failing;
   }
 
-  /** Pauses after each workload. The user's own come at once, because one that fails leaves the verdict undecided. */
+  /**
+   * Adds workloads to the plan, and yields after each one. Workloads written by the user are all added at once, because
+   * a failing one leaves the verdict undecided.
+   */
   *#addWorkloads(seed: number): Generator<void> {
     const plan = this.#plan;
     const { listed = [], generated = null } = this.#setup.workloads ?? {};
@@ -130,7 +139,7 @@ class Plan {
   readonly faultFree: Scenario[] = [];
   /** The generated workloads in which the operator fails or does nothing. They run only if there are no others. */
   readonly failing: Scenario[] = [];
-  /** Those in which the operator works, each once. */
+  /** The distinct stages in which the operator works. */
   readonly stages: Stage[] = [];
   readonly remarks = new Set<string>();
   readonly #setup: PlanSetup;
@@ -140,7 +149,7 @@ class Plan {
     this.#setup = setup;
   }
 
-  /** False if the workload has more new points than `room`, and is left out. */
+  /** Adds a workload and its fault points. Returns false, without adding it, if it has more new points than `room`. */
   add(workload: ResourceWorkload, room = Number.POSITIVE_INFINITY): boolean {
     const { areOwn, failureOf } = this.#setup;
     const stages = this.#stagesOf(workload);
@@ -162,7 +171,7 @@ class Plan {
     const obstacle = failure ?? last.reference.idleness;
     if (obstacle === null || areOwn || last.reference.hasDefect) this.#addFaultFree(last);
     else {
-      // The operator may rightly refuse what seatrial has made up.
+      // The operator may be right to refuse a workload that seatrial has generated.
       this.failing.push(last.scenario);
       if (workload.steps.length > 0) this.remarks.add(`nothing is tested ${last.label} or later, because ${obstacle}`);
       if (failure !== null && working.length > 1 && active.includes(working.at(-1)!))
@@ -185,7 +194,7 @@ class Plan {
     );
   }
 
-  /** In the smallest cluster that has a node for each pod. */
+  /** Returns the stages of a workload in the smallest cluster that has enough nodes for its pods. */
   #stagesOf(workload: ResourceWorkload): readonly Stage[] {
     const { bases, references, failureOf } = this.#setup;
     const stagesIn = (base: Scenario) => stagesOf(base, workload, references, failureOf);

@@ -1,4 +1,6 @@
-/** The single faults that a campaign tries, from the writes of the fault-free runs. */
+/**
+ * Derives fault points, the individual faults that a campaign tries, from the operator's writes in the fault-free runs.
+ */
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import type { FaultPoint } from "../../../engine/harness/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
@@ -10,13 +12,18 @@ import { LEAD_MS, type Operation, type Scenario } from "./scenario.ts";
 import type { Stage } from "./stages.ts";
 
 export interface RankedPoint extends FaultPoint<Scenario> {
-  /** Points of a lower rank have found more of the published bugs, and come first. Up to 0, they are promising. */
+  /**
+   * The priority of the point. Points of a lower rank have found more of the published bugs, and run first. A rank of 0
+   * or less counts as promising.
+   */
   readonly rank: number;
-  /** Points with the same theme differ only in what has happened before their step. */
+  /** A key for similar points: those with the same theme differ only in the steps before the one that they target. */
   readonly theme: string;
 }
 
-/** The simulator's kind of fault that the option `faults` must have for each of ours. */
+/**
+ * For each kind of operator fault, the simulator's fault kind that must be listed in the option `faults` to enable it.
+ */
 export const NEEDED_KIND = {
   crashAfterWrite: "kill",
   pausedLeader: "pause",
@@ -29,16 +36,20 @@ export const NEEDED_KIND = {
   kill: "kill",
 } as const satisfies Record<WriteFault["kind"] | "watchGap" | "kill", Fault["kind"]>;
 
-/** Of writes that are alike, only the first ones of a step are points. */
+/** The maximum number of writes with the same verb and object that become fault points in one step. */
 const REPEATS_MAX = 8;
 const DOWN_MS = 1000;
 const LAG_MS = 3000;
-/** The time that an operator gets to act on a command while it lacks something else. */
+/** The time that an operator gets to react to a command while its cache is still missing an earlier change. */
 const REACTION_MS = 2000;
 /** The time that a new leader gets for its work. */
 const WORK_MS = 8000;
 
-/** @param stages those of one workload, in which the operator works */
+/**
+ * Returns the fault points of one workload.
+ *
+ * @param stages the stages of the workload in which the operator works
+ */
 export function pointsOf(stages: readonly Stage[], ids: readonly ProcessId[]): readonly RankedPoint[] {
   return stages.flatMap((stage, i) => {
     const later = stages.slice(i + 1);
@@ -57,11 +68,15 @@ export function pointsOf(stages: readonly Stage[], ids: readonly ProcessId[]): r
 interface Chaos {
   readonly workload?: readonly Operation[];
   readonly faults?: readonly Fault[];
-  /** How long the chaos phase lasts after the last step has come to rest. */
+  /** The extra length of the fault phase, after the time at which the last step has converged. */
   readonly longerMs?: number;
 }
 
-/** @param last the stage with which the run ends. A later step might repair what the fault has broken */
+/**
+ * Creates a fault point whose faults are injected in `stage`.
+ *
+ * @param last the stage with which the run ends. Later steps are omitted, because they might repair the fault's damage
+ */
 function point(what: string, rank: number, stage: Stage, last: Stage, chaos: Chaos): RankedPoint {
   const { workload = [], faults = [], longerMs = 0 } = chaos;
   const { scenario } = last;
@@ -75,7 +90,7 @@ function point(what: string, rank: number, stage: Stage, last: Stage, chaos: Cha
     scenario: {
       ...scenario,
       seed: REFERENCE_SEED,
-      // A fault that has the time of a step is armed before it.
+      // Faults come first, so that a fault with the same time as a step is armed before that step.
       workload: [...workload, ...scenario.workload].sort((a, b) => a.atMs - b.atMs),
       faults,
       phases: { ...scenario.phases, chaosMs: scenario.phases.chaosMs + longerMs },
@@ -91,7 +106,7 @@ function triggerOf({ atMs }: Stage, { verb, resource, key, nth }: RecordedWrite)
   return { atMs, write: { verb, resource, key, nth } };
 }
 
-/** How long it takes until another process leads and has done its work. */
+/** Returns the time that another process needs to take over as leader and finish its work. */
 function takeoverMs({ reference }: Stage): number {
   return (reference.leaseSeconds ?? 0) * 1200 + WORK_MS;
 }
@@ -99,27 +114,31 @@ function takeoverMs({ reference }: Stage): number {
 function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undefined): readonly RankedPoint[] {
   const trigger = triggerOf(stage, write);
   const changesExistence = ({ verb }: RecordedWrite) => verb !== "update" && verb !== "patch";
-  // The API server refuses a second object with the same name, but not one with a generated name.
+  // A repeated create is harmful only with a generated name: the API server refuses a second object with the same name.
   const mayBeRepeated = write.verb === "create" && write.key.endsWith("*");
   const isRoutine = write.resource.endsWith("/status") || !write.isVisible;
   const of = (rank: number, fault: WriteFault, longerMs = 0) =>
     point(nameOf(write), rank + (isRoutine ? 1 : 0), stage, stage, { workload: [fault], longerMs });
   const durationMs = takeoverMs(stage);
-  // The API server refuses a late write that names a resource version.
+  // Pausing the leader is harmless if its next write names a resource version, because the API server then refuses the
+  // late write.
   const isPauseHarmful = stage.reference.leaseSeconds !== null && next !== undefined && !next.isConditional;
   return [
     of(next === undefined ? 2 : 0, { kind: "crashAfterWrite", ...trigger, durationMs: DOWN_MS }),
     of(mayBeRepeated ? -1 : changesExistence(write) ? 0 : 2, { kind: "laggingCache", ...trigger, durationMs: LAG_MS }),
     ...(mayBeRepeated && next !== undefined ? [retryWithLaggingCache(stage, write, next)] : []),
     of(2, { kind: "lostAnswer", ...trigger }),
-    // An operator that drops the error of its last write gets no event that makes it try again.
+    // Failing the last write ranks first: an operator that ignores its error gets no event that would make it retry.
     of(next === undefined ? -1 : changesExistence(write) ? 0 : 2, { kind: "failedWrite", ...trigger }),
     ...(write.isConditional ? [of(2, { kind: "conflict", ...trigger })] : []),
     ...(isPauseHarmful ? [of(3, { kind: "pausedLeader", ...trigger, durationMs }, durationMs + WORK_MS)] : []),
   ];
 }
 
-/** An error starts another reconcile even if the object has no owner, or the operator ignores the owner's versions. */
+/**
+ * Creates a point that makes the cache lag at one write and fails the next write. The error triggers another reconcile
+ * even if the object has no owner, or the operator ignores the owner's versions.
+ */
 function retryWithLaggingCache(stage: Stage, write: RecordedWrite, next: RecordedWrite): RankedPoint {
   return point(`${nameOf(write)} with a failure of the next write`, -1, stage, stage, {
     workload: [
@@ -130,9 +149,10 @@ function retryWithLaggingCache(stage: Stage, write: RecordedWrite, next: Recorde
 }
 
 /**
- * The operator restarts after a later step, and sees the state before a write again. As in Sieve, that is a deletion of
- * an object that comes back. Otherwise it is the first write, if the next step deletes nothing: an operator with a
- * cache cannot avoid creating a deleted object once more.
+ * Creates points at which the operator restarts after a later step, and then sees the stale state from before one of
+ * its writes. As in Sieve, that write is the deletion of an object that is later re-created. If there is none, it is
+ * the first write, unless the next step deletes something: an operator with a cache cannot avoid creating a deleted
+ * object again.
  */
 function staleRestarts(
   stage: Stage,
@@ -160,9 +180,11 @@ function staleRestarts(
       (id.startsWith(`${write.resource} `) && (id + write.key).includes("*"));
     const last = later.find(({ reference }) => [...reference.created].some(isAgain));
     if (last === undefined) return [];
-    // These runs are long, and the state before the first deletion often leads to the others, too.
+    // Only the first deletion ranks high: these runs are long, and the state before the first deletion often leads to
+    // the other deletions too.
     const rank = i === 0 ? -1 : 1;
-    // Each resource has its own cache. If all are stale, a conflict may stop the operator before it does harm.
+    // Also try making only the deleted resource's cache stale. If all caches are stale, a conflict may stop the
+    // operator before it does harm.
     return [of(rank, write, last), ...(step?.kind === "delete" ? [of(rank, write, last, step.resource)] : [])];
   });
   const [first, next] = [writes[0], later[0]];
@@ -171,12 +193,15 @@ function staleRestarts(
   return deletes ? [] : [of(1, first, next)];
 }
 
-/** The operator misses a step while it is down, or a state while its watches get no events. */
+/**
+ * Creates points at which the operator misses a step because it is down, or misses a state because its watches get no
+ * events.
+ */
 function missedStates(stage: Stage, next: Stage | undefined, ids: readonly ProcessId[]): readonly RankedPoint[] {
   const { atMs, scenario, reference } = stage;
   const down = ids.map((target): Fault => ({ kind: "kill", atMs: atMs - LEAD_MS, target, downMs: 3000 }));
   const hasWebhooks = scenario.system.objects.some(({ kind }) => String(kind).endsWith("WebhookConfiguration"));
-  // Its own webhooks would keep the user waiting until the operator is back.
+  // While the operator is down, its own webhooks would block the user's command, unless that is a deletion.
   const mayBeDown = !hasWebhooks || scenario.workload.at(-1)!.kind === "delete";
   return [
     ...(mayBeDown ? [point("before the user's command", 1, stage, stage, { faults: down })] : []),
@@ -195,7 +220,10 @@ function missedStates(stage: Stage, next: Stage | undefined, ids: readonly Proce
   ];
 }
 
-/** One cache misses the objects that a step creates, while the other caches show the next command. */
+/**
+ * Creates points at which one resource's cache misses the objects that a step creates, while the other caches already
+ * show the next command.
+ */
 function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPoint[] {
   const [next, afterNext = next] = later;
   if (next === undefined) return [];
@@ -209,19 +237,20 @@ function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPo
       const gone = [...created].filter(
         (id) => resourceOfId(id) === resource && next.reference.outcome.recentlyDeleted.has(id),
       );
-      // An operator that makes generated names waits until it has seen its objects, and a later step shows that.
+      // Generated names rank higher: such an operator waits until it has seen its objects, and a later step reveals
+      // that it is stuck.
       const rank = gone.some((id) => id.endsWith("*")) ? 0 : 2;
       const untilMs = next.scenario.phases.chaosMs - LEAD_MS;
       return gone.length === 0 ? [] : [of("until the next command has removed them", rank, afterNext!, untilMs)];
     }
-    // The next object may name this one.
+    // The custom resource that the next step creates may refer to this one.
     const isOther = (id: string) => resourceOfId(id) !== resource && isCustom(resourceOfId(id));
     const isNeeded = next.scenario.workload.at(-1)!.kind === "apply" && [...next.reference.created].some(isOther);
     return isCustom(resource) && isNeeded ? [of("until after the next command", 0, next, next.atMs + REACTION_MS)] : [];
   });
 }
 
-/** The watches get no events from just before the step of a stage. */
+/** Returns a fault in which the watches get no events, from just before the stage's step until `untilMs`. */
 function gapFrom({ atMs }: Stage, untilMs: number) {
   return { kind: "watchGap", atMs: atMs - LEAD_MS, durationMs: untilMs - atMs + LEAD_MS } as const;
 }

@@ -1,4 +1,4 @@
-/** The properties that every operator has. */
+/** The built-in properties that are checked for every operator. */
 import type { Micros } from "../../../../models/kernel/index.ts";
 import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
@@ -14,14 +14,14 @@ import { answersIn, QUIET_US, type Reference, type References } from "./referenc
 import { hotLoopIn, unrestOf } from "./rest.ts";
 import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
 
-/** One run, and the fault-free runs of its scenario. */
+/** The run that is being checked, with the fault-free reference runs of its scenario. */
 export interface CheckedRun {
   readonly scenario: Scenario;
   readonly recorder: Recorder;
   readonly references: References;
-  /** Those that were made before this run began. */
+  /** The reference runs that were executed before this run began. */
   readonly first: readonly Reference[];
-  /** Why the operator does not work even without faults, or null. */
+  /** The reason why the operator does not work even without faults, or null if it works. */
   readonly obstacle: string | null;
 }
 
@@ -35,7 +35,10 @@ const MISSED_STEP =
   "a difference is accepted, because a fault may have hidden a state that the user's next command replaced";
 const POLL_US: Micros = 1_000_000;
 
-/** The monitors run in this order, and the first violation counts: causes come before their effects. */
+/**
+ * The built-in operator properties. Their monitors run in this order and the first violation is reported, so causes are
+ * listed before their effects.
+ */
 export const BUILT_IN = {
   reconciles: {
     kind: "eventually",
@@ -69,7 +72,8 @@ export const BUILT_IN = {
       const describe = (denial: string) => (always.has(denial) ? `${denial}, even without faults` : denial);
       return {
         concerns: { messages: ["data"] },
-        // The fault-free run reports its own denials. They would end every other run before its fault.
+        // In a run with faults, skip denials that also occur without faults. The fault-free run reports them, and here
+        // they would end the run before its fault.
         onSend() {
           for (const denial of recorder.forbidden) if (!hasFaults || !always.has(denial)) violate(describe(denial));
         },
@@ -136,7 +140,10 @@ function outcomesOf(references: readonly Reference[]): readonly Outcome[] {
   return references.map(({ outcome }) => outcome);
 }
 
-/** A difference counts only if further fault-free runs do not explain it. These can only start once this one is over. */
+/**
+ * Creates a monitor that compares the run's outcome with the fault-free reference runs. A difference is a violation
+ * only if further reference runs do not explain it. Those can start only after this run is over.
+ */
 function comparing(
   run: CheckedRun,
   { violate }: Context,
@@ -166,21 +173,24 @@ function comparing(
         remarks.push(MISSED_STEP);
         return;
       }
-      // The story of a replay follows the objects that a violation names.
+      // Name the objects in the evidence, because the narration of a replay follows the objects that a violation names.
       const objects = [...recorder.generatedKeys].flatMap(([id, keys]) => (difference.includes(id) ? keys : []));
       violate(difference, objects.length > 0 ? { objects } : {});
     },
   };
 }
 
-/** Why the operator may rightly end somewhere else than without faults, or null. */
+/**
+ * Returns the reason why a correct operator may reach a different final state than without faults, or null if there is
+ * none.
+ */
 function exemptionOf({ scenario, recorder, first }: CheckedRun): string | null {
   if (recorder.hasNodeFailed) return "a node has failed";
   const isSame = answersIn(scenario, recorder).every((answer, i) => answer?.kind === first[0]!.answers[i]?.kind);
   return isSame ? null : "a fault has changed the result of a user's command";
 }
 
-/** Those that the user has set may belong to a controller that does not run. */
+/** Returns the finalizers that the user has set on objects. They may belong to a controller that is not running. */
 function givenFinalizers({ system, workload }: Scenario): ReadonlySet<string> {
   const objects = [...system.objects, ...workload.filter(isStep).flatMap(objectsStoredBy)] as unknown as KubeObject[];
   return new Set(objects.flatMap(({ metadata }) => metadata.finalizers ?? []));

@@ -1,4 +1,4 @@
-/** Runs with several faults, around the last steps of a workload. */
+/** Generates runs with several random faults around the last steps of a workload. */
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { requestsAndFaults } from "../../../api/faults.ts";
 import { inTimeOrder } from "../../../engine/generators/arbitrary.ts";
@@ -14,12 +14,14 @@ import type { Scenario } from "./scenario.ts";
 import type { Stage } from "./stages.ts";
 
 const WRITE_FAULTS_MAX = 3;
-/** Later faults of a run wait for the writes of an operator that has restarted. */
+/**
+ * Extra time in the fault phase, so that later faults can be triggered by the writes of an operator that has restarted.
+ */
 const RECOVERY_MS = 20_000;
 
 /**
- * Faults of the operator and of the API servers. Nodes do not fail, because an operator may rightly answer that with
- * other objects.
+ * Generates a scenario with random faults of the operator and of the API servers. Nodes do not fail, because a correct
+ * operator may react to that by creating different objects.
  */
 export function randomFaults(
   { scenario, reference, atMs }: Stage,

@@ -1,8 +1,11 @@
-/** A spec with a minimum and a maximum allows several end states, and which one is reached depends on the history. */
+/**
+ * Allows for specs with a minimum and a maximum. Such a spec permits several final states, and which one is reached
+ * depends on the history.
+ */
 import { differenceInObjects, type Outcome } from "./comparison.ts";
 import { type Content, isCustom, resourceOfId } from "./objects.ts";
 
-/** Two fields of a spec, such as `bufferMin` and `bufferMax`. */
+/** A pair of spec fields that give a minimum and a maximum, such as `bufferMin` and `bufferMax`. */
 interface Range {
   /** The path of the maximum. */
   readonly path: string;
@@ -10,9 +13,12 @@ interface Range {
   readonly max: number;
 }
 
-/** A run with another number of some objects than its references, which the spec allows. */
+/**
+ * The result for a run that ended with a different number of objects than the fault-free runs, but within the spec's
+ * minimum and maximum.
+ */
 export interface AllowedCount {
-  /** The outcome as it would be with the number of the references. */
+  /** The run's outcome, adjusted to the number of objects in the fault-free runs. */
   readonly outcome: Outcome;
   readonly reason: string;
 }
@@ -20,8 +26,9 @@ export interface AllowedCount {
 const MAXIMUM = /^max(?![a-z])|^maximum(?![a-z])|Max$|Maximum$/;
 
 /**
- * Null unless all of this is so: the run has more or fewer objects with one generated name; the status of a custom
- * resource counts them; its spec allows that number; and nothing else differs.
+ * Checks whether a run differs from the reference runs only by an allowed number of objects. Returns null unless all of
+ * these hold: the run has more or fewer objects with one generated name; the status of a custom resource counts them;
+ * its spec allows that number; and nothing else differs.
  */
 export function allowedCountIn(outcome: Outcome, references: readonly Outcome[]): AllowedCount | null {
   const reference = references[0]!;
@@ -46,7 +53,10 @@ export function allowedCountIn(outcome: Outcome, references: readonly Outcome[])
   return null;
 }
 
-/** As many of the objects as the reference has, and as many fewer creations or deletions as that takes. */
+/**
+ * Returns the outcome adjusted to have as many objects in `group` as `expected`, with the creation or deletion count
+ * reduced accordingly.
+ */
 function withCount(outcome: Outcome, group: string, expected: readonly Content[]): Outcome {
   const found = outcome.objects.get(group) ?? [];
   const surplus = found.length - expected.length;
@@ -66,7 +76,10 @@ function only(group: string, contents: readonly Content[]): Outcome {
   return { objects: new Map([[group, contents]]), created: new Map(), deleted: new Map(), recentlyDeleted: new Set() };
 }
 
-/** A status with the expected value in each field that differs by the surplus, and these values. */
+/**
+ * Returns the status with the expected value in each field that differs by exactly `surplus`, and those expected values
+ * as `counts`.
+ */
 function withoutSurplus(
   found: Content | undefined,
   expected: Content | undefined,
@@ -91,7 +104,8 @@ function rangesIn(content: Content | undefined, path: string): readonly Range[] 
   if (typeof content !== "object") return [];
   return [...content].flatMap(([key, child]) => {
     if (!MAXIMUM.test(key)) return rangesIn(child, `${path}.${key}`);
-    // A maximum alone, such as `maxRetries`, limits something else.
+    // Require a matching minimum. A maximum alone, such as `maxRetries`, limits something other than the number of
+    // objects.
     const min = numberOf(content.get(key.replace(MAXIMUM, (word) => word.replace("ax", "in"))) ?? "unset");
     return min < numberOf(child) ? [{ path: `${path}.${key}`, min, max: numberOf(child) }] : [];
   });
@@ -105,7 +119,10 @@ function childOf(content: Content | undefined, key: string): Content | undefined
   return typeof content === "object" ? content.get(key) : undefined;
 }
 
-/** A content leaves out zeros. NaN for anything but a number. */
+/**
+ * Returns the number in a field, or NaN if it is not a number. An absent field counts as 0, because `Content` omits
+ * zeros.
+ */
 function numberOf(content: Content | undefined): number {
   return typeof content === "object" ? Number.NaN : Number(content ?? 0);
 }

@@ -1,4 +1,4 @@
-/** Watches one run: what the operator asks and prints, and what becomes of the objects. */
+/** Records one run: the operator's requests and output, and the changes to the objects. */
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, RequestId } from "../../../../models/kernel/index.ts";
 import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
@@ -35,25 +35,28 @@ import { probeDelayUs } from "./rest.ts";
 /** A write of the operator that has changed an object. */
 export interface RecordedWrite extends Write {
   readonly atUs: Micros;
-  /** Which of the requests with this verb and object it is, since the user's last operation. */
+  /** The ordinal of this request among those with the same verb and object since the user's last operation. */
   readonly nth: number;
   readonly isConditional: boolean;
-  /** Whether it has changed a field that is compared. */
+  /** Whether the write has changed a field that is compared between runs. */
   readonly isVisible: boolean;
 }
 
-/** An error that the operator has printed or got, or an exit. */
+/** An error that the operator has printed or received, or an exit of the operator. */
 export interface RecordedError {
   readonly text: string;
   readonly atUs: Micros;
-  /** How often it has occurred since the user's last operation. */
+  /** The number of times the error has occurred since the user's last operation. */
   readonly count: number;
   readonly kind: "exit" | "reconcile" | "other";
 }
 
-/** API servers learn of the first roles a moment after kubectl has created them. */
+/**
+ * The time that API servers get to learn of the initial roles after kubectl has created them. Earlier 403 responses are
+ * ignored.
+ */
 const ROLES_DELAY_US = 1_000_000;
-/** A request of a replica may still arrive this long after its end. */
+/** How long after a replica has ended its requests may still arrive. */
 const IN_FLIGHT_US = 100_000;
 const GENERATED_KEYS_MAX = 5;
 
@@ -65,16 +68,16 @@ export class Recorder {
   readonly errors = new Map<string, RecordedError>();
   /** The answers to the user's operations. */
   readonly answers = new Map<RequestId, KubectlResponse>();
-  /** The last keys that each id with a generated name has stood for. */
+  /** For each id with a generated name, the actual keys of the most recent objects. */
   readonly generatedKeys = new Map<string, readonly string[]>();
   readonly watched = new Set<ResourceName>();
   /** Since the user's last operation: the ids of new and deleted objects, and the resources with terminating ones. */
   readonly recent = { created: new Set<string>(), deleted: new Set<string>(), terminating: new Set<ResourceName>() };
-  /** When the user, the operator or a pod last got further. */
+  /** The time of the last progress by the user, the operator or a pod. */
   activeUs: Micros = 0;
-  /** By when the pods with late probes have had their first ones. 0: there are none. */
+  /** The time by which all pods with a long initial probe delay have been probed; 0 if there are no such pods. */
   probedUs: Micros = 0;
-  /** Null: the operator elects no leader. */
+  /** The duration of the operator's leader election lease, or null if it uses no leader election. */
   leaseSeconds: number | null = null;
   panic: string | null = null;
   /** The last lines that the operator has printed since the user's last operation. */
@@ -121,12 +124,12 @@ export class Recorder {
     this.observer = this.ledger.with(own as unknown as Observer<ClusterTypes>) as unknown as Observer<OperatorTypes>;
   }
 
-  /** Whether a replica has taken up the work since the last one ended or was paused. */
+  /** Whether a replica has become the active leader since the last one ended or was paused. */
   get isLeading(): boolean {
     return this.#leadingUs > this.#endedUs + IN_FLIGHT_US;
   }
 
-  /** The same object for as long as nothing changes. */
+  /** The outcome of the run so far. Returns the same object as long as nothing changes. */
   get outcome(): Outcome {
     if (this.#outcome !== null) return this.#outcome;
     const objects = new Map<string, Content[]>();
@@ -147,7 +150,9 @@ export class Recorder {
     return this.#outcome;
   }
 
-  /** Whether some pod waits for a node of its own. */
+  /**
+   * Whether a pod is unschedulable because it needs a separate node: by anti-affinity, topology spread or a host port.
+   */
   get lacksNodes(): boolean {
     return [...this.ledger.all<Pod>("pods").values()].some(({ object: { spec, status } }) =>
       status?.conditions?.some(
@@ -177,7 +182,7 @@ export class Recorder {
 
   onLease(seconds: number): void {
     if (this.leaseSeconds === null) this.activeUs = this.#world.now;
-    // A leader that shuts down shortens its lease.
+    // Keep the longest duration, because a leader shortens its lease when it shuts down.
     this.leaseSeconds = Math.max(seconds, this.leaseSeconds ?? 0);
     this.#leadingUs = this.#world.now;
   }
@@ -239,7 +244,10 @@ export class Recorder {
     counts.set(id, (counts.get(id) ?? 0) + 1);
   }
 
-  /** Every cache may show an owner for a moment after its deletion. */
+  /**
+   * Whether an object has owners and all of them are gone. That is not the operator's fault: any cache may show an
+   * owner for a moment after its deletion.
+   */
   #hasOnlyLostOwners({ metadata: { ownerReferences: owners = [] } }: KubeObject): boolean {
     return (
       owners.length > 0 && owners.every(({ uid }) => this.#strays.has(uid) || this.ledger.byUid(uid) === undefined)
@@ -274,7 +282,8 @@ export class Recorder {
     if (panic !== null) this.panic ??= `${id}: ${panic}`;
     for (const { text, mayBeOfReconcile } of errorsIn(printed))
       this.#onError(text, mayBeOfReconcile ? "reconcile" : "other");
-    // An ended program keeps its exit code, and loses its last lines at the next input.
+    // Record each exit only once: a program that has exited keeps its exit code, but loses its last lines at the next
+    // input.
     if (exitCode === null || state.restarts === this.#restarts.get(id)) return;
     this.#restarts.set(id, state.restarts);
     this.onInterruption();
@@ -295,7 +304,8 @@ export class Recorder {
 
   #onData(text = ""): void {
     if (!text.startsWith("HTTP/1.1 403") || this.#world.now < this.#rolesKnownUs) return;
-    // Quotas, Pod Security and terminating namespaces answer 403, too. The body is JSON or protobuf.
+    // Match only RBAC denials: quotas, Pod Security and terminating namespaces also answer 403. The body is JSON or
+    // protobuf.
     const denial =
       /(?:User|user) "[^"]*" (?:cannot |.*?is attempting to grant RBAC)[ -~]*?(?=","reason"|[^ -~]|$)/.exec(
         text.replaceAll('\\"', '"'),

@@ -1,4 +1,4 @@
-/** A cluster's suite with a {@link Recorder} in each run, and with the faults that wait for a write. */
+/** Extends a cluster's suite with a {@link Recorder} in each run, and with the faults that are triggered by a write. */
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
 import type { Suite } from "../../../engine/harness/suite.ts";
@@ -18,10 +18,18 @@ import { isStep, type Operation, type Scenario } from "./scenario.ts";
 export type ClusterParts = ReturnType<typeof clusterParts>;
 export type RecordingSuite = Suite<OperatorTypes, ClusterSpec, Operation, Scenario>;
 
-/** It runs beside a single replica, from the moment that this one is paused. */
+/**
+ * The host of a standby replica. If the operator has a single replica, the standby runs from the moment that replica is
+ * paused.
+ */
 const STANDBY = "operator-2";
 
-/** @param onRun is called before anything happens in a run. Its result says whether the run must go on */
+/**
+ * Creates a suite that records each run of the operator.
+ *
+ * @param onRun is called before anything happens in a run. It returns a function that says whether the run must
+ *   continue
+ */
 export function recordingSuite(
   parts: ClusterParts,
   ignored: IgnoreRules,

@@ -1,6 +1,6 @@
 /**
- * The fault-free runs with which a scenario is compared. They follow from its cluster and its user's commands alone, so
- * a scenario replays and shrinks by itself, whatever has run before.
+ * Reference runs: the fault-free runs with which a scenario is compared. They depend only on the scenario's cluster and
+ * user commands, so a scenario can be replayed and shrunk on its own, regardless of earlier runs.
  */
 import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
@@ -25,27 +25,27 @@ import { type ClusterParts, recordingSuite } from "./recording.ts";
 import { hotLoopIn } from "./rest.ts";
 import { isStep, type Scenario } from "./scenario.ts";
 
-/** A fault-free run. */
+/** The results of one fault-free reference run. */
 export interface Reference {
   readonly outcome: Outcome;
   readonly answers: readonly (KubectlResponse | undefined)[];
-  /** What has happened since the user's last command. */
+  /** The operator's writes since the user's last command. `created` and `terminating` cover the same period. */
   readonly writes: readonly RecordedWrite[];
   readonly created: ReadonlySet<string>;
   readonly terminating: readonly ResourceName[];
-  /** The resources of which the operator has a cache. */
+  /** The resources that the operator watches, and therefore caches. */
   readonly watched: ReadonlySet<ResourceName>;
-  /** When nothing changed any more. */
+  /** The time at which the run converged, after which nothing changed. */
   readonly restMs: number;
   /** Whether the operator was still changing objects at the time limit. */
   readonly isRestless: boolean;
   /** The error with which the operator's reconciles keep failing, or null. */
   readonly failure: string | null;
-  /** Why the run has tested nothing: the operator wrote nothing. Null: it did. */
+  /** The explanation of why the run tested nothing, if the operator wrote nothing; otherwise null. */
   readonly idleness: string | null;
-  /** Whether it had a panic or a forbidden request. */
+  /** Whether the operator panicked or sent a request that its roles forbid. */
   readonly hasDefect: boolean;
-  /** The answers to the requests that its roles did not allow. */
+  /** The error messages for the requests that the operator's roles did not allow. */
   readonly forbidden: ReadonlySet<string>;
   readonly leaseSeconds: number | null;
   readonly lacksNodes: boolean;
@@ -53,19 +53,22 @@ export interface Reference {
 
 /** The seed of the first reference. A run with this seed makes the same writes until its first fault. */
 export const REFERENCE_SEED = 1;
-/** With the polls that confirm it, this outlasts the usual requeue after 30 s. */
+/**
+ * How long nothing may change before a run counts as converged. Together with the polls that confirm it, this exceeds
+ * the usual requeue interval of 30 s.
+ */
 export const QUIET_US = 25_000_000;
 /** The operator starts at 3 s. */
 const START_MS = 3000;
 
-/** Every run needs these. Two show which fields are random. */
+/** The number of reference runs that every run is compared with. Two are enough to show which fields are random. */
 const FIRST_VARIANTS = 2;
-/** Only a run that differs from the first ones needs all. */
+/** The total number of reference runs. All are needed only for a run that differs from the first ones. */
 const ALL_VARIANTS = 6;
-/** This one lasts until the time limit, for operators with long timers. */
+/** The index of the reference run that continues until the time limit, for operators with long timers. */
 const PATIENT_VARIANT = 2;
 const CACHED_MAX = 400;
-/** A reconcile that has failed this often, and has not got further afterwards, never finishes. */
+/** The number of failures, with no progress after the last one, at which a reconcile is assumed never to succeed. */
 const FAILURES_MIN = 5;
 const SLOW_PODS = "the probes of pods begin too late for the time limit: raise `settleMs`";
 
@@ -89,7 +92,7 @@ export class References {
     this.#settleMs = settleMs;
   }
 
-  /** The reference whose writes are the fault points. */
+  /** Returns the main reference run, from whose writes the fault points are derived. */
   main(scenario: Scenario): Reference {
     return this.#of(scenario, scenario.workload.filter(isStep), 0);
   }
@@ -98,12 +101,18 @@ export class References {
     return this.#variants(scenario, FIRST_VARIANTS);
   }
 
-  /** More of them. No other run may go on afterwards: a thread has one instance of a Go program for each host. */
+  /**
+   * Returns the full set of reference runs. A run in progress must not continue after this call, because a thread has
+   * only one instance of a Go program per host.
+   */
   all(scenario: Scenario): readonly Reference[] {
     return this.#variants(scenario, ALL_VARIANTS);
   }
 
-  /** Runs with the commands as the operator may have seen them. It need not act on a state that a fault has hidden. */
+  /**
+   * Returns reference runs with the commands as the operator may have seen them, because it need not act on a state
+   * that a fault has hidden from it.
+   */
   withoutMissedSteps(scenario: Scenario): readonly Reference[] {
     const main = this.main(scenario);
     return seenVariantsOf(scenario)
@@ -127,7 +136,10 @@ export class References {
     return reference;
   }
 
-  /** In later variants everything starts later, so that times, UIDs and resource versions differ. */
+  /**
+   * Returns the fault-free scenario for a reference variant. In higher variants everything starts later, so that times,
+   * UIDs and resource versions differ.
+   */
   #faultFree(scenario: Scenario, steps: readonly ClusterOperation[], variant: number): Scenario {
     const laterMs = variant * 2100;
     const late = (target: string, downMs: number): Fault => ({ kind: "kill", atMs: 0, target, downMs });
@@ -217,7 +229,7 @@ function failureIn({ errors, activeUs }: Recorder, endUs: number): string | null
 /** Describes the first of the user's commands that has failed; null if none has. */
 export function refusalIn(answers: Reference["answers"]): string | null {
   const message = answers.find((answer) => answer?.kind === "failed")?.status.message;
-  // Webhooks quote whole pod templates.
+  // Shorten the message, because webhooks quote whole pod templates.
   return message === undefined
     ? null
     : `the user's command is refused: ${message.replace(/: [[{].{200,}[\]}]:/, ": …:")}`;
@@ -228,7 +240,7 @@ function idlenessIn(
   steps: readonly ClusterOperation[],
   answers: Reference["answers"],
 ): string | null {
-  // What it writes as it starts is no answer to a resource or an edit that comes later.
+  // Ignore the operator's writes at startup: they are not a reaction to a resource or an edit that comes later.
   const creation = steps.find(({ kind }) => kind === "apply" || kind === "create");
   const fromMs = (creation ?? steps.find(({ kind }) => kind === "patch"))?.atMs ?? 0;
   if (writes.some(({ atUs }) => atUs >= fromMs * 1000)) return null;
@@ -240,7 +252,7 @@ function idlenessIn(
   return `the operator changes no object${message === null ? "" : `; its last message is: ${message}`}`;
 }
 
-/** Whether the user wants the same in the end. */
+/** Whether the custom resources have the same specs at the end of both runs. */
 function hasSameSpecs(one: Outcome, other: Outcome): boolean {
   const specOf = ({ objects }: Outcome, id: string) => {
     const content = objects.get(id)?.[0];

@@ -1,4 +1,4 @@
-/** What the requests of an operator mean. */
+/** Classifies an operator's API requests: leader election, writes and conditional writes. */
 
 import type { ApiMessage, ApiRequest } from "../../../../models/machinery/api.ts";
 import { keyFor, valueAt } from "../../../../models/machinery/meta.ts";
@@ -8,10 +8,13 @@ import { isEvents, nameOf } from "./objects.ts";
 
 export type Call = Extract<ApiMessage, { readonly kind: "apiCall" }>;
 
-/** client-go's default. */
+/** The default lease duration of client-go. */
 const LEASE_SECONDS = 15;
 
-/** The duration of the lock that a request acquires or renews. Null: it is no write of leader election. */
+/**
+ * Returns the duration of the lock that a request acquires or renews, or null if the request is not a leader election
+ * write.
+ */
 export function leaseSecondsIn(request: ApiRequest): number | null {
   if (request.verb !== "create" && request.verb !== "update" && request.verb !== "patch") return null;
   const sent = request.verb === "patch" ? (request.patch as object) : request.object;
@@ -21,7 +24,7 @@ export function leaseSecondsIn(request: ApiRequest): number | null {
   return record === undefined ? null : Number(/"leaseDurationSeconds":(\d+)/.exec(record)?.[1]) || LEASE_SECONDS;
 }
 
-/** Null: the request is a read, a dry run, or about an Event. */
+/** Returns the write that a request performs, or null if the request is a read, a dry run, or about an Event. */
 export function writeOf(request: ApiRequest): Write | null {
   if (request.verb === "get" || request.verb === "list" || isEvents(request.resource)) return null;
   if ("dryRun" in request && request.dryRun) return null;

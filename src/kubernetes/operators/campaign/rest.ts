@@ -1,21 +1,26 @@
-/** Whether an operator has come to rest. */
+/** Decides whether an operator has converged. */
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
 import { describeWrite } from "./faults.ts";
 import type { RecordedWrite, Recorder } from "./recorder.ts";
 
-/** More writes than this in a row to one object are a loop that only the time limit would end. */
+/**
+ * The number of writes to one object within `LOOP_US` that counts as a hot loop, which only the time limit would end.
+ */
 const LOOP_WRITES = 100;
 const LOOP_US = 10_000_000;
-/** Writes in one second that change nothing but a time stamp. Fewer may be a heartbeat. */
+/**
+ * The maximum number of writes per second that change only a timestamp and still count as heartbeats rather than
+ * activity.
+ */
 const HEARTBEATS_MAX = 3;
-/** Longer than a restart and the wait for a lease. */
+/** How long an exit counts as recent. This is longer than a restart plus the wait for a lease. */
 const RESTART_US = 40_000_000;
 
-/** A fault-free run outlasts shorter delays anyway. */
+/** The shortest initial probe delay that needs extra waiting. A fault-free run outlasts shorter delays anyway. */
 const LONG_DELAY_SECONDS = 20;
 
-/** How long the probes of a pod may keep it from being ready, if they begin late; otherwise 0. */
+/** Returns how long probes with a long initial delay may keep a pod from being ready, or 0 if it has no such probes. */
 export function probeDelayUs({ spec }: Pod): Micros {
   const delays = spec.containers.map(({ startupProbe, readinessProbe }) => {
     const late = [startupProbe, readinessProbe].filter((one) => (one?.initialDelaySeconds ?? 0) >= LONG_DELAY_SECONDS);
@@ -24,7 +29,10 @@ export function probeDelayUs({ spec }: Pod): Micros {
   return Math.max(0, ...delays) * 1_000_000;
 }
 
-/** Says how the operator is caught in a loop of writes, each of which causes the next; null if it is not. */
+/**
+ * Describes the hot loop that the operator is caught in, where each write triggers the next. Returns null if there is
+ * none.
+ */
 export function hotLoopIn(writes: readonly RecordedWrite[]): string | null {
   const last = writes.at(-1);
   if (last === undefined || last.nth < LOOP_WRITES) return null;
@@ -34,9 +42,9 @@ export function hotLoopIn(writes: readonly RecordedWrite[]): string | null {
 }
 
 /**
- * Why the operator is not at rest, or null.
+ * Returns the reason why the operator has not converged, or null if it has.
  *
- * @param quietUs for how long it must not have changed anything
+ * @param quietUs how long the operator must not have changed anything
  */
 export function unrestOf({ writes, errors }: Recorder, now: Micros, quietUs: Micros): string | null {
   const recent = writes.slice(writes.findLastIndex(({ atUs }) => atUs <= now - quietUs) + 1);

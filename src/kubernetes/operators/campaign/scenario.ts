@@ -8,15 +8,15 @@ export type Operation = OperatorOperation | WriteFault;
 /** A scenario of an operator with built-in properties. */
 export type Scenario = Omit<OperatorScenario, "workload"> & { readonly workload: readonly Operation[] };
 
-/** Whether an operation is a command of the user, and no fault. */
+/** Whether an operation is a user's command, rather than a fault or a client request. */
 export function isStep(operation: Operation): operation is ClusterOperation {
   return operation.kind !== "request" && !isApiFault(operation) && !isWriteFault(operation);
 }
 
-/** A fault that begins this shortly before a command finds the operator at rest. */
+/** How long before a command a fault may begin and still find the operator idle after the previous command. */
 export const LEAD_MS = 1000;
 
-/** The commands whose work a fault may have disturbed, and the next command then overtaken. */
+/** Returns the commands that a fault may have kept the operator from finishing before the next command arrived. */
 export function overtakenSteps({ faults, workload }: Scenario): readonly ClusterOperation[] {
   const steps = workload.filter(isStep);
   const fromMs = Math.min(...[...faults, ...workload.filter((one) => !isStep(one))].map(({ atMs }) => atMs));

@@ -1,25 +1,29 @@
-/** Gives the steps of a workload their times: each comes when the fault-free run has come to rest after the last. */
+/**
+ * Assigns times to the steps of a workload: each step comes once the fault-free run has converged after the previous
+ * one.
+ */
 
 import type { Reference, References } from "./references.ts";
 import type { ResourceWorkload } from "./resources/index.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** A workload up to one of its steps. */
+/** A prefix of a workload, up to and including one of its steps. */
 export interface Stage {
-  /** `in step 2 of "scale down and up"` */
+  /** A description for messages, such as `in step 2 of "scale down and up"`. */
   readonly label: string;
-  /** It has no faults. Its chaos phase ends when the next step would come. */
+  /** The fault-free scenario of this stage. Its fault phase ends when the next step would come. */
   readonly scenario: Scenario;
   readonly reference: Reference;
-  /** The time of its last step. */
+  /** The time of the stage's last step. */
   readonly atMs: number;
 }
 
-/** For runs that are slower than the reference. */
+/** Extra time before the next step, for runs that are slower than the reference run. */
 const MARGIN_MS = 3000;
 
 /**
- * The start of the operator, and each step. They end with the first stage in which the operator does not work.
+ * Returns a stage for the start of the operator, and one for each step. Stops after the first stage in which the
+ * operator does not work.
  *
  * @param base a scenario with the cluster, and without a workload
  */
@@ -31,7 +35,7 @@ export function stagesOf(
 ): readonly Stage[] {
   const stageOf = (label: string, workload: Scenario["workload"], atMs: number): Stage => {
     const reference = references.main({ ...base, workload });
-    // Whole seconds, which shrinking leaves alone: each other time would need references of its own.
+    // Round up to whole seconds, which shrinking does not change. Any other time would need its own reference runs.
     const chaosMs = Math.ceil((Math.max(atMs, reference.restMs) + MARGIN_MS) / 1000) * 1000;
     return { label, scenario: { ...base, workload, phases: { ...base.phases, chaosMs } }, reference, atMs };
   };

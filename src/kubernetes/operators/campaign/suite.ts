@@ -1,4 +1,4 @@
-/** The suite of an operator that needs no property of its own. */
+/** The suite for an operator that is checked with the built-in properties, so the user need not write any. */
 import * as Schema from "effect/Schema";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
@@ -18,14 +18,15 @@ import { type Reference, References } from "./references.ts";
 import { resourceWorkloads } from "./resources/index.ts";
 import { isStep, type Scenario } from "./scenario.ts";
 
-/** A workload gets more nodes only if its pods need them. */
+/** The cluster sizes to try. A workload gets more nodes only if its pods need them. */
 const NODE_COUNTS = [1, 3, 5];
 const NO_RESOURCES =
   "the operator has nothing to do: add a valid custom resource to `cluster.manifests` or `resources`";
 
 /**
- * A program gets the built-in properties unless it has its own. It gets both if it has an option or an installation
- * that released simulations could not have: these keep their properties, and the faults of a whole cluster.
+ * Returns the suite for a cluster simulation. A program gets the built-in operator properties unless it has its own. It
+ * gets both only if it uses an option or an installation that earlier releases lacked, so that older simulations keep
+ * their own properties and the faults of the whole cluster.
  */
 export function suiteWithCluster(name: string, simulation: ClusterSimulation): AnySuite {
   const { program, properties, resources, ignore, skip, request } = simulation;
@@ -98,7 +99,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   ): FaultPlan<Scenario> => {
     const key = JSON.stringify([seed, profile, given]);
     const current = last?.key === key ? last : { key, ...makePlan(seed, profile, given) };
-    // A planner that has thrown would leave out its other workloads.
+    // Clear the cache first, because a planner that has thrown would skip its remaining workloads if it were reused.
     last = null;
     const plan = current.planner.upTo(run);
     last = current;
@@ -110,7 +111,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
     properties: parts.adapt([...builtIn, ...properties]),
     planFaults: planOf,
     arbitrary: (profile, given) => planOf(1, profile, given).random,
-    // The cluster is as small as it can be, and each other one would need references of its own.
+    // Do not shrink the cluster: it is already minimal, and any other cluster would need its own reference runs.
     simplify: () => [],
     *simplifyOperation(operation) {
       if (!isStep(operation) && "write" in operation && operation.write.nth > 1)
@@ -119,7 +120,11 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   };
 }
 
-/** @throws Error if `skip` names no built-in property */
+/**
+ * Returns the names of the built-in properties that are not in `skip`.
+ *
+ * @throws Error if an entry of `skip` is not a built-in property
+ */
 function namesWithout(skip: readonly string[]): readonly BuiltInName[] {
   const all = Object.keys(BUILT_IN);
   const wrong = skip.findIndex((name) => !all.includes(name));

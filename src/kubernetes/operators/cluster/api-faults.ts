@@ -20,7 +20,10 @@ function operation<const Kind extends keyof typeof API_FAULTS>(kind: Kind, descr
   return described(Schema.Struct(fields), description);
 }
 
-/** A fault in what the API servers tell the programs. It is a part of the workload, because only clusters have it. */
+/**
+ * A fault that makes the API servers give programs stale data or withhold watch events. It is part of the workload,
+ * because only clusters have such faults.
+ */
 export const ApiFaultOperationSchema = Schema.Union([
   operation("staleApiServer", "Programs that start or list again get an older state, if they accept a cached one."),
   operation("watchGap", "The programs' watches get no events, and then expire, so that they miss states."),
@@ -50,7 +53,9 @@ export function performApiFault(world: World<ClusterTypes>, operation: ApiFaultO
 
 const POLL_US = 250_000;
 
-/** Counts a fault that waits for the change of an object only if that change comes. */
+/**
+ * Counts a fault that is triggered by the change of an object, but only if that change happens. Polls until `untilUs`.
+ */
 function countOnceBegun(world: World<ClusterTypes>, name: string, kind: string, untilUs: Micros): void {
   const hasBegun = world.processes.some(
     ({ config, state }) =>
@@ -61,7 +66,7 @@ function countOnceBegun(world: World<ClusterTypes>, name: string, kind: string, 
   else world.schedule(Math.min(untilUs, world.now + POLL_US), () => countOnceBegun(world, name, kind, untilUs));
 }
 
-/** The programs start after this time. */
+/** The time at which the programs start. */
 const FIRST_MS = 3000;
 
 interface ApiFaultEpisode {
@@ -69,7 +74,10 @@ interface ApiFaultEpisode {
   readonly faults: readonly Fault[];
 }
 
-/** In every second run, a gap in the programs' watches, or a stale server and a restart of a program. */
+/**
+ * Generates an API fault for half of the runs: either a gap in the programs' watches, or a stale API server together
+ * with a restart of a program.
+ */
 export function apiFaultEpisode(ids: readonly ProcessId[], chaosMs: number): Arbitrary<ApiFaultEpisode> {
   const none = fc.constant({ workload: [], faults: [] });
   if (ids.length === 0 || chaosMs <= 2 * FIRST_MS) return none;

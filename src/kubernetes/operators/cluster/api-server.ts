@@ -64,7 +64,7 @@ type Waiting =
       readonly http: HttpRequest;
       readonly asked: ApiWatch;
       readonly isOpen: boolean;
-      /** Whether it has got events. */
+      /** Whether the watch has been sent any events. */
       readonly isTold: boolean;
     };
 
@@ -72,27 +72,30 @@ interface Connection {
   readonly client: ProcessId;
   /** Text that has arrived and is not read yet. */
   readonly text: string;
-  /** How many requests were made on it. */
+  /** The number of requests made on this connection. */
   readonly requests: number;
   readonly waiting: Waiting | null;
-  /** Takes all its bytes, if it leads to a container. */
+  /** The handler for all incoming bytes, if the connection leads to a container. */
   readonly stream?: Stream;
 }
 
 interface ServedState extends ApiServerState {
   /** The connections of programs. */
   readonly connections: OrderedMap<Connection>;
-  /** The webhooks that are being called, by the connection. */
+  /** The webhook calls in progress, by connection id. */
   readonly webhooks: OrderedMap<WebhookCall>;
 }
 
-/** An API server that programs reach by TLS, and all others by the messages of the models. */
+/**
+ * The types of an API server that programs reach over TLS, and that all other processes reach through the models'
+ * messages.
+ */
 export interface HttpApiTypes extends Omit<ApiServerTypes, "message" | "state"> {
   readonly state: ServedState;
   readonly message: ApiServerTypes["message"] | ProgramTypes["message"];
 }
 
-/** What the API servers know of the programs of a run. */
+/** The information that the API servers have about the programs of a run. */
 interface Clients {
   readonly programs: ReadonlySet<ProcessId>;
   readonly hasAccount: boolean;
@@ -100,17 +103,17 @@ interface Clients {
   readonly answers: RunAnswers;
 }
 
-/** The timers of webhooks begin with this. */
+/** The prefix of the names of webhook timeout timers. */
 const WEBHOOK = "webhook ";
 const NOT_IMPLEMENTED = 501;
 
 /**
- * An API server that also speaks http. Both are one process: when it ends, so do the connections of its clients. It
- * also carries their connections to containers, because its caches tell where an address leads.
+ * Wraps an API server so that it also serves HTTP. Both are one process, so its clients' connections end when it does.
+ * It also forwards their connections to containers, because its caches tell which pod is behind an address.
  *
  * @param programs the processes that may connect
- * @param hasAccount whether they have a service account. Otherwise they are administrators
- * @param namespace that of the programs
+ * @param hasAccount whether the programs have a service account. Otherwise they are administrators
+ * @param namespace the namespace of the programs
  */
 export function withHttpApi(
   server: Machine<ApiServerTypes>,
@@ -124,7 +127,7 @@ export function withHttpApi(
   return {
     boot(durable, config, reading) {
       const { state, effects } = server.boot(durable, config, reading);
-      // Whoever was connected when the power failed learns of it.
+      // After a power failure, tell the programs that their connections to this server are gone.
       const gone = reading.hostBoots === 1 ? [] : programs.map((to) => send(to, { kind: "gone" }));
       const open = { connections: emptyOrderedMap<Connection>(), webhooks: emptyOrderedMap<WebhookCall>() };
       return { state: { ...state, ...open }, effects: [...effects, ...gone] };
@@ -147,7 +150,7 @@ export function withHttpApi(
       turn.carryOut(step.effects);
       return turn.done();
     },
-    // It keeps nothing on disk.
+    // The HTTP layer stores nothing on disk.
     disk: server.disk as unknown as DiskFormat<HttpApiTypes>,
   };
 }
@@ -167,7 +170,7 @@ function joined(after: ApiServerState, before: ServedState): ServedState {
   return Object.assign(after, { connections: before.connections, webhooks: before.webhooks });
 }
 
-/** One step, in which the API server itself may take several. */
+/** A single step of the HTTP layer, during which the wrapped API server may take several steps. */
 class HttpTurn {
   state: ServedState;
   readonly #server: Machine<ApiServerTypes>;
@@ -186,7 +189,7 @@ class HttpTurn {
     return { state: this.state, effects: this.#effects };
   }
 
-  /** A packet of a program arrives. */
+  /** Handles a packet from a program. */
   receive(from: ProcessId, packet: ProgramTypes["message"]): void {
     const { kind, connection: id = "", text = "" } = packet;
     const webhook = mapGet(this.state.webhooks, id);
@@ -214,13 +217,13 @@ class HttpTurn {
         this.#read(id);
       }
     } else {
-      // The client wants no answer any more.
+      // The client no longer wants an answer.
       if (kind === "end") this.#close(id);
       this.#forget(id);
     }
   }
 
-  /** Carries out what the API server does. Its answers to programs go over their connections. */
+  /** Performs the effects of the wrapped API server. Its answers to programs are sent over their HTTP connections. */
   carryOut(effects: readonly Effect<ApiServerTypes>[]): void {
     for (const effect of effects) {
       if (isReview(effect)) {
@@ -236,7 +239,9 @@ class HttpTurn {
     }
   }
 
-  /** A connection that names a host is meant for that one, and not for the API. */
+  /**
+   * Accepts or refuses a new connection. A connection that names a host is forwarded to that host instead of the API.
+   */
   #accept(from: ProcessId, id: string, packet: object): void {
     const { host, port } = packet as { readonly host?: string; readonly port: number };
     const { namespace } = this.#clients;
@@ -299,7 +304,7 @@ class HttpTurn {
     else this.endWebhook(id, webhookFailure(kind === "refused" ? "connection refused" : "EOF"));
   }
 
-  /** The call of a webhook is over, one way or another. */
+  /** Finishes a webhook call, whether it succeeded or failed, and passes the outcome to the API server. */
   endWebhook(id: string, outcome: ReviewOutcome): void {
     const webhook = mapGet(this.state.webhooks, id);
     if (webhook === undefined) return;
@@ -324,7 +329,8 @@ class HttpTurn {
     const { asked, user } = this.#parse(http);
     if (asked.kind === "answered") {
       this.#keep(id, next);
-      // The API has authorised the request, and cannot carry it out.
+      // Status 501 means that the API has authorised the request but cannot carry it out, so try to run it in a
+      // container.
       const started = asked.response.status === NOT_IMPLEMENTED ? startInContainer(http, this.#line(id)) : null;
       if (typeof started === "function") this.#continue(id, started);
       else this.#respond(id, http, responseText(started === null ? asked.response : toStatusResponse(started), http));
@@ -340,13 +346,17 @@ class HttpTurn {
     this.#open(id);
   }
 
-  /** The meaning of a request, and the user that the API server itself hears it from. */
+  /**
+   * Parses an HTTP request into an API request, and returns it with the user name that is passed to the wrapped API
+   * server.
+   */
   #parse(http: HttpRequest): { readonly asked: ParsedApiRequest; readonly user: UserName } {
     const custom = this.#custom();
     const { hasAccount } = this.#clients;
     if (!hasAccount && http.headers["authorization"] === undefined)
       return { asked: parseApiRequest(http, custom, DEFAULT_USER), user: "system:anonymous" };
-    // Without a service account, any credentials other than the token of an account are the administrator's.
+    // If the programs have no service account, any credentials other than a service account token count as the
+    // administrator's.
     const isOwn = hasAccount || isWebToken(bearerTokenOf(http));
     const sent = isOwn ? http : { ...http, headers: { ...http.headers, authorization: `Bearer ${SIMULATED}` } };
     // A server that has just started does not know the accounts and their roles yet.
@@ -385,7 +395,7 @@ class HttpTurn {
     }
   }
 
-  /** Begins the answer to a watch, if it has not begun or ended yet. */
+  /** Sends the response headers of a watch, unless they were already sent or the watch has ended. */
   #open(id: string): void {
     const connection = mapGet(this.state.connections, id);
     if (connection?.waiting?.kind !== "watch" || connection.waiting.isOpen) return;
@@ -424,7 +434,7 @@ class HttpTurn {
       this.#ask(connection.client, { kind: "apiWatchStop", watchId: askedId(id, connection) });
   }
 
-  /** Hands a message to the API server itself. */
+  /** Delivers a message to the wrapped API server and performs its effects. */
   #ask(from: ProcessId, message: ApiServerTypes["message"]): void {
     const { state, effects } = this.#server.step(this.state, { kind: "receive", from, message, ...this.#clock });
     this.state = joined(state, this.state);
@@ -435,7 +445,7 @@ class HttpTurn {
     const { caches } = this.state;
     const definitions = caches.find(({ resource }) => resource === DEFINITIONS)?.objects;
     const defined = definitions === undefined ? [] : customResources(mapEntries(definitions).map(([, one]) => one));
-    // A cluster may begin with custom resources that nobody has defined.
+    // A cluster may start with custom resources that have no CustomResourceDefinition.
     const others = caches.slice(RESOURCES.length).flatMap(({ resource, objects }) => {
       const first = resource.includes(".") ? mapFirst(objects, "") : undefined;
       const isKnown = first === undefined || defined.some(({ name }) => name === resource);
@@ -449,12 +459,15 @@ function watchChunk(watch: ApiWatch, content: string): string {
   return chunkText(content, bodyEncoding(watchHeaders(watch)));
 }
 
-/** The id of the last request of a connection: that of the connection, and a number. */
+/** Returns the id of the last request on a connection: the connection's id, `#`, and the request's number. */
 function askedId(id: string, { requests }: Connection): string {
   return `${id}#${requests}`;
 }
 
-/** The id of the request or watch that a message answers, or empty. Only those of programs have a `#`. */
+/**
+ * Returns the id of the request or watch that a message answers, or an empty string. Only the ids of programs' requests
+ * contain a `#`.
+ */
 function askedOf(message: ApiServerMessage): string {
   if (message.kind === "apiAnswer") return message.id;
   return message.kind === "apiWatchEvents" || message.kind === "apiWatchEnd" ? message.watchId : "";

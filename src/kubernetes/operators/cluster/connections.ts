@@ -1,7 +1,7 @@
 import type { HttpRequest, HttpResponse } from "../../cluster/http/index.ts";
 import { bodyEncoding } from "../../cluster/http/protobuf-writer.ts";
 
-/** The text of http/1.1 on a connection. One character stands for one byte. */
+/** Parses and formats HTTP/1.1 on a connection. Strings hold one byte per character. */
 
 /** A whole request, and what follows it on the connection. */
 export interface ParsedRequest {
@@ -9,7 +9,7 @@ export interface ParsedRequest {
   readonly rest: string;
 }
 
-/** The first request in the text of a connection. Null: the rest of it is still to come. */
+/** Parses the first request in the text received on a connection. Returns null if the request is still incomplete. */
 export function parseRequest(text: string): ParsedRequest | null {
   const end = text.indexOf("\r\n\r\n");
   if (end < 0) return null;
@@ -62,7 +62,7 @@ export function responseText({ status, headers, body }: HttpResponse, { method }
   return method === "HEAD" ? head : head + bytes;
 }
 
-/** The beginning of an answer whose body is a stream of {@link chunkText}s. */
+/** Returns the status line and headers of a chunked response. Its body is a stream of {@link chunkText}s. */
 export function streamHead(headers: HttpResponse["headers"]): string {
   return headText(200, { ...headers, "transfer-encoding": "chunked" });
 }
@@ -72,7 +72,7 @@ function headText(status: number, headers: HttpResponse["headers"]): string {
   return `HTTP/1.1 ${status} \r\n${lines.join("")}\r\n`;
 }
 
-/** A part of a stream; an empty one ends it. */
+/** Encodes one chunk of a chunked response. An empty chunk ends the response. */
 export function chunkText(content: string, encoding: "latin1" | "utf8" = "utf8"): string {
   const bytes = Buffer.from(content, encoding).toString("latin1");
   return `${bytes.length.toString(16)}\r\n${bytes}\r\n`;

@@ -19,7 +19,7 @@ import {
 } from "../../../programs/sandbox/node/machine.ts";
 import { SIMULATED, tokenOf } from "./service-account.ts";
 
-/** The key of the part of a state that JSON does not show. */
+/** The key for the part of a container's state that is omitted from JSON. */
 const HIDDEN = Symbol("hidden");
 
 interface ContainerConfig extends ProgramConfig {
@@ -30,10 +30,10 @@ interface ContainerConfig extends ProgramConfig {
 /** The visible state of a program in a container. */
 export interface ContainerState extends ProgramView {
   readonly kind: "program";
-  /** How often the program has ended by itself and was started again. */
+  /** The number of times the program has exited by itself and been restarted. */
   readonly restarts: number;
   readonly [HIDDEN]: {
-    /** Null while it does not run. */
+    /** The program's state, or null while it is not running. */
     readonly program: ProgramTypes["state"] | null;
     readonly config: ProgramConfig;
     readonly hostBoots: number;
@@ -44,9 +44,11 @@ export interface ContainerTypes extends Omit<ProgramTypes, "state"> {
   readonly state: ContainerState;
 }
 
-/** The program starts when the cluster has an API server that is ready. */
+/** The time of the program's first start, by which the cluster has a ready API server. */
 const FIRST_START_US = 3_000_000;
-/** The backoff of a kubelet, at the short pace of generated clusters: twice as long after each end of the program. */
+/**
+ * The kubelet's initial restart backoff, shortened as in generated clusters. It doubles after each exit of the program.
+ */
 const RESTART_US = 1_000_000;
 const RESTART_MAX_US = 8_000_000;
 const START = "start";
@@ -85,14 +87,17 @@ function started(state: ContainerState, reading: BootReading): Step<ContainerTyp
   return continued(state, programMachine.boot([], state[HIDDEN].config, onCalendar(reading, state)));
 }
 
-/** The wall clocks of a cluster count from 2026, and those of programs from 1970. */
+/**
+ * Shifts a clock reading to the program's calendar. The wall clocks of a cluster count from 2026, and those of programs
+ * from 1970.
+ */
 function onCalendar<Reading extends ClockReading>(reading: Reading, state: ContainerState): Reading {
   const { calendarStartMs = 0 } = state[HIDDEN].config as ContainerConfig;
   return calendarStartMs === 0 ? reading : { ...reading, wall: reading.wall + calendarStartMs * 1000 };
 }
 
 function continued(before: ContainerState, { state, effects }: Step<ProgramTypes>): Step<ContainerTypes> {
-  // The program's state is the same object while nothing can be seen to have changed.
+  // The program's state stays the same object as long as nothing observable has changed.
   if (state === before[HIDDEN].program) return { state: before, effects };
   const { exports, seen, exitCode, printed } = state;
   const hasEnded = exitCode !== null;
@@ -109,7 +114,7 @@ function continued(before: ContainerState, { state, effects }: Step<ProgramTypes
   return { state: after, effects: hasEnded ? [...effects, startIn(waitUs)] : effects };
 }
 
-/** 32 bits of everything that can be seen of the program. */
+/** Returns a 32-bit hash of the container's observable state. */
 export function digestContainer({ restarts, [HIDDEN]: { program } }: ContainerState): number {
   return program === null ? restarts : digestProgram(program) ^ restarts;
 }
@@ -119,11 +124,11 @@ const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const API = "kubernetes.default.svc";
 
 /**
- * Adds what a program finds in a pod: the address of the API, and the files of its service account.
+ * Adds the settings that a program finds in a pod: the address of the API, and the files of its service account.
  * `KubeConfig.loadFromCluster()` of `@kubernetes/client-node` needs nothing else.
  *
- * @param apiServers each connection goes to one of them, as behind the service `kubernetes`
- * @param account null: the program is an administrator
+ * @param apiServers each connection goes to one of these servers, as it would through the Service `kubernetes`
+ * @param account the program's service account, or null if the program is an administrator
  * @param authority the content of `ca.crt`
  */
 export function inClusterConfig(

@@ -23,12 +23,12 @@ import type { ClusterSetup, OperatorScenario } from "./suite.ts";
 /** The settings that all runs share. */
 export interface OperatorSetup {
   readonly suite: string;
-  /** The cluster as the user describes it, and the same with defaults. */
+  /** The cluster options as the user gave them (`options`), and with defaults filled in (`spec`). */
   readonly options: ClusterSetup;
   readonly spec: ClusterSpec;
-  /** The user's objects. Undefined: each run has workloads of its own. */
+  /** The user's objects. If undefined, each run generates its own workloads. */
   readonly objects: readonly unknown[] | undefined;
-  /** The processes that run the user's program, and those that clients ask. */
+  /** The processes that run the user's program (`ids`), and those that clients send requests to (`asked`). */
   readonly ids: readonly ProcessId[];
   readonly asked: readonly ProcessId[];
   readonly faults?: readonly Fault["kind"][];
@@ -40,7 +40,10 @@ export interface OperatorSetup {
 /** Kinds of fault for the programs and the API servers on which they depend. */
 export const FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
-/** Faults begin when a program has just sent something, and last about as long as the timers of controllers. */
+/**
+ * The fault points and timers used for operators: faults begin just after a program has sent something, and last about
+ * as long as typical controller timers.
+ */
 export const FAULT_POINTS: FaultFreeRun = {
   points: [
     { effect: "send", detail: "data" },
@@ -49,7 +52,10 @@ export const FAULT_POINTS: FaultFreeRun = {
   timersMs: [100, 1000, 5000],
 };
 
-/** A cluster with people who use it, whose parts fail, and programs beside it that fail as well. */
+/**
+ * Generates a scenario with a cluster, kubectl users and the user's programs, with faults in both the cluster and the
+ * programs.
+ */
 export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitrary<OperatorScenario> {
   const { suite, options, spec, objects, ids, asked, faults, settleMs } = setup;
   const flavour = {
@@ -61,7 +67,7 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
   };
   return clusterScenario(profile, objects, flavour).chain((drawn) => {
     const { chaosMs, stayDown } = drawn.phases;
-    // The generated workloads need the programs in their images.
+    // Keep the generated images too, because the generated workloads depend on what those images do.
     const images = [...spec.images, ...drawn.system.images];
     const stored = [...drawn.system.objects, ...drawn.workload.flatMap(objectsStoredBy)];
     const given = withAllKinds({ ...drawn.system, ...givenFields(options, spec), images }, stored);
@@ -71,12 +77,12 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
       ...drawn,
       suite,
       system,
-      // An operator may wait forever for the answer of a master that is gone.
+      // Only nodes may stay down, because an operator may wait forever for an answer from a master that is gone.
       phases: { ...drawn.phases, settleMs, stayDown: stayDown.filter((name) => nodes.includes(name)) },
     };
     if (ids.length === 0) return fc.constant(scenario);
     const targets = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: FAULT_POINTS };
-    // Stale servers and gaps in watches are messages that are held back, so they come with `clog`.
+    // Stale servers and watch gaps are delayed messages, so they are enabled by the fault kind `clog`.
     const episode = apiFaultEpisode(targets.kinds.includes("clog") ? ids : [], chaosMs);
     return fc.tuple(requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, targets), episode).map(([more, api]) => {
       const { workload, faults } = more as Pick<OperatorScenario, "faults"> & { readonly workload: ClientRequest[] };
@@ -89,7 +95,9 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
   });
 }
 
-/** A cluster for an operator's workloads: one master, the real durations, and little traffic while nothing happens. */
+/**
+ * Returns a small cluster for an operator's workloads: one master, real-world durations, and little traffic while idle.
+ */
 export function smallCluster(
   { options, spec, objects = [], hasAccount }: Pick<OperatorSetup, "options" | "spec" | "objects" | "hasAccount">,
   nodes: number,
@@ -111,10 +119,16 @@ export function smallCluster(
   return hasAccount === true ? system : withAdmission(system);
 }
 
-/** The only controller manager or scheduler renews its lease less often. Its start may take as long. */
+/**
+ * The leader election settings for a sole controller manager or scheduler, which renews its lease less often. Its start
+ * may be delayed by the same period.
+ */
 const SOLE_CANDIDATE = { retryPeriodMs: 4000 };
 
-/** These plugins need accounts and classes that clusters usually have beside the user's manifests. */
+/**
+ * The admission plugins that are disabled by default. They need service accounts and classes that real clusters usually
+ * have, but the user's manifests do not.
+ */
 export const DISABLED_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PersistentVolumeClaimResize"];
 
 /** Turns on the default admission plugins, unless the user has chosen them. */
@@ -126,7 +140,7 @@ function withAdmission(system: ClusterSpec): ClusterSpec {
   return mountsTokens ? withAccountSettings(changed) : changed;
 }
 
-/** The size of a cluster, as far as the user has not decided it. */
+/** Generates the dimensions of a cluster. Those that the user has set are kept. */
 function sizesOf(options: ClusterSetup, spec: ClusterSpec): Arbitrary<ClusterShape> {
   const or = <K extends Exclude<keyof ClusterShape, "snapshots">>(
     field: K,
@@ -145,7 +159,10 @@ function sizesOf(options: ClusterSetup, spec: ClusterSpec): Arbitrary<ClusterSha
   });
 }
 
-/** The fields that the user has given, with defaults inside them. Objects are those of the run. */
+/**
+ * Returns the cluster fields that the user has set, with nested defaults filled in. Omits `objects` and `manifests`,
+ * because each run supplies its own objects.
+ */
 function givenFields(options: ClusterSetup, spec: ClusterSpec): Partial<ClusterSpec> {
   const names = Object.keys(options).filter((name) => name !== "objects" && name !== "manifests");
   return Object.fromEntries(names.map((name) => [name, spec[name as keyof ClusterSpec]]));

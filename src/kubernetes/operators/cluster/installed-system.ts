@@ -8,7 +8,7 @@ import type { Installation } from "./installation/index.ts";
 import type { PodAnswers } from "./pods/answers.ts";
 import { type OperatorTypes, operatorSystem, type ServerWrapper } from "./system.ts";
 
-/** What all runs of a simulation have in common. */
+/** The settings that all runs of a simulation share. */
 interface Surroundings {
   readonly installation: Installation;
   readonly answers: PodAnswers;
@@ -16,9 +16,9 @@ interface Surroundings {
 }
 
 /**
- * The cluster of a scenario, with programs that are installed as their manifests say.
+ * Creates the system for a scenario: its cluster, and the programs, installed as their manifests specify.
  *
- * @param programs their configs as the options give them, which count more than the manifests
+ * @param programs the programs' configs from the simulation's options, which take precedence over the manifests
  */
 export function installedSystem(
   { system, calendarStartMs }: { readonly system: ClusterSpec; readonly calendarStartMs?: number },
@@ -45,7 +45,10 @@ export function installedSystem(
   return operatorSystem(withPods(system, pods), configs, account !== null, { ...surroundings, namespace });
 }
 
-/** The webhooks of an operator are registered last, because they cannot answer before it has started. */
+/**
+ * Adds the operator's pods to the cluster's initial objects, before its webhook configurations. Webhooks are registered
+ * last, because they cannot answer until the operator has started.
+ */
 function withPods(system: ClusterSpec, pods: readonly ManifestSpec[]): ClusterSpec {
   if (pods.length === 0) return system;
   const isWebhook = ({ kind }: ManifestSpec) => String(kind).endsWith("WebhookConfiguration");

@@ -7,10 +7,10 @@ type Line = Pick<NarratedLine, "what" | "weight" | "about">;
 type StreamedEvent = WatchEvent | { readonly type: "ERROR"; readonly object: object };
 
 /**
- * Narrates what an API server sends to a program. Successful writes have a line when they are committed.
+ * Narrates a packet that an API server sends to a program. Successful writes are narrated when they are committed.
  *
- * @param request the last one on the connection: `GET /api/v1/pods`
- * @param text a packet. One character stands for one byte
+ * @param request the last request on the connection: `GET /api/v1/pods`
+ * @param text the packet, with one character per byte
  */
 export function narrateAnswer(request: string, text: string): readonly Line[] {
   const [, status = "", body = ""] = /^HTTP\/1.1 (\d+).*?\r\n\r\n(.*)$/s.exec(text) ?? [];
@@ -22,7 +22,9 @@ export function narrateAnswer(request: string, text: string): readonly Line[] {
   return [{ what: `refuses ${request}: ${status}${reasonIn(body)}`, weight, about }];
 }
 
-/** The answers of pods have no `Status`. */
+/**
+ * Returns the reason and message of a `Status` body, or an empty string for other bodies, such as the answers of pods.
+ */
 function reasonIn(body: string): string {
   try {
     const { reason = "", message = "" } = JSON.parse(body) as { readonly reason?: string; readonly message?: string };

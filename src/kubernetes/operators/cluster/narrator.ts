@@ -9,7 +9,7 @@ import { isPacket, isProgram, type OperatorTypes } from "./system.ts";
 
 const ASKED_MAX = 5000;
 
-/** Tells a run of a cluster and the programs beside it. */
+/** Narrates a run of a cluster and the user's programs. */
 export class OperatorNarrator implements Narrator<OperatorTypes> {
   readonly #cluster = new ClusterNarrator();
   readonly #programs = new ProgramNarrator({});
@@ -29,7 +29,7 @@ export class OperatorNarrator implements Narrator<OperatorTypes> {
         const heard = narrateAnswer(this.#asked.get(connection)!, text).map(
           (one): NarratedLine => ({ who: from, whom: process.id, ...one }),
         );
-        // What it prints in this step.
+        // Add the lines that the program prints in this step.
         const printed = this.#programs.tell(entry as unknown as TraceEntry<ProgramTypes>).filter(({ whom }) => !whom);
         return [...heard, ...printed];
       }

@@ -1,4 +1,7 @@
-/** What has no effect in the cluster of a simulation, so that its verdict says nothing about it. */
+/**
+ * Finds the objects and fields that have no effect in a simulated cluster, and that the verdict therefore does not
+ * cover.
+ */
 
 import { programUrl } from "../../../../models/apiserver/admission/dynamic/services.ts";
 import { REGISTERED, type WebhookConfiguration } from "../../../../models/apiserver/admission/dynamic/types.ts";
@@ -22,7 +25,7 @@ type Finder = (object: KubeObject) => readonly IgnoredField[];
 const ROLES = ["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
 const ADMINISTRATOR = "the program is an administrator, unless the option serviceAccount names its account";
 
-/** The admission plugin that gives a kind or a field its effect. */
+/** For each kind, field or label, the admission plugin that it needs in order to have an effect. */
 const PLUGINS: Readonly<Record<string, string>> = {
   RuntimeClass: "RuntimeClass",
   runtimeClassName: "RuntimeClass",
@@ -33,7 +36,7 @@ const PLUGINS: Readonly<Record<string, string>> = {
   MutatingAdmissionPolicyBinding: "MutatingAdmissionPolicy",
 };
 
-/** Finds what has no effect in a simulation with these options. */
+/** Returns a function that finds the parts of an object that have no effect in a simulation with these options. */
 export function ignoredBySimulation({ config }: ClusterSpec, hasProgram: boolean, hasAccount: boolean): Finder {
   const usual = hasAccount ? [] : hasProgram ? DISABLED_PLUGINS : Object.values(PLUGINS);
   const disabled: readonly string[] = config.apiServer.disableAdmissionPlugins ?? usual;
@@ -49,7 +52,10 @@ export function ignoredBySimulation({ config }: ClusterSpec, hasProgram: boolean
   };
 }
 
-/** Remarks on the objects with which a run begins. Webhooks have remarks of their own. */
+/**
+ * Returns remarks about the parts of a run's initial objects that have no effect. Webhooks that are not called get
+ * separate remarks.
+ */
 export function remarksOnObjects(objects: readonly object[], ignoredIn: Finder): readonly string[] {
   return (objects as readonly KubeObject[]).flatMap((object) =>
     uncalledWebhooksIn(object).length > 0
@@ -58,7 +64,10 @@ export function remarksOnObjects(objects: readonly object[], ignoredIn: Finder):
   );
 }
 
-/** Remarks on the webhooks that a run has at its end, and that are not called. A program may have registered them. */
+/**
+ * Returns remarks about the webhooks that are registered at the end of a run but are not called. A program may have
+ * registered them during the run.
+ */
 export function remarksOnWebhooks(cluster: ClusterView): readonly string[] {
   const reader = {
     get: (resource: string, namespace: string, name: string) => cluster.get(resource, name, namespace) ?? null,

@@ -9,13 +9,15 @@ import { parseRequest } from "./connections.ts";
 
 const FOR_SECRETS = /^(POST|PUT|PATCH) \/api\/v1\/(namespaces\/[^/ ]+\/)?secrets\b/;
 
-/** Finds the values that programs write into Secrets during a run, whether the server takes them or not. */
+/**
+ * Collects the values that programs write into Secrets during a run, whether or not the API server accepts the write.
+ */
 export class SecretCollector implements TraceSink {
   readonly #found: (bytes: string) => void;
-  /** The received part of a write of a Secret, by sender and connection. */
+  /** The text received so far of each incomplete request that writes a Secret, by sender and connection. */
   readonly #partial = new Map<string, string>();
 
-  /** @param found gets each value; a character stands for one byte */
+  /** @param found is called with each value, as a string with one character per byte */
   constructor(found: (bytes: string) => void) {
     this.#found = found;
   }
@@ -35,7 +37,8 @@ export class SecretCollector implements TraceSink {
     const before = this.#partial.get(connection);
     if (before === undefined && !FOR_SECRETS.test(text)) return;
     const received = (before ?? "") + text;
-    // A packet may end in the middle of a value, and a body may be unreadable. So each piece of a body is a secret.
+    // A packet may end in the middle of a value, and a body may be unparseable, so treat each piece of a body as a
+    // secret.
     const headEnd = received.indexOf("\r\n\r\n");
     if (headEnd >= 0) this.#addPiece(received.slice(Math.max(headEnd + 4, before?.length ?? 0)));
     const read = parseRequest(received);
@@ -57,7 +60,7 @@ export class SecretCollector implements TraceSink {
   }
 }
 
-/** The body as the server reads it: JSON, YAML or protobuf. Null if the server cannot. */
+/** Parses a request body as the API server does: JSON, YAML or protobuf. Returns null if it cannot be parsed. */
 function readable({ body, headers }: HttpRequest): unknown {
   try {
     return parseBody(body, String(headers["content-type"]).split(";")[0]!.trim());

@@ -1,4 +1,4 @@
-/** The user as which the programs beside a cluster use its API. */
+/** The identity with which the user's programs authenticate to a cluster's API. */
 import { dnsLabel, dnsSubdomain } from "../../../../models/apiserver/kinds/names.ts";
 import type { ApiServerState } from "../../../../models/apiserver/types.ts";
 import type { Micros } from "../../../../models/kernel/index.ts";
@@ -11,18 +11,18 @@ import { withServiceAccounts } from "../../cluster/http/auth/settings.ts";
 import { lastingToken } from "../../cluster/http/auth/tokens.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 
-/** The user of programs without a service account. It may do everything. */
+/** The user name of programs that have no service account. This user has all permissions. */
 export const DEFAULT_USER = "system:serviceaccount:default:default";
-/** Its token, and the content of the authority's certificate. */
+/** The placeholder that serves as the default user's token and as the content of the CA certificate. */
 export const SIMULATED = "simulated";
 
 const KEY = hashKey(SIMULATED);
 
 /**
- * The account that the option `serviceAccount` names.
+ * Parses the option `serviceAccount` and returns the account that it names.
  *
- * @param objects those with which the cluster begins
- * @throws Error if the name is malformed, or the objects lack the account
+ * @param objects the cluster's initial objects
+ * @throws Error if the name is malformed, or the account is not among the objects
  */
 export function parseServiceAccount(text: string, objects: readonly unknown[]): AccountName {
   const [name = "", namespace = "default", ...more] = text.split("/").reverse();
@@ -42,22 +42,25 @@ export function tokenOf(account: AccountName | null): string {
   return account === null ? SIMULATED : lastingToken(account, KEY);
 }
 
-/** The cluster of a program with a service account. No scenario can leave these settings out, however it is shrunk. */
+/**
+ * Adds the cluster settings that a program with a service account needs. They are added to every scenario, so shrinking
+ * cannot remove them.
+ */
 export function withAccountSettings(spec: ClusterSpec): ClusterSpec {
   return withServiceAccounts(spec, { authority: SIMULATED, key: SIMULATED });
 }
 
 const PERMISSION_KINDS = ["Namespace", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"];
 
-/** How many of a cluster's first objects the permissions of a program may depend on. */
+/** Counts the cluster's initial objects that a program's permissions may depend on. */
 export function permissionObjectsIn({ objects }: ClusterSpec): number {
   return objects.filter(({ kind }) => PERMISSION_KINDS.includes(String(kind))).length;
 }
 
 /**
- * What an API server checks a program's request by: its own caches.
+ * Returns the context in which an API server authenticates and authorises a program's request, based on its own caches.
  *
- * @param hasAccount whether the programs have a service account, and so no token of an administrator
+ * @param hasAccount whether the programs have a service account, and therefore no administrator token
  */
 export function authOf(state: ApiServerState, wallUs: Micros, hasAccount: boolean): AuthContext {
   const cached = cachedObjects(state);

@@ -46,9 +46,9 @@ import { permissionObjectsIn } from "./service-account.ts";
 import { isProgram, type OperatorTypes, PROGRAM_FIELD, type ServerWrapper } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
 
-/** The options of a cluster. Those that are left out differ from run to run. */
+/** The options of a cluster. Omitted options vary from run to run. */
 export interface ClusterSetup extends Omit<ClusterOptions, "manifests"> {
-  /** Manifests, or directories with manifests: paths from the directory in which the command runs, or URLs. */
+  /** Manifest files or directories, as paths relative to the working directory or as URLs. */
   readonly manifests?: string | URL | readonly (string | URL)[];
 }
 
@@ -57,16 +57,16 @@ export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes>
   extends ProgramSettings,
     InstallationOptions,
     PodAnswers {
-  /** `nodes`, `masters`, `manifests`, and whatever else the field `system` of a scenario has. */
+  /** The cluster's options: `nodes`, `masters`, `manifests`, and any other field of a scenario's `system`. */
   readonly cluster: ClusterSetup;
   /**
-   * Safety and liveness properties. Conditions see the objects of the cluster, and the programs. Left out: the
-   * built-in properties of operators.
+   * Safety and liveness properties. Their conditions see the objects of the cluster, and the programs. Defaults to the
+   * built-in operator properties.
    */
   readonly properties?: readonly Property<T>[];
   /**
-   * What users do with custom resources: lists of steps, by their names. Left out: the steps follow from the samples
-   * and the schema.
+   * Named workloads, each a list of steps that a user performs on custom resources. By default, the steps are derived
+   * from the samples and the schema.
    */
   readonly resources?: Readonly<Record<string, readonly ResourceStep[]>>;
   /** Objects and fields that the built-in properties do not compare: `resource`, `resource/name` or `resource:path`. */
@@ -78,17 +78,26 @@ export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes>
    * package, or a module from `seatrial build`.
    */
   readonly program?: string | URL;
-  /** How many hosts run it [1]. They are called `operator-1`, `operator-2`, …, and find each other by these names. */
+  /**
+   * The number of hosts that run the program [1]. They are called `operator-1`, `operator-2`, …, and find each other by
+   * these names.
+   */
   readonly nodes?: number;
-  /** The n-th request of a client, from 0, to the program's `port`. Left out: there are no requests. */
+  /**
+   * Returns the n-th client request, starting at 0, which is sent to the program's `port`. By default, there are no
+   * requests.
+   */
   readonly request?: (n: number) => HttpRequest;
-  /** The hosts that clients ask. Left out: all that run the program. */
+  /** The hosts that clients send requests to. Defaults to all hosts that run the program. */
   readonly requestTo?: readonly ProcessId[];
-  /** Kinds of fault to inject (`seatrial list` shows them). Left out: all that every system supports. */
+  /** Kinds of fault to inject (`seatrial list` shows them). Defaults to all kinds that every system supports. */
   readonly faults?: readonly Fault["kind"][];
-  /** How long faults, requests and people with kubectl go on at most, in milliseconds of virtual time [30,000]. */
+  /**
+   * The maximum duration of the phase with faults, requests and kubectl commands, in milliseconds of virtual time
+   * [30,000].
+   */
   readonly chaosMs?: number;
-  /** How long after the faults everything that must eventually hold has to do so, in milliseconds [120,000]. */
+  /** The time limit for liveness properties after the faults have ended, in milliseconds [120,000]. */
   readonly settleMs?: number;
 }
 
@@ -104,9 +113,10 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
 }
 
 /**
- * The suite of a simulation with a cluster, and what a suite with other scenarios and properties needs of it.
+ * Builds the suite of a cluster simulation. Also returns the parts needed to derive a suite with other scenarios and
+ * properties from it.
  *
- * @param check throws for mistakes in further options. It runs before the build, which may take minutes
+ * @param check validates further options and throws if they are wrong. It runs before the build, which may take minutes
  */
 export function clusterParts(
   name: string,
@@ -117,7 +127,7 @@ export function clusterParts(
   const id = toKebabCase(name);
   const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
   const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
-  // Mistakes show at once, and not in the first run.
+  // Validate the options now, so that mistakes show at once instead of in the first run.
   const { manifests = [], objects = [], ...options } = cluster;
   const spec = specOf(options);
   if (program !== undefined) checkPlatform();
@@ -127,7 +137,10 @@ export function clusterParts(
   const bundle = program === undefined ? null : prepareProgram(program, simulation.go);
   const bundles = bundle === null ? [] : [bundle];
   const { objects: own, samples, account } = installation;
-  /** The properties as the suite needs them. */
+  /**
+   * Adapts properties for the suite: gives them the cluster view, adds the program's assertions and guards, and
+   * prefixes their ids.
+   */
   const adapt = (given: readonly Property<OperatorTypes>[]): readonly Property<OperatorTypes>[] => {
     const seeing = given.map(
       (property): Property<OperatorTypes> => ({ ...property, monitor: (context) => clusterMonitor(property, context) }),
@@ -180,7 +193,7 @@ export function clusterParts(
     },
     remarks: ({ system }) => [
       ...remarksOnRefusals(system.objects, RULES.strategyFor),
-      // Generated workloads are not the user's concern.
+      // Remark only on the user's own objects, not on generated workloads.
       ...(own === undefined ? [] : remarksOnObjects(system.objects, ignoredIn)),
       ...installation.remarks,
       ...remarksOnBuilds(bundles),
@@ -199,7 +212,7 @@ export function clusterParts(
     contradiction: (scenario) => findScenarioError(ofCluster(scenario), ids),
     system: (scenario) => systemOf(scenario),
     *simplify(scenario) {
-      // Without its roles or the rest of its installation, a program would fail for another reason.
+      // Do not shrink away a program's roles or the rest of its installation, or it would fail for a different reason.
       const count = ({ system }: OperatorScenario) =>
         installation.podOf !== null ? system.objects.length : account === null ? 0 : permissionObjectsIn(system);
       for (const simpler of base.simplify(scenario)) if (count(simpler) === count(scenario)) yield simpler;
@@ -239,7 +252,7 @@ function clusterMonitor(
   property: Property<OperatorTypes>,
   context: MonitorContext<OperatorTypes>,
 ): Monitor<OperatorTypes> {
-  // The ledger only looks at members of the store.
+  // The cast is safe, because the ledger only looks at members of the store.
   const ledger = clusterLedgerOf(context as unknown as MonitorContext<ClusterTypes>);
   const programs = () =>
     runningProcesses(

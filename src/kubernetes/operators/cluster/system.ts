@@ -27,18 +27,21 @@ export interface OperatorTypes extends MachineTypes {
   readonly record: ClusterTypes["record"] | ProgramTypes["record"];
   readonly durable: ClusterTypes["durable"] | ProgramTypes["durable"];
   readonly config: ClusterTypes["config"] | ProgramConfig;
-  /** The argument of conditions. */
+  /** The view of the cluster that is passed to conditions. */
   readonly view: ClusterView;
 }
 
-/** The field whose changes are those of programs. */
+/**
+ * The name of the state field that counts as changed when a program's state changes. Monitors list it in
+ * `concerns.changes`.
+ */
 export const PROGRAM_FIELD = "program";
 
 export function isProgram(state: OperatorTypes["state"]): state is ContainerState {
   return state.kind === "program";
 }
 
-/** The packets of programs. Messages of the models have other kinds. */
+/** The message kinds that are network packets of programs. The models' messages have other kinds. */
 const PACKETS: ReadonlySet<string> = new Set([
   ..."connect accept refused data end reset gone durable datagram".split(" "),
 ] satisfies string[]);
@@ -49,17 +52,17 @@ export function isPacket(message: OperatorTypes["message"]): message is ProgramT
 
 const SERVER = apiServerWith(RULES);
 
-/** Changes how API servers behave. It sees the requests of programs as messages from them. */
+/** Wraps an API server to change its behaviour. The wrapper sees a program's requests as messages from that program. */
 export type ServerWrapper = (server: Machine<ApiServerTypes>) => Machine<ApiServerTypes>;
 
 interface Surroundings extends PodAnswers {
-  /** That of the programs. */
+  /** The namespace of the programs. */
   readonly namespace?: string;
   readonly wrap?: ServerWrapper;
 }
 
 /**
- * A cluster whose API servers also speak http, and programs on hosts of their own.
+ * Creates the system of a cluster whose API servers also serve HTTP, and of programs that run on their own hosts.
  *
  * @param hasAccount whether the programs have a service account
  */

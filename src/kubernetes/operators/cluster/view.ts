@@ -14,7 +14,7 @@ export interface ClusterView {
   list<R extends keyof ObjectsByResource>(resource: R): readonly ObjectsByResource[R][];
   // biome-ignore lint/suspicious/noExplicitAny: a custom resource has the type that its user gives it
   list<O = any>(resource: string): readonly O[];
-  /** One object, or undefined. */
+  /** Returns the object with this name, or undefined if it does not exist. */
   get<R extends keyof ObjectsByResource>(
     resource: R,
     name: string,
@@ -26,7 +26,7 @@ export interface ClusterView {
 
 const objects = new WeakMap<Stored, KubeObject>();
 
-/** The object with its version, which is not a part of what the store has. */
+/** Returns a stored object with its `resourceVersion`, which is not part of the stored value. */
 function objectOf(stored: Stored): KubeObject {
   const known = objects.get(stored);
   if (known !== undefined) return known;

@@ -6,20 +6,23 @@ import { hashText } from "../../../engine/simulator/hash.ts";
 import { parseRequest } from "./connections.ts";
 import { selectedEndpoints } from "./pods/addresses.ts";
 
-/** An API server asks for the call of an admission webhook. */
+/** The message with which an API server asks for an admission webhook to be called. */
 export type WebhookReview = Extract<ApiServerMessage, { readonly kind: "apiReview" }>;
 
 /** The call of a webhook that one of the user's programs serves: a connection on which the API server is the client. */
 export interface WebhookCall {
   readonly to: ProcessId;
-  /** Where to try next if it refuses the connection. */
+  /** The addresses to try next if this host refuses the connection. */
   readonly others: readonly WebhookAddress[];
   readonly review: WebhookReview;
   /** The part of the answer that has arrived. */
   readonly text: string;
 }
 
-/** The process that the messages of webhooks are for. There is none: the API server calls them itself. */
+/**
+ * The process id that webhook messages are addressed to. No such process exists: the API server calls the webhooks
+ * itself.
+ */
 export const WEBHOOK_PROCESS: ProcessId = "webhooks";
 
 export interface WebhookAddress {
@@ -27,14 +30,17 @@ export interface WebhookAddress {
   readonly port: number;
 }
 
-/** The host of a webhook, and its port. Null: the address is not valid. */
+/** Returns the host and port of a webhook's URL, or null if the URL is invalid. */
 export function webhookAddress({ call: { url } }: WebhookReview): WebhookAddress | null {
   if (!URL.canParse(url)) return null;
   const { hostname, port, protocol } = new URL(url);
   return { host: hostname, port: Number(port) || (protocol === "https:" ? 443 : 80) };
 }
 
-/** The hosts that may serve a webhook, in the order in which to try them. Behind a Service, pods have their names. */
+/**
+ * Returns the addresses that may serve a webhook, in the order in which to try them. For a Service, these are its pods,
+ * whose names serve as host names.
+ */
 export function webhookAddresses(review: WebhookReview, objects: ObjectReader): readonly WebhookAddress[] {
   const address = webhookAddress(review);
   if (address === null) return [];
@@ -56,9 +62,9 @@ export function webhookRequest({ call: { url }, review }: WebhookReview): string
   return `POST ${pathname}${search} HTTP/1.1\r\n${headers.join("\r\n")}\r\nconnection: close\r\n\r\n${body}`;
 }
 
-/** Parses the answer of a webhook. Null: the rest of it is still to come. */
+/** Parses the response of a webhook. Returns null if the response is still incomplete. */
 export function webhookAnswer(text: string): ReviewOutcome | null {
-  // An answer has the form of a request, with its status in the place of the path.
+  // Reuse the request parser: a response has the same form, with the status in place of the path.
   const read = parseRequest(text);
   if (read === null) return null;
   const { url: status, body } = read.request;

@@ -9,7 +9,7 @@ export interface Entry {
   readonly line: string;
   readonly output: readonly ConsoleOutput[];
   readonly isOver: boolean;
-  /** Whether it goes on until somebody stops it. */
+  /** Whether the command keeps running until it is stopped. */
   readonly isEndless: boolean;
 }
 

@@ -6,9 +6,12 @@ import type { PageRequest } from "../protocol.ts";
 
 const PAGES_MAX = 10;
 
-/** Answers the page that shows a served cluster: GET has the page itself, and POST what the page asks for. */
+/**
+ * Returns the HTTP handler for the page that shows a served cluster. GET returns the page itself, and POST returns the
+ * data that the page asks for.
+ */
 export function pageListener(cluster: ServedCluster, control: FaultController): Listener {
-  /** By the names that pages give themselves, the one that was heard of last at the end. */
+  /** The state for each open page, by the name that the page gives itself, with the most recently used one last. */
   const pages = new Map<string, LiveCluster>();
   const pageNamed = (name: string) => {
     const live = pages.get(name) ?? new LiveCluster(cluster, control);
@@ -29,7 +32,7 @@ export function pageListener(cluster: ServedCluster, control: FaultController): 
     };
     const fail = (error: unknown) => send(500, "text/plain", String((error as Error)?.stack ?? error));
     if (request.method === "GET") {
-      // It is made when somebody wants to see it.
+      // Render the page only when it is first requested.
       page ??= import("./documents.ts").then(({ renderServedPage }) => renderServedPage());
       page.then((html) => send(200, "text/html", html), fail);
       return;

@@ -21,7 +21,7 @@ export interface PlayCommandOptions {
   readonly open?: boolean;
 }
 
-/** Writes the page of `play`, with the objects of these manifests or else an example. */
+/** Writes the HTML page of `play`, with the objects of these manifests, or with an example if there are none. */
 export async function writePlayPage(
   paths: readonly string[],
   options: PlayCommandOptions,

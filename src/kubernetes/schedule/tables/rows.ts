@@ -1,6 +1,6 @@
 /**
- * Rows from the table tests of Kubernetes (Apache-2.0, kubernetes/kubernetes) in a short notation. They run as
- * manifests do in `seatrial schedule`.
+ * A short notation for rows from the table tests of Kubernetes (Apache-2.0, kubernetes/kubernetes). The rows are run as
+ * manifests are in `seatrial schedule`.
  */
 import { expect } from "vitest";
 import { HOSTNAME_LABEL } from "../../../../models/machinery/well-known.ts";
@@ -13,7 +13,9 @@ import { type PodResult, podResult } from "../result.ts";
 export type Fields = Readonly<Record<string, unknown>>;
 type Texts = Readonly<Record<string, string>>;
 
-/** For example `foo zone=z1 @node-a`: a label without a value, one with a value, and the host name. */
+/**
+ * Parses labels such as `foo zone=z1 @node-a`: a label without a value, a label with a value, and the hostname label.
+ */
 function labels(text: string): Texts {
   const entries = words(text).map((word) => {
     if (word.startsWith("@")) return [HOSTNAME_LABEL, word.slice(1)] as const;
@@ -23,12 +25,15 @@ function labels(text: string): Texts {
   return Object.fromEntries(entries);
 }
 
-/** `foo !bar zone=a|b tier!=x`: Exists, DoesNotExist, In, NotIn. */
+/**
+ * Parses a label selector such as `foo !bar zone=a|b tier!=x`, whose four terms mean Exists, DoesNotExist, In and
+ * NotIn.
+ */
 export function selector(text: string): Fields {
   return { matchExpressions: expressions(text) };
 }
 
-/** Also accepts `size>3` and `size<5`. */
+/** Parses match expressions in the notation of `selector`. Also accepts `size>3` and `size<5` for Gt and Lt. */
 export function expressions(text: string): readonly Fields[] {
   return words(text).map((word) => {
     const match = /^(!?)([^=!<>]+)(!=|=|<|>)?(.*)$/.exec(word)!;
@@ -43,7 +48,7 @@ function words(text: string): readonly string[] {
   return text.split(" ").filter((word) => word !== "");
 }
 
-/** `key=value:NoSchedule`. */
+/** Parses space-separated taints such as `key=value:NoSchedule`. */
 export function taints(text: string): readonly Fields[] {
   return words(text).map((word) => {
     const [rest = "", effect] = word.split(":");
@@ -63,7 +68,7 @@ export function node(name: string, labelled = "", allocatable: Texts = {}, spec:
   };
 }
 
-/** `a zone=z1; b zone=z2`. */
+/** Creates nodes from a list of names with labels, such as `a zone=z1; b zone=z2`. */
 export function nodes(text: string) {
   return list(text).map((one) => {
     const [name = "", ...rest] = words(one);
@@ -78,7 +83,10 @@ function list(text: string): readonly string[] {
     .filter((one) => one !== "");
 }
 
-/** Names are `p`, `team/p`, `p@node`, or `p@node!` for a pod that is being deleted. */
+/**
+ * Creates a pod. `name` is `p`, `team/p` for a pod in a namespace, `p@node` for a pod on a node, or `p@node!` for a pod
+ * that is being deleted.
+ */
 export function pod(name: string, labelled = "", spec: Fields = {}, more: Fields = {}, metadata: Fields = {}) {
   const [, namespace = "default", short = "", , nodeName, ending] = /^(?:([^/]+)\/)?([^@!]+)(@([^!]+))?(!)?$/.exec(
     name,
@@ -103,7 +111,10 @@ export function pod(name: string, labelled = "", spec: Fields = {}, more: Fields
   };
 }
 
-/** `a1@a foo; a2@a foo bar`. */
+/**
+ * Creates pods from a list of names with labels, such as `a1@a foo; a2@a foo bar`, where `a1@a` is pod `a1` on node
+ * `a`.
+ */
 export function pods(text: string) {
   return list(text).map((one) => {
     const [name = "", ...rest] = words(one);
@@ -111,7 +122,10 @@ export function pods(text: string) {
   });
 }
 
-/** One container for each argument, with these requests and limits. */
+/**
+ * Returns a pod spec with one container for each argument, which gives that container's resource requests. Limits are
+ * added where they are required.
+ */
 export function asking(...requests: readonly Texts[]): Fields {
   return {
     containers: requests.map((one, i) => ({
@@ -122,7 +136,7 @@ export function asking(...requests: readonly Texts[]): Fields {
   };
 }
 
-/** Only extended resources and huge pages need limits. */
+/** Returns the requests for extended resources and huge pages, which are the only ones that also need limits. */
 function extended(requests: Texts): Texts {
   return Object.fromEntries(Object.entries(requests).filter(([name]) => /[/]|hugepages/.test(name)));
 }
@@ -134,16 +148,19 @@ export interface Row {
   readonly pod: Fields;
   readonly objects?: readonly Fields[];
   readonly args?: Fields;
-  /** Whether only this plugin is used, because others would refuse some of the nodes. */
+  /** Whether to run only the plugin under test, because other plugins would reject some of the nodes. */
   readonly alone?: boolean;
-  /** For example `a:S b:U c:R`: success, unschedulable, and unresolvable by preemption. */
+  /**
+   * The expected filter result for each node, such as `a:S b:U c:R`. S is success, U is unschedulable, and R is
+   * unresolvable by preemption.
+   */
   readonly filter?: string;
-  /** The reasons of the nodes that it refuses, if the table has them. */
+  /** The expected reasons for each node that the plugin rejects, if the upstream table gives them. */
   readonly reasons?: Readonly<Record<string, readonly string[]>>;
   readonly preFilter?: string;
-  /** For example `a:100 b:0`, normalised. Empty if the plugin has skipped the pod. */
+  /** The expected normalised score for each node, such as `a:100 b:0`. Empty if the plugin skips the pod. */
   readonly score?: string;
-  /** The raw scores. */
+  /** The expected raw scores, in the same notation as `score`. */
   readonly raw?: string;
 }
 
@@ -186,7 +203,7 @@ export function scheduled(plugin: string, row: Row): readonly PodResult[] {
   return [...placements].map((placement) => podResult(placement, true));
 }
 
-/** Compares the answers of a plugin with the row. */
+/** Runs a row, and asserts that the plugin's results match the row's expectations. */
 export function check(plugin: string, row: Row): void {
   const name = (row.pod["metadata"] as { readonly name: string }).name;
   const result = scheduled(plugin, row).find((one) => one.name === name)!;

@@ -28,42 +28,51 @@ import { ClockSpec, FaultSpec } from "./schemas.ts";
 
 const SECOND_US = 1_000_000;
 
-/** A Fault object that exists. */
+/** The controller's record of an existing Fault object. */
 interface TrackedFault {
   readonly metadata: KubeObject["metadata"];
-  /** As JSON. */
+  /** The Fault's spec, as JSON. */
   readonly spec: string;
-  /** Null: it is refused, or over. */
+  /** The fault's active effect. Null if the Fault was refused or is over. */
   effect: FaultEffect | null;
   readonly endsAtUs: Micros;
-  /** It names a resource that these do not have, and is tried again when they change. */
+  /**
+   * Set if the Fault names an unknown resource. Holds the custom resources known at that time, so that the Fault is
+   * retried when they change.
+   */
   readonly unknownIn?: readonly ServedResource[];
   isRecorded: boolean;
   told: ControlStatus;
 }
 
-/** How time passes at the request of a client. */
+/** A client's request for how time should pass: paused, at a given speed, or jumping ahead to a given time. */
 export type ClockRequest =
   | { readonly kind: "paused" }
   | { readonly kind: "speed"; readonly speed: number }
   | { readonly kind: "pass"; readonly untilUs: Micros };
 
-/** Does what clients ask for by Faults and Clocks. */
+/** Carries out the Fault and Clock objects that clients create. */
 export class FaultController {
-  /** Null: as the command line says. */
+  /**
+   * The way in which a Clock object asks time to pass. Null if there is no such request, so that the command-line
+   * setting applies.
+   */
   passing: ClockRequest | null = null;
   readonly #cluster: ServedCluster;
   readonly #tracked = new Map<string, TrackedFault>();
-  /** API servers that start again. */
+  /** The injected API server crashes, each with the time at which the server restarts. */
   readonly #restarts = new Map<InjectedFault, Micros>();
-  /** When each Clock was first seen, in this order, and what it was told last. */
+  /**
+   * For each Clock object, the time at which it was first seen and its last reported status. The entries are in order
+   * of first sight.
+   */
   readonly #clocks = new Map<string, { readonly sinceUs: Micros; told: ControlStatus }>();
-  /** When the status of an object may be written again, by the clock of the clients. */
+  /** For each object, the earliest time at which writing its status may be retried, by the clients' clock. */
   readonly #retriesAt = new Map<string, Micros>();
 
   readonly #faulted: FaultListener;
 
-  /** @param faulted is called when a fault of processes or links begins or ends */
+  /** @param faulted called when a process or network fault begins or ends */
   constructor(cluster: ServedCluster, faulted: FaultListener = () => {}) {
     this.#cluster = cluster;
     this.#faulted = faulted;
@@ -88,7 +97,7 @@ export class FaultController {
       if (tracked.metadata.name === name) this.#end(tracked, "it was ended in the page");
   }
 
-  /** Looks at the objects, and ends what is over. */
+  /** Reconciles the Fault and Clock objects, and ends the faults that have expired. */
   step(): void {
     const cluster = this.#cluster;
     const { now } = cluster.world;
@@ -157,7 +166,11 @@ export class FaultController {
     }
   }
 
-  /** @throws UnknownTargetError, CommandError */
+  /**
+   * Starts the fault that a spec describes, and returns its effect.
+   *
+   * @throws UnknownTargetError, CommandError
+   */
   #effectOf(name: string, spec: FaultSpec): FaultEffect {
     const cluster = this.#cluster;
     const faults = toSimulatorFaults(cluster, spec);
@@ -174,12 +187,16 @@ export class FaultController {
     return interceptorEffect(interceptor, kind === "watchLag");
   }
 
-  /** @throws CommandError */
+  /**
+   * Returns the API server's name for the resource that a user wrote as `word`.
+   *
+   * @throws CommandError
+   */
   #resourceNamed(word: string): string {
     return resolveResource(this.#cluster, word).name;
   }
 
-  /** Notes where a fault stands. */
+  /** Updates the tracked status of a fault, records the first time that it has an effect, and ends it if it is over. */
   #look(tracked: TrackedFault): void {
     const { effect, metadata, spec } = tracked;
     if (effect === null) return;
@@ -269,12 +286,15 @@ export class FaultController {
     return isConditionTrue(found?.status?.conditions, condition);
   }
 
-  /** Whether clients feel a fault themselves. If the cluster skipped ahead, it would be over before they notice. */
+  /**
+   * Whether an active fault directly affects clients. If so, the cluster must not skip ahead, or the fault would be
+   * over before clients notice it.
+   */
   get isFelt(): boolean {
     return [...this.#tracked.values()].some(({ told, effect }) => told.phase === "Active" && effect?.isFelt === true);
   }
 
-  /** Writes the status of an object, if it says something else. */
+  /** Writes the status of a Fault or Clock object, unless the object already has that status. */
   #writeStatus(plural: string, object: KubeObject, told: ControlStatus): void {
     const { status } = object as { readonly status?: Partial<ControlStatus> };
     const { phase, message, struck = [] } = told;
@@ -294,7 +314,7 @@ export class FaultController {
 }
 
 /**
- * The faults of the simulator that a Fault stands for. None if it affects only the requests of clients.
+ * Converts a Fault's spec to simulator faults. Returns none if the Fault affects only the requests of clients.
  *
  * @throws UnknownTargetError
  */
@@ -303,7 +323,7 @@ export function toSimulatorFaults({ driver }: ServedCluster, spec: FaultSpec): r
   return kind === undefined ? [spec.simulated ?? []].flat() : simulatorFaultsOf(driver, kind, spec[kind]);
 }
 
-/** The one field of a spec beside `seconds`. */
+/** Returns the kind of a fault and its settings: the name and value of the spec's only field other than `seconds`. */
 function kindOf(spec: FaultSpec): readonly [kind: string, fields: { readonly resource?: string }] {
   return Object.entries(spec).find(([key]) => key !== "seconds") as [string, object];
 }
@@ -316,7 +336,10 @@ function specText(object: KubeObject): string {
   return JSON.stringify((object as { readonly spec?: object }).spec ?? {});
 }
 
-/** The spec of an object, or what is wrong with it. It has to have one field beside `seconds`. */
+/**
+ * Returns the validated spec of a Fault or Clock object, or an error message. A spec must have exactly one field other
+ * than `seconds`.
+ */
 function specOf<S extends typeof FaultSpec | typeof ClockSpec>(schema: S, object: KubeObject): S["Type"] | string {
   const given = (object as { readonly spec?: object }).spec ?? {};
   const checked = validate(schema, given) as Validated<S["Type"]>;

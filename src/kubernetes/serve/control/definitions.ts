@@ -20,7 +20,7 @@ interface JsonSchema {
   readonly anyOf?: unknown;
 }
 
-/** The part of JSON Schema that a CustomResourceDefinition may have. */
+/** Reduces a JSON Schema to the structural subset that a CustomResourceDefinition allows. */
 function structural({ allOf = [], ...own }: JsonSchema): object {
   const schema: JsonSchema = Object.assign({}, own, ...allOf);
   const { type, description, enum: values, minimum, maximum, minItems, properties, required, items } = schema;
@@ -95,7 +95,10 @@ export function controlCrds(): readonly KubeObject[] {
 
 const MISSING = { "no-controllers": "controller-manager-1", "no-scheduler": "scheduler-1" };
 
-/** Faults that leave little more than the API, as envtest has it. Deleting one brings its component back. */
+/**
+ * Returns Fault objects that stop the cluster's components, leaving little more than the API, as in envtest. Deleting
+ * one of these Faults brings its component back.
+ */
 export function bareFaults(): readonly KubeObject[] {
   return Object.entries(MISSING).map(([name, target]) => {
     const spec = { simulated: { kind: "kill", target, downMs: 0 } };

@@ -15,25 +15,25 @@ export interface ControlStatus {
   readonly struck?: readonly string[];
 }
 
-/** What a Fault does to the cluster. */
+/** The effect that an active Fault object has on the cluster. */
 export interface FaultEffect {
-  /** Where it stands now. */
+  /** Returns the fault's current status. */
   status(): ControlStatus;
-  /** Whether it has done anything so far. */
+  /** Returns whether the fault has affected anything so far. */
   hasHappened(): boolean;
-  /** Whether clients feel it themselves while it is active. */
+  /** Whether the fault directly affects clients while it is active. */
   readonly isFelt: boolean;
   readonly interceptor?: RequestInterceptor;
   end(): void;
 }
 
-/** Hears that a fault of these processes has begun or ended. */
+/** A callback for when a fault on the processes `targets` begins or ends. */
 export type FaultListener = (targets: readonly string[], hasEnded: boolean) => void;
 
 /**
- * Injects faults of the simulator.
+ * Injects simulator faults, and returns the effect that tracks and ends them.
  *
- * @throws UnknownTargetError if they would have no effect
+ * @throws UnknownTargetError if the faults would have no effect
  */
 export function simulatorEffect(
   { driver, world }: ServedCluster,
@@ -66,7 +66,7 @@ export function simulatorEffect(
   };
 }
 
-/** Affects the requests or watches of clients on their way. */
+/** Returns the effect of a fault that intercepts the requests or watches of clients. */
 export function interceptorEffect(interceptor: RequestInterceptor, isLag: boolean): FaultEffect {
   return {
     interceptor,
@@ -82,7 +82,7 @@ export function interceptorEffect(interceptor: RequestInterceptor, isLag: boolea
   };
 }
 
-/** Has the API servers tell their clients less than they know. */
+/** Starts a fault in which the API servers withhold changes from their clients, and returns its effect. */
 export function apiEffect(cluster: ServedCluster, name: string, fault: ApiFault): FaultEffect {
   const progress = () =>
     cluster.processes.flatMap(({ status, state }) =>

@@ -10,19 +10,21 @@ import type { FaultSpec } from "./schemas.ts";
 const STEP_US = 20;
 const WRITE_US = 20_000;
 
-/** A fault in the requests or watches of clients. */
+/** An injected fault that intercepts the requests or watches of clients. */
 export class RequestInterceptor implements Interceptor {
   times = 0;
-  /** Why it has not affected the last request that it concerns; empty if it has, or if there was none. */
+  /**
+   * The reason why the fault did not affect the last matching request. Empty if it did, or if no request has matched.
+   */
   missed = "";
   readonly #spec: FaultSpec;
   readonly #cluster: ServedCluster;
-  /** Ends an API server, and starts it again after a while. */
+  /** Crashes an API server, and restarts it after `seconds`. */
   readonly #crash: (server: string, seconds: number) => void;
   /** The requests that are about to get a conflict. */
   readonly #doomed = new Set<ApiRequest>();
 
-  /** @param spec its resources have the names that the API server has for them */
+  /** @param spec the fault's spec, with resources given by the API server's names for them */
   constructor(cluster: ServedCluster, spec: FaultSpec, crash: (server: string, seconds: number) => void) {
     this.#cluster = cluster;
     this.#spec = spec;
@@ -38,7 +40,10 @@ export class RequestInterceptor implements Interceptor {
     return apiServerCrash?.times ?? conflicts?.times ?? Number.POSITIVE_INFINITY;
   }
 
-  /** A client is about to make this request. It is made when `proceed` is called. */
+  /**
+   * Called before a client's request is sent, and may first write to the object to provoke a conflict. The request is
+   * sent when `proceed` is called.
+   */
   before(request: ApiRequest, proceed: () => void = () => {}): void {
     const { conflicts } = this.#spec;
     const isChange = request.verb === "update" || request.verb === "patch" || request.verb === "delete";
@@ -66,7 +71,10 @@ export class RequestInterceptor implements Interceptor {
     });
   }
 
-  /** The request of a client is on its way to the store, or goes on after a webhook has answered. */
+  /**
+   * Called while a client's request is on its way to the store, or continues after a webhook has answered. Crashes the
+   * API server if the fault asks for that.
+   */
   during(id: RequestId, request: ApiRequest): void {
     const crash = this.#crashFor(request);
     if (crash === null) return;
@@ -77,7 +85,7 @@ export class RequestInterceptor implements Interceptor {
     this.#crash(server, crash.restartSeconds);
   }
 
-  /** A client gets its answer. */
+  /** Called when a client gets its answer. Records whether the fault had its intended effect. */
   after(request: ApiRequest, answer: ApiResponse | null): void {
     if (this.#doomed.delete(request)) {
       const hasConflict = answer !== null && (isConflict(answer) || isFailedTest(request, answer));
@@ -92,7 +100,7 @@ export class RequestInterceptor implements Interceptor {
     return watchLag !== undefined && concerns(watchLag.resource, resource) ? watchLag.seconds * 1_000_000 : 0;
   }
 
-  /** Counts the events that a watch of the resource gets late. */
+  /** Counts `events` as affected if the fault delays watches of `resource`. */
   delayed(resource: string, events: number): void {
     if (this.lagUs(resource) > 0) this.times += events;
   }
@@ -106,7 +114,10 @@ export class RequestInterceptor implements Interceptor {
       : null;
   }
 
-  /** Waits until the write is on its way to the store. False: it is refused, or waits for a webhook. */
+  /**
+   * Advances time until the API server has sent a request's write to the store. Returns false if the request is
+   * rejected, or is waiting for a webhook.
+   */
   #isWritten(server: string, id: RequestId): boolean {
     const cluster = this.#cluster;
     const { world, reviewing } = cluster;
@@ -124,7 +135,10 @@ export class RequestInterceptor implements Interceptor {
   }
 }
 
-/** A fault without a resource spares Faults and Clocks, so that it can be deleted. */
+/**
+ * Returns whether a fault for the resource `wanted` applies to `resource`. A fault that names no resource applies to
+ * all except Faults and Clocks, so that it can still be deleted.
+ */
 function concerns(wanted: string | undefined, resource: string): boolean {
   return wanted === undefined ? !resource.endsWith(`.${CONTROL_API_GROUP}`) : wanted === resource;
 }
@@ -139,7 +153,10 @@ function hasLock(request: Extract<ApiRequest, { readonly verb: "update" | "patch
   );
 }
 
-/** A JSON patch that tests the version fails as invalid. */
+/**
+ * Returns whether an answer looks like the failure of a JSON patch that tests the resource version. Such a patch fails
+ * with 422 Invalid instead of a conflict.
+ */
 function isFailedTest(request: ApiRequest, answer: ApiResponse): boolean {
   return request.verb === "patch" && request.type === "json" && answer.kind === "status" && answer.status.code === 422;
 }

@@ -10,7 +10,10 @@ import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 
 export const ControlPlaneScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("control-plane") });
 
-/** A Kubernetes cluster and a person with kubectl: its invariants, and that it converges to the desired state. */
+/**
+ * The suite that simulates a Kubernetes cluster and a user with kubectl. It checks the cluster's invariants, and that
+ * the cluster converges to the desired state.
+ */
 export const controlPlaneSuite: ClusterSuite = {
   name: "control-plane",
   basedOn: "control-plane",

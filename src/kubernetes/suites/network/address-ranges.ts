@@ -10,12 +10,12 @@ export interface AddressRanges {
 
 const FIRST_ADDRESS = "10.244.0.0";
 
-/** A block of this size has five addresses for pods, and one of the next size has thirteen. */
+/** The smallest address block of a node, with its number of pod addresses. The next larger block has thirteen. */
 const SMALLEST_BLOCK = { maskSize: 29, pods: 5 };
 
 /**
- * Mostly ranges so small that addresses and blocks are soon used again, and a leak leaves none. Sometimes the first block
- * is for services.
+ * Generates the address ranges of a cluster. They are mostly so small that addresses and blocks are soon reused, and a
+ * leak exhausts them. Sometimes the first block is reserved for Services.
  */
 export function addressRanges(nodes: number, pods: number): Arbitrary<AddressRanges> {
   const tight = SMALLEST_BLOCK.maskSize - Number(pods / nodes >= SMALLEST_BLOCK.pods);

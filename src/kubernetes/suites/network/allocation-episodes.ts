@@ -8,7 +8,9 @@ import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } 
 import { heldRequests } from "../shared/features/batch/disturbances.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
-/** Addresses and ports for these services, which no generated service chooses. */
+/**
+ * The cluster IPs and node ports that the Services of these episodes request. No other generated Service chooses them.
+ */
 const ADDRESS_PREFIX = "10.96.0.";
 const FIRST_ADDRESS = 200;
 const FIRST_PORT = 30_200;
@@ -99,8 +101,8 @@ export const blockPatchFails: EpisodeGenerator<NetworkEpisodeContext> = (context
   });
 
 /**
- * A Node without a kubelet is deleted while a request about its block is held up, perhaps until it times out. Another
- * Node may take its name for a while.
+ * A Node without a kubelet is deleted while a request about its address block is delayed, perhaps until the request
+ * times out. Another Node may take its name for a while.
  */
 export const transientNode: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   drawEpisode({

@@ -30,7 +30,10 @@ import {
 } from "./services.ts";
 import { type TrafficPlans, trafficFor } from "./traffic.ts";
 
-/** The most ports of the user's own services that get requests. More would cost events and find nothing more. */
+/**
+ * The maximum number of ports of the user's own Services that receive requests. More would cost simulation events
+ * without finding more bugs.
+ */
 const USER_PLANS_MAX = 3;
 
 const sizes: Arbitrary<ClusterShape> = fc.record({
@@ -44,7 +47,10 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
   snapshots: weighted([3, false], [1, true]),
 });
 
-/** Few other features, so that most pods become ready and can answer. */
+/**
+ * The area that the suite `network` emphasises. It has few features besides those of Services, so that most pods become
+ * ready and can answer requests.
+ */
 const SERVICES: Area = {
   weight: 1,
   workloads: [["Deployment", "ReplicaSet", "StatefulSet"], SERVING_KINDS],
@@ -52,7 +58,10 @@ const SERVICES: Area = {
   episodes: ["nodeGoesDuringRollout", "rollover", "podsDeletedInUpdate", "managerDies", "eventsLost"],
 };
 
-/** The episodes of the control plane in which pods and nodes come and go, or caches are stale. */
+/**
+ * The generator settings of the suite `network`. They use those control plane episodes in which pods and nodes come and
+ * go, or caches are stale.
+ */
 const GENERATOR_CONFIG: GeneratorConfig = {
   workloads: ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"],
   episodes: [
@@ -98,7 +107,11 @@ const proxySettings = weighted<Partial<NetworkSystem["proxy"]>>(
   [1, { minSyncMs: 3000, maxSyncMs: 10_000, fullSyncMs: 25_000 }],
 );
 
-/** @param isGiven whether the objects are the user's own, including the services */
+/**
+ * Extends a cluster scenario with Services, client traffic and network episodes.
+ *
+ * @param isGiven whether the objects are the user's own, including the Services
+ */
 function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean): Arbitrary<NetworkScenario> {
   const { objects, nodes } = base.system;
   const backends = backendsOf(objects);
@@ -125,7 +138,7 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
         .record({
           traffic: isGiven ? fc.constant(ofUser) : trafficFor(context),
           episodes: fc.array(networkEpisode(kinds, context), lengths),
-          // These cost few events, so every run has them.
+          // The manual slices and Service changes cost few events, so every run with generated objects has them.
           cheap: isGiven ? fc.constant([]) : fc.tuple(manualSlices(context), changes()).map((drawn) => drawn.flat()),
         })
         .map(({ traffic, episodes, cheap }) =>

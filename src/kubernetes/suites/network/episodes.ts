@@ -220,8 +220,8 @@ const nodePartition: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
 };
 
 /**
- * Somebody creates an extra endpoint slice for a service, with addresses that other pods have had. All its endpoints
- * are terminating and not serving, because a flow of datagrams would stay with one that serves.
+ * A user creates an extra EndpointSlice for a Service, with addresses that other pods have had. All its endpoints are
+ * terminating and not serving, because a UDP flow would stick to an endpoint that is serving.
  */
 const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   drawEpisode({
@@ -245,7 +245,7 @@ const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     return { faults: [], workload };
   });
 
-/** A node moves to another zone, so that other endpoints are near. */
+/** A node moves to another zone, which changes the endpoints that topology-aware routing prefers. */
 const zoneChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   drawEpisode({
     atMs: start(context, 3000),
@@ -279,7 +279,7 @@ export type NetworkEpisodeKind = keyof typeof KINDS;
 
 export const NETWORK_EPISODE_KINDS = Object.keys(KINDS) as readonly NetworkEpisodeKind[];
 
-/** The kinds that also work with the user's own services. */
+/** The kinds of episode that also work with the user's own Services. */
 export const USER_SERVICE_EPISODES: readonly NetworkEpisodeKind[] = [
   "scaledToNothing",
   "podsGo",

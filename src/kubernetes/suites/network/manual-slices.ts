@@ -1,6 +1,6 @@
 /**
- * Services without a selector, whose slices a person writes. They cost no pods and no requests, so one run can show
- * proxies and the DNS server many combinations of conditions, hints and policies.
+ * Generates Services without a selector, whose EndpointSlices a user writes by hand. They need no pods and no requests,
+ * so one run can expose proxies and the DNS server to many combinations of conditions, hints and policies.
  */
 import {
   SERVICE_NAME_LABEL,
@@ -26,7 +26,7 @@ export function foreignSliceManifest(name: string, service: string, content: obj
   return { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", metadata, addressType: "IPv4", ...content };
 }
 
-/** The conditions that the controller can write, and none at all. */
+/** Generates an endpoint's conditions: any combination that the controller can write, or no conditions at all. */
 const conditions = weighted<object>(
   [3, { ready: true, serving: true, terminating: false }],
   [1, {}],
@@ -41,7 +41,9 @@ const PORTS = [
   { name: "udp", protocol: "UDP", port: 53 },
 ];
 
-/** Mostly the ports of the service. Some differ from these in their number, name or protocol. */
+/**
+ * Generates the ports of a slice: mostly those of the Service, but sometimes with a different number, name or protocol.
+ */
 const slicePorts = weighted<readonly object[]>(
   [5, PORTS],
   [1, [{ ...PORTS[0], port: 8080 }]],
@@ -58,7 +60,10 @@ const serviceSpec = weighted<object>(
   [1, { externalIPs: ["198.51.100.99"], externalTrafficPolicy: "Local" }],
 );
 
-/** An address has the same node and hints in all slices, because it is undefined which of two ready endpoints counts. */
+/**
+ * Generates the node and the hints of an address. They are the same in all slices, because it is undefined which of two
+ * ready endpoints with the same address takes precedence.
+ */
 function placeOf(address: string, i: number, nodes: readonly string[]): Arbitrary<object> {
   const zones = fc.constantFrom("zone-1", "zone-2").map((name) => [{ name }]);
   return fc

@@ -9,7 +9,7 @@ export interface ServicePlan {
   readonly name: string;
   /** The service selects pods whose label `app` has this value. */
   readonly app: string;
-  /** Its position among the services of a run, which determines its addresses and ports. */
+  /** The Service's position among the Services of a run, which determines its addresses and ports. */
   readonly index: number;
   readonly type: "ClusterIP" | "NodePort" | "LoadBalancer" | "headless";
   readonly protocols: readonly ("TCP" | "UDP")[];
@@ -18,13 +18,13 @@ export interface ServicePlan {
   readonly internalLocal: boolean;
   readonly externalLocal: boolean;
   readonly publishNotReady: boolean;
-  /** Its `trafficDistribution`. */
+  /** The Service's `trafficDistribution`. */
   readonly distribution: null | "PreferSameZone" | "PreferSameNode";
-  /** Whether it has an external IP. */
+  /** Whether the Service has an external IP. */
   readonly external: boolean;
-  /** The clients that its load balancer accepts: all, the one outside, or none. */
+  /** The clients that the Service's load balancer accepts: all, only the external client, or none. */
   readonly sources: "all" | "outside" | "nobody";
-  /** Whether the manifest has addresses and node ports. Otherwise the API server allocates them. */
+  /** Whether the manifest specifies addresses and node ports explicitly. Otherwise the API server allocates them. */
   readonly chosen: boolean;
 }
 
@@ -78,7 +78,7 @@ export const trafficShape: Arbitrary<TrafficShape> = fc.record({
   perFlow: weighted([3, 1], [1, 3], [3, 1000]),
 });
 
-/** A headless service has none of the fields that need a cluster IP. */
+/** Returns the manifest of a generated Service. A headless Service gets none of the fields that need a cluster IP. */
 export function serviceManifest(plan: ServicePlan): ManifestSpec {
   const { name, app, index, type, protocols, affinitySeconds, externalLocal, external, chosen } = plan;
   const isAccessible = type === "NodePort" || type === "LoadBalancer";

@@ -21,7 +21,10 @@ function* fewerPlans(scenario: NetworkScenario): Iterable<NetworkScenario> {
     }
 }
 
-/** The cast is safe, because simpler clusters keep the fields `proxy` and `traffic`. */
+/**
+ * Casts a simplified cluster scenario back to a network scenario. The cast is safe because simplification keeps the
+ * fields `proxy` and `traffic`.
+ */
 function asNetwork(scenario: ClusterScenario): NetworkScenario {
   return { ...scenario, suite: "network", system: scenario.system as NetworkSystem };
 }

@@ -16,7 +16,10 @@ import { CLUSTER_SUITE_BASE } from "../shared/suite-base.ts";
 import { networkScenario } from "./arbitrary.ts";
 import { simplerNetworks } from "./simplify.ts";
 
-/** Services with their proxies, names and addresses, under traffic while the cluster behind them fails. */
+/**
+ * The suite that tests Services, with their proxies, DNS names and addresses, under client traffic while faults are
+ * injected into the cluster.
+ */
 export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   name: "network",
   basedOn: "network",

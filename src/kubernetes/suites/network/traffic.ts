@@ -1,4 +1,7 @@
-/** Chooses the requests of a run. Requests are a large part of its events, so only few plans go on until its end. */
+/**
+ * Generates the client requests of a run. Requests make up a large part of a run's events, so only a few traffic plans
+ * last until its end.
+ */
 
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { NetworkSystem, TrafficPlanSpec } from "../../cluster/scenario/network.ts";
@@ -14,14 +17,14 @@ import {
 
 export type TrafficPlans = Pick<NetworkSystem["traffic"], "onNodes" | "outside">;
 
-/** Each request begins a new flow just after a session affinity of one second has ended. */
+/** A traffic shape in which each request starts a new flow just after a one-second session affinity has expired. */
 const PAST_AFFINITY: TrafficShape = { everyMs: 1200, perFlow: 1 };
 
 type Lookup = Omit<Extract<TrafficPlanSpec["target"], { readonly kind: "lookup" }>, "kind">;
 
 /**
- * Clients on nodes and the client outside each have one plan without an end. Short plans try other ways to the services,
- * and other kinds of DNS record.
+ * Generates the traffic plans of a run. The clients on nodes and the external client each get one endless plan.
+ * Additional short plans try other routes to the Services, and other kinds of DNS record.
  */
 export function trafficFor(context: NetworkEpisodeContext): Arbitrary<TrafficPlans> {
   const { services, chaosMs } = context;
@@ -82,7 +85,10 @@ function lookupPlan(lookup: Lookup, i: number): TrafficPlanSpec {
   };
 }
 
-/** Names that are written in another way, that nearly exist, or that are outside of the cluster's domain. */
+/**
+ * Returns unusual DNS lookups: names that are spelled differently, that almost exist, or that are outside the cluster's
+ * domain.
+ */
 function oddLookupsFor({ services, backends }: NetworkEpisodeContext): readonly Lookup[] {
   const [{ name }] = services as [ServicePlan];
   const inDomain = (type: Lookup["type"], fronts: readonly string[]) =>

@@ -21,7 +21,7 @@ import { type NodePlan, nodePlans } from "./nodes.ts";
 import { OBSTACLES_MS, obstructedPods } from "./obstacles/index.ts";
 import { baseObjects, KINDS, plainPlans } from "./workloads.ts";
 
-/** The same fields as in a scenario of `control-plane`. */
+/** The schema of a scenario of the suite `scheduler`, which has the same fields as one of `control-plane`. */
 export const SchedulerScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("scheduler") });
 export type SchedulerScenario = typeof SchedulerScenarioSchema.Type;
 
@@ -52,7 +52,10 @@ interface Swarm extends ChaosPlan {
 
 type Size = Pick<ClusterShape, "masters" | "nodes" | "etcd" | "etcdMembers" | "zones"> & { readonly volumes: number };
 
-/** Most clusters have one master, because the suite `control-plane` already tests failures of masters. */
+/**
+ * Generates the size of a cluster. Most clusters have one master, because the suite `control-plane` already tests
+ * failures of masters.
+ */
 const size: Arbitrary<Size> = fc.record({
   masters: weighted([33, 1], [6, 2], [1, 3]),
   nodes: weighted([4, 1], [12, 2], [7, 3], [1, 4]),
@@ -111,8 +114,8 @@ function systemOf(drawn: Swarm): ClusterSpec {
 }
 
 /**
- * Kubelets report less often, because the scheduler does not read their heartbeats. A node without a kubelet is not
- * given up while a run lasts, which would only cost writes.
+ * Settings that make kubelets report less often, because the scheduler does not read their heartbeats. They also keep a
+ * node without a kubelet from being declared lost during a run, which would only cost writes.
  */
 const QUIET_NODES = {
   kubelet: {
@@ -152,11 +155,14 @@ function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Ar
     .map(([main, obstacles, delayMs]) => withPrelude(main, obstacles, delayMs));
 }
 
-/** By then, the scheduler leads and the first objects exist. */
+/** The time by which the scheduler has become leader and the initial objects exist. */
 const STARTED_MS = 1500;
 const PRELUDE_MS = STARTED_MS + OBSTACLES_MS;
 
-/** Faults keep the scheduler from working for much of their phase, so they mostly begin after the obstacles. */
+/**
+ * Generates the delay before the fault phase. Faults keep the scheduler from working for much of that phase, so in most
+ * runs they begin only after the initial obstacle tests.
+ */
 const delayOfChaos = weighted([6, PRELUDE_MS - 1000], [1, 0]);
 
 /** Begins the scenario with these operations, and delays its own operations and faults. */

@@ -1,6 +1,7 @@
 /**
- * Nodes without a kubelet. A scheduler treats them like any other node, but their pods never start, and so cost a fifth
- * of the events. They also have what kubelets of the model do not report: images, and any labels from the start.
+ * Builds bare nodes: Nodes without a kubelet. A scheduler treats them like any other node, but their pods never start,
+ * and so cost a fifth of the simulation events. They can also have what the modelled kubelets do not report: a list of
+ * images, and arbitrary labels from the start.
  */
 import {
   HOSTNAME_LABEL,
@@ -20,11 +21,11 @@ const POOL_TAINT = { key: POOL, effect: "NoSchedule" } as const;
 
 interface BareNodePlan extends Partial<NodePlan> {
   readonly unschedulable?: boolean;
-  /** The size in bytes of each image that it has. */
+  /** The size in bytes of each image that the node has, by image name. */
   readonly images?: Readonly<Record<string, number>>;
 }
 
-/** It is in the first zone, unless its labels say otherwise. */
+/** Returns the manifest of a Node without a kubelet. The node is in the first zone, unless its labels say otherwise. */
 export function bareNode(name: string, pool: string, plan: BareNodePlan = {}): ManifestSpec {
   const { cpu = "8", memory = "8Gi", pods = 110, labels, resources, taints = [], unschedulable, images = {} } = plan;
   const capacity = { cpu, memory, pods, ...resources };
@@ -44,7 +45,10 @@ export function bareNode(name: string, pool: string, plan: BareNodePlan = {}): M
 /** The tolerations of pods on bare nodes, which are never ready. */
 export const POOL_TOLERATIONS = [POOL, NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({ key, operator: "Exists" }));
 
-/** Sends pods to the nodes of a pool. They have no grace period, because no kubelet would complete their deletion. */
+/**
+ * Returns patches that restrict pods to the nodes of a pool. The pods get no grace period, because no kubelet would
+ * complete their deletion.
+ */
 export function inPool(pool: string): readonly WorkloadPatch[] {
   return [
     { pod: { tolerations: null } },
@@ -57,7 +61,7 @@ export function taintsReplaced(node: string, taints: NodePlan["taints"]): Cluste
   return kubectl.patch(0, 3, objectRef("nodes", "", node), { spec: { taints: [POOL_TAINT, ...taints] } });
 }
 
-/** Unlike `apply`, this does not read the objects first. */
+/** Returns the operation that creates these objects. Unlike `apply`, it does not read them first. */
 export function created(atMs: number, session: number, objects: readonly ManifestSpec[]): ClusterOperation {
   return { kind: "create", atMs, session, objects, manifests: [] };
 }

@@ -31,8 +31,9 @@ function weightOf(name: string, usual = 1): number {
 }
 
 /**
- * The features of all clusters: those that the scheduler reads are frequent, and the others are rare. Most runs also
- * have the episodes that reach the most rules, which would be too rare as a few kinds among many.
+ * The features of the suite `scheduler`: those of all clusters, reweighted so that the ones that affect scheduling are
+ * frequent and the others rare. The episodes that reach the most rules are added as features too, so that most runs
+ * have them; as a few kinds of episode among many they would be too rare.
  */
 export const SCHEDULER_SUITE_FEATURES: FeatureTable = {
   ...Object.fromEntries(

@@ -37,7 +37,7 @@ export function baseObjects(zones: number, volumes: number): readonly ManifestSp
   return [...PRIORITY_CLASSES, ...STORAGE_CLASSES, ...made];
 }
 
-/** The most common placements by name, for episodes that need a certain one. */
+/** The names of the most common placements, for episodes that need a specific one. */
 export const POD_CONSTRAINTS = [
   "disk",
   "disks",
@@ -90,7 +90,7 @@ export interface PodPlan {
   readonly priority: Priority | null;
   readonly graceSeconds: number;
   readonly wishes: readonly PodConstraint[];
-  /** Placements that were drawn for it. */
+  /** The randomly drawn placements of the pods. */
   readonly patches?: readonly WorkloadPatch[];
 }
 
@@ -110,7 +110,7 @@ export const podPlan: Arbitrary<Omit<PodPlan, "app" | "friend">> = fc.record({
   ),
 });
 
-/** A pod plan sets requests and priority itself. */
+/** All placements except requests and priority, which a pod plan sets itself. */
 const FURTHER_PLACEMENTS = Object.entries(PLACEMENTS).flatMap(([name, placement]) =>
   name === "requests" || name === "priority" ? [] : [placement],
 );
@@ -216,7 +216,7 @@ export function plainPlans(kinds: readonly Kind[]): Arbitrary<readonly WorkloadP
 
 interface Workload {
   readonly plan: WorkloadPlan;
-  /** Other objects for it, such as a disruption budget. */
+  /** Other objects that belong to the workload, such as a disruption budget. */
   readonly beside: readonly ManifestSpec[];
 }
 

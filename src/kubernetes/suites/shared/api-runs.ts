@@ -1,6 +1,7 @@
 /**
- * The default admission plugins and policies change or refuse the objects of workloads. So they have runs of their own,
- * in which a small cluster without workloads gets requests under faults. These runs are cheaper than the others.
+ * Generates API-only runs, in which a small cluster without workloads receives requests under faults. The default
+ * admission plugins and policies are tested in these separate runs because they would change or reject the objects of
+ * workloads. These runs are cheaper than the others.
  */
 
 import { weighted } from "../../../engine/generators/arbitrary.ts";
@@ -11,7 +12,7 @@ import { API_FEATURES } from "./features/api/index.ts";
 import { clusterScenario, type GeneratorConfig } from "./scenario.ts";
 import { SHORT_TIMINGS } from "./timings.ts";
 
-/** One run in so many is of the API. */
+/** On average, one in this many runs is an API-only run. */
 const EVERY = 8;
 const CHAOS_MS_MAX = 40_000;
 
@@ -33,7 +34,7 @@ const CONFIG: GeneratorConfig = {
   features: API_FEATURES,
 };
 
-/** Replaces a few of the usual scenarios by runs of the API. */
+/** Replaces a fraction of the usual scenarios by API-only runs. */
 export function withApiRuns(usual: Arbitrary<ClusterScenario>, profile: Profile): Arbitrary<ClusterScenario> {
   const ofApi = clusterScenario(
     { ...profile, chaosMsMax: Math.min(profile.chaosMsMax, CHAOS_MS_MAX) },

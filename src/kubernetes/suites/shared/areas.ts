@@ -1,6 +1,7 @@
 /**
- * Most bugs need two or three features of one area at once. If a run drew from all features alike, these would seldom
- * meet, and most would lack a workload of their kind. So most runs emphasise a few areas.
+ * Groups features into areas, of which most runs emphasise a few. Most bugs need two or three features of one area at
+ * once. If a run drew uniformly from all features, those would seldom occur together, and most features would lack a
+ * workload of the right kind.
  */
 
 import { weighted } from "../../../engine/generators/arbitrary.ts";
@@ -23,16 +24,18 @@ import { TAINT_FEATURES } from "./features/lifecycle/taints.ts";
 import { POD_FEATURES } from "./features/pods.ts";
 import { SERVICE_FEATURES } from "./features/services.ts";
 
-/** A part of Kubernetes, with what exercises it. */
+/** An area of Kubernetes, with the workloads, features and episodes that exercise it. */
 export interface Area {
-  /** How often runs emphasise it, relative to the others. */
+  /** How often runs emphasise this area, relative to the other areas. */
   readonly weight: number;
-  /** The kinds from which each of its workloads is drawn. */
+  /** For each workload of the area, the kinds from which it is drawn. */
   readonly workloads: readonly (readonly WorkloadKind[])[];
   readonly features: FeatureTable;
   readonly episodes: readonly EpisodeKind[];
   readonly nodesMin?: number;
-  /** Whether it needs several masters. These double the cost of a run, so other areas seldom have them. */
+  /**
+   * Whether the area needs several masters. Several masters double the cost of a run, so other areas seldom have them.
+   */
   readonly isReplicated?: boolean;
 }
 
@@ -130,7 +133,10 @@ const AREAS: Readonly<Record<string, Area>> = {
 
 const anyArea = weighted(...Object.values(AREAS).map((area) => [area.weight, area] as const));
 
-/** The areas of one run. A run without any draws from all features alike, so that every pair of them can meet. */
+/**
+ * Generates the areas that one run emphasises. A run with no areas draws uniformly from all features, so that every
+ * pair of features can occur together.
+ */
 export const emphasisedAreas: Arbitrary<readonly Area[]> = weighted([1, 0], [6, 2], [5, 3]).chain((length) =>
   fc.uniqueArray(anyArea, { minLength: length, maxLength: length }),
 );

@@ -46,11 +46,14 @@ export interface ChaosPlan {
   readonly episode?: ClusterEpisode;
   /** The operations that features give to single workloads. */
   readonly steps?: readonly WorkloadStep[];
-  /** The names of the features that the run turns on far more often than others. */
+  /** The names of the features that this run enables far more often than the others. */
   readonly emphasised?: readonly string[];
 }
 
-/** As {@link withFaultsAndOperations}, after drawing features. The cluster must not have the plans' objects yet. */
+/**
+ * Like {@link withFaultsAndOperations}, but first draws the run's features. The cluster must not contain the objects of
+ * the workload plans yet.
+ */
 export function withFeaturesAndChaos(
   { suite, system }: ScenarioBase,
   chaos: ChaosPlan,
@@ -117,7 +120,7 @@ export function withFaultsAndOperations(
   }));
 }
 
-/** Changes at random times. */
+/** Generates up to `maxLength` changes to the cluster, each a list of operations that starts at a random time. */
 function changes(kinds: readonly OperationKind[], context: ClusterEpisodeContext, maxLength: number) {
   const one = fc
     .tuple(episodeStart(context, 0), changeArbitrary(kinds, context))
@@ -126,8 +129,8 @@ function changes(kinds: readonly OperationKind[], context: ClusterEpisodeContext
 }
 
 /**
- * Sorts operations, and adds some at the end that uncordon nodes and remove taints. These use the session that cordoned
- * or tainted the node, and so run after that command even if it takes long.
+ * Sorts operations by time, and appends operations that uncordon nodes and remove taints. Each of those uses the
+ * session that cordoned or tainted the node, so it runs after that command even if the command takes long.
  */
 function withCleanup(operations: readonly ClusterOperation[], chaosMs: number): readonly ClusterOperation[] {
   const workload = inTimeOrder(operations, chaosMs);
@@ -147,7 +150,7 @@ function withCleanup(operations: readonly ClusterOperation[], chaosMs: number): 
   return [...workload, ...atEnd.values()];
 }
 
-/** The network of a data centre. It loses few messages, because TCP repeats lost packets. */
+/** Generates the settings of a data centre network. Message loss is rare, because TCP retransmits lost packets. */
 const network = fc.record({
   latencyMinUs: fc.constantFrom(100, 200, 1000),
   latencyJitterUs: fc.constantFrom(50, 300, 1000),
@@ -169,18 +172,23 @@ function limitClockJump(fault: Fault): Fault {
   return { ...fault, byMs: Math.max(-3000, Math.min(3000, fault.byMs)) };
 }
 
-/** kubectl stands for the person. If it died, operations that undo others would be lost, and the run could not converge. */
+/**
+ * Excludes kubectl as the target of a kill or crash at a fault point. kubectl represents the user: if it died, the
+ * operations that undo earlier ones would be lost, and the run could not converge.
+ */
 function spareKubectl(fault: Fault): Fault {
   if ((fault.kind !== "kill" && fault.kind !== "crash") || fault.on === undefined) return fault;
   return { ...fault, on: { ...fault.on, except: KUBECTL } };
 }
 
-/** Nodes and masters that never restart. */
+/** Generates the nodes and masters that never restart in a run. */
 function stayDown({ nodes, masters }: Topology): Arbitrary<string[]> {
   return weighted([5, []], [1, nodes.length > 1 ? [nodes[0]!] : []], [1, masters.length > 2 ? [masters[0]!] : []]);
 }
 
-/** Effects of a cluster's processes during which requests or writes are in flight. */
+/**
+ * The effects of cluster processes at which faults are injected, chosen because requests or writes are then in flight.
+ */
 const POINTS: readonly EffectPoint[] = [
   { effect: "send", detail: "apiCall" },
   { effect: "send", detail: "apiAnswer" },

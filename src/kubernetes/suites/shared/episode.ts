@@ -17,7 +17,7 @@ export interface ClusterEpisodeContext {
   /** The duration of a leader's lease. */
   readonly leaseMs: number;
   readonly plans: readonly WorkloadPlan[];
-  /** How many sessions kubectl has. Left out: four. */
+  /** The number of kubectl sessions. Defaults to four. */
   readonly sessions?: number;
 }
 
@@ -33,17 +33,20 @@ export function drawEpisode<T>(parameters: { readonly [K in keyof T]: Arbitrary<
   };
 }
 
-/** One of the values; null if there is none. */
+/** Generates one of the values. Returns null if the list is empty. */
 export function anyOf<T>(values: readonly T[]): Arbitrary<T> | null {
   return values.length === 0 ? null : fc.constantFrom(...values);
 }
 
-/** One of the workloads of these kinds; null if there is none. */
+/** Generates one of the run's workloads of these kinds. Returns null if there is none. */
 export function anyWorkload(context: ClusterEpisodeContext, ...kinds: WorkloadKind[]): Arbitrary<WorkloadPlan> | null {
   return anyOf(context.plans.filter(({ kind }) => kinds.includes(kind)));
 }
 
-/** The start of an episode: after the first objects have had some time, and early enough for the episode to end. */
+/**
+ * Generates the start time of an episode: late enough for the initial objects to have had some time, and early enough
+ * for the episode to finish.
+ */
 export function episodeStart(
   { chaosMs }: { readonly chaosMs: number },
   durationMs = 5000,

@@ -33,7 +33,10 @@ export const OPERATION_KINDS = [
 
 export type OperationKind = (typeof OPERATION_KINDS)[number];
 
-/** Sessions of kubectl in generated runs. Episodes use the first four, and may block them by waiting. */
+/**
+ * The number of kubectl sessions in generated runs. Episodes use the first four, and may block them with commands that
+ * wait.
+ */
 export const SESSIONS = 8;
 
 /**
@@ -66,7 +69,10 @@ export function changeArbitrary(
     });
 }
 
-/** Operations that cause work in few controllers, or block nodes, are drawn less often. */
+/**
+ * The relative frequency of each kind of operation. Operations that cause work in few controllers, or that block nodes,
+ * are drawn less often.
+ */
 const WEIGHTS: Partial<Record<OperationKind, number>> = {
   scale: 8,
   setImage: 4,
@@ -159,7 +165,10 @@ export function untimedOperation(kind: OperationKind, { cast, plans }: Operation
   }
 }
 
-/** Mostly few, because each pod costs events, and most bugs show with two or three. */
+/**
+ * Generates a workload's initial replica count. It is mostly small, because each pod costs simulation events, and most
+ * bugs show with two or three pods.
+ */
 export const startReplicas = weighted([4, 1], [5, 2], [4, 3], [1, 4], [1, 5]);
 
 /** An image whose program gets ready sooner or later. */

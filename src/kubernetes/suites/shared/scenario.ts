@@ -22,7 +22,7 @@ import { IMAGE_BEHAVIOURS, IMAGES } from "./workloads.ts";
 interface Swarm extends ChaosPlan {
   readonly episodes: readonly EpisodeKind[];
   readonly size: ClusterShape;
-  /** Whether it has {@link quietSettings}. */
+  /** Whether the run uses {@link quietSettings}. */
   readonly isQuiet: boolean;
 }
 
@@ -43,15 +43,18 @@ export interface GeneratorConfig {
   readonly workloads: readonly WorkloadKind[];
   readonly episodes: readonly EpisodeKind[];
   readonly sizes: Arbitrary<ClusterShape>;
-  /** Left out: all that every system supports. */
+  /** The kinds of fault to draw from. Defaults to all kinds that every system supports. */
   readonly faults?: readonly Fault["kind"][];
-  /** Left out: mostly the short one. */
+  /** The timings of the cluster. By default, most runs use the short timings. */
   readonly pace?: Timings;
-  /** The most workloads in a run. Left out: six. */
+  /** The maximum number of workloads in a run. Defaults to six. */
   readonly workloadsMax?: number;
-  /** The areas that a run with generated workloads emphasises. Left out: none. */
+  /** Generates the areas that a run with generated workloads emphasises. Defaults to no areas. */
   readonly areas?: Arbitrary<readonly Area[]>;
-  /** The only features of a run, which emphasises them all. Left out: those of all suites with a cluster. */
+  /**
+   * The only features that a run may have, all of which it emphasises. Defaults to the features shared by all suites
+   * with a cluster.
+   */
   readonly features?: FeatureTable;
 }
 
@@ -69,7 +72,10 @@ export function clusterScenario(
   return fc.noBias(swarm(profile, own, config)).chain((drawn) => scenarioIn(drawn, profile, own, config.features));
 }
 
-/** Mostly small, because every process costs events. The suite `store` tests failures of members. */
+/**
+ * Generates the size of a cluster. It is mostly small, because every process costs simulation events, and the suite
+ * `store` already tests failures of store members.
+ */
 const sizes: Arbitrary<ClusterShape> = fc.record({
   masters: weighted([12, 1], [4, 2], [1, 3]),
   nodes: weighted([3, 1], [10, 2], [8, 3], [2, 4], [1, 6]),
@@ -113,7 +119,7 @@ function planOf(kinds: readonly WorkloadKind[]): Arbitrary<Omit<WorkloadPlan, "n
   });
 }
 
-/** The workloads of the areas; without areas, some of these kinds. */
+/** Generates the workload plans that the areas call for. Without areas, generates some workloads of the given kinds. */
 function plansOf(areas: readonly Area[], kinds: readonly WorkloadKind[], maxLength = 6) {
   const drawn =
     areas.length > 0
@@ -167,14 +173,20 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
     );
 }
 
-/** Some episodes of the areas, and one of the others. */
+/**
+ * Generates a run's kinds of episode: some from each area, plus one of `others`. Without areas, the result is all of
+ * `others`.
+ */
 function episodesOf(areas: readonly Area[], others: readonly EpisodeKind[]): Arbitrary<readonly EpisodeKind[]> {
   if (areas.length === 0) return fc.constant(others);
   const ofAreas = areas.map(({ episodes }) => fc.subarray([...episodes], { minLength: 1, maxLength: 2 }));
   return fc.tuple(fc.constantFrom(...others), ...ofAreas).map((kinds) => kinds.flat());
 }
 
-/** The cluster with only as many masters and members as the areas need. */
+/**
+ * Adjusts a cluster's size to the run's areas: enough nodes for them, and in most runs only as many masters and store
+ * members as they need.
+ */
 function sizeOf(areas: readonly Area[], size: ClusterShape): Arbitrary<ClusterShape> {
   if (areas.length === 0) return fc.constant(size);
   const nodes = Math.max(size.nodes, ...areas.map(({ nodesMin = 1 }) => nodesMin));

@@ -13,7 +13,9 @@ import { type ClusterSettings, settingsWith } from "../../cluster/scenario/setti
 import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS } from "./timings.ts";
 
-/** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */
+/**
+ * Yields simpler scenarios for shrinking, large changes first: fewer hosts, fewer objects, settings at their defaults.
+ */
 export function* simplerScenarios(scenario: ClusterScenario): Iterable<ClusterScenario> {
   yield* fewerHosts(scenario);
   yield* fewerObjects(scenario);
@@ -50,8 +52,8 @@ function* fewerObjects(scenario: ClusterScenario): Iterable<ClusterScenario> {
 }
 
 /**
- * Whether the program of an image ends. Without such an image, a Job or an init container would run forever, and the
- * same property might fail for that reason.
+ * Whether the program of an image exits by itself. Shrinking must keep such images: without one, a Job or an init
+ * container would run forever, and the same property might fail for that unrelated reason.
  */
 function exitsByItself({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
   return exitsAfterMs > 0 && exitsTimes === 0;
@@ -60,8 +62,8 @@ function exitsByItself({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
 type Manifest = ClusterSpec["objects"][number];
 
 /**
- * Whether another object refers to this class, claim or volume. Without it, that object would be refused or wait
- * forever, and the same property might fail for that reason.
+ * Whether another object refers to this class, claim or volume. Shrinking must keep such objects: the referring object
+ * would otherwise be rejected or wait forever, and the same property might fail for that unrelated reason.
  */
 function isReferenced(object: Manifest, { system, workload }: ClusterScenario): boolean {
   const reference = referenceTo(object);
@@ -116,7 +118,10 @@ function* defaultSettings(scenario: ClusterScenario): Iterable<ClusterScenario> 
       yield { ...scenario, system: { ...system, [field]: defaults[field] } };
 }
 
-/** The default configuration, that with short timings, and then single fields of one of them. */
+/**
+ * Yields the scenario with simpler settings for shrinking: the default settings, then those with short timings, and
+ * then with single fields reset to one of the two.
+ */
 function* defaultConfigs(scenario: ClusterScenario): Iterable<ClusterScenario> {
   const { system, phases } = scenario;
   const sessions = Math.max(4, ...scenario.workload.map(({ session = 0 }) => session + 1));
@@ -130,7 +135,7 @@ function* defaultConfigs(scenario: ClusterScenario): Iterable<ClusterScenario> {
     return [{ ...scenario, system: { ...system, config: next }, phases: { ...phases, settleMs } }];
   };
   const [real, short] = [settingsWith({}), settingsWith(SHORT_TIMINGS.config)];
-  // Each change leads to the nearer of the two, so that no change undoes another.
+  // Shrink towards the nearer of the real and the short settings, so that no shrinking step undoes another.
   const isShort = differences(config, short) < differences(config, real);
   // With real timings, a cluster needs longer to settle.
   yield* withConfig(real, Math.max(phases.settleMs, isShort ? REAL_TIMINGS.settleMs : 0));
@@ -138,7 +143,7 @@ function* defaultConfigs(scenario: ClusterScenario): Iterable<ClusterScenario> {
   for (const simpler of withFieldOf(config, isShort ? short : real)) yield* withConfig(simpler, phases.settleMs);
 }
 
-/** The configuration with one part or field of `base`. */
+/** Yields variants of `config` in which one section or one field is replaced by its value in `base`. */
 function* withFieldOf(config: ClusterSettings, base: ClusterSettings): Iterable<ClusterSettings> {
   for (const part of Object.keys(config) as (keyof ClusterSettings)[])
     for (const simpler of simplerConfigs<Part>(config[part], base[part], coupledFieldsOf(part))) {
@@ -149,7 +154,10 @@ function* withFieldOf(config: ClusterSettings, base: ClusterSettings): Iterable<
 
 type Part = Readonly<Record<string, unknown>>;
 
-/** These only make sense together: a node that renews its lease less often than it has to is lost again and again. */
+/**
+ * Returns the node heartbeat settings, which shrinking must not change separately: a node that renews its lease less
+ * often than the controller expects is marked as lost again and again.
+ */
 function heartbeatsOf({ kubelet, controllers }: ClusterSettings): unknown {
   return [kubelet.leaseRenewMs, controllers["node-lifecycle"]];
 }
@@ -161,12 +169,17 @@ function differences(config: ClusterSettings, base: ClusterSettings): number {
     .length;
 }
 
-/** Matches the fields that only make sense together. */
+/**
+ * Returns a pattern for the fields of this section that shrinking must change together, because their values depend on
+ * each other.
+ */
 function coupledFieldsOf(part: keyof ClusterSettings): RegExp {
   return part === "election" || part === "store" ? /Ms$/ : /^$/;
 }
 
-/** Simpler operations: one option at its default or left out, or one object less. */
+/**
+ * Yields simpler operations for shrinking: with one option reset to its default or removed, or with one object fewer.
+ */
 export function* simplerOperations(operation: ClusterOperation): Iterable<ClusterOperation> {
   yield* withOneDefault(OperationSchema, operation);
   if (!("objects" in operation)) return;

@@ -39,7 +39,10 @@ export const CLUSTER_RULES: readonly string[] = [
 /** The tabs that the page of a run with a cluster adds: the cluster's objects, and the Raft members of its store. */
 export const CLUSTER_TABS = ["src/kubernetes/page/tab.tsx", RAFT_TAB];
 
-/** A late request of a lost kubelet may register its node again. So lost nodes are looked for at every so many polls. */
+/**
+ * The number of polls between two checks for permanently lost nodes. The check is repeated because a delayed request of
+ * a lost kubelet may register its node again.
+ */
 const LOST_NODES_POLLS = 10;
 
 /** The parts that all suites with a cluster share: processes, operations, shrinking and narration. */

@@ -8,8 +8,8 @@ export interface Timings {
 }
 
 /**
- * With OrderedReady, the real controller never replaces a pod of a broken revision (k#67250), and a person has to
- * delete it. In generated runs nobody does, so the controller replaces it.
+ * Controller settings that make the StatefulSet controller replace the pods of a broken revision. With OrderedReady,
+ * the real controller never does (k#67250), and a user has to delete such a pod; in generated runs no user would.
  */
 const CONTROLLERS = { statefulset: { replacesBrokenPods: true } };
 
@@ -88,8 +88,8 @@ export const SHORT_TIMINGS: Timings = {
 };
 
 /**
- * Settings with less traffic while nothing happens, for a cluster of this size. Heartbeats, pings and bookmarks would
- * otherwise be most of a run's events. A sole member or master has no peer that could miss its heartbeats.
+ * Returns settings that reduce idle traffic in a cluster of this size. Heartbeats, pings and bookmarks would otherwise
+ * be most of a run's events. A sole store member or master can send heartbeats rarely, because no peer could miss them.
  */
 export function quietSettings(masters: number, members: number): SettingChanges {
   return {

@@ -11,7 +11,7 @@ export const IMAGES = {
   slow: "slow:v1",
   /** Ends with an error twice, and then keeps running. */
   flaky: "flaky:v1",
-  /** Only ends with SIGKILL. */
+  /** Ignores SIGTERM, so that only SIGKILL stops it. */
   stubborn: "stubborn:v1",
   /** Never gets ready. */
   broken: "broken:v1",
@@ -26,7 +26,7 @@ export const IMAGES = {
   stalling: "stalling:v1",
   /** Stops answering probes after a while. */
   hanging: "hanging:v1",
-  /** Use much memory. */
+  /** The images `hungry` and `greedy` use a lot of memory. */
   hungry: "hungry:v1",
   greedy: "greedy:v1",
 } as const;
@@ -116,7 +116,10 @@ function volumesOf({ name, claims, patches = [] }: WorkloadPlan): readonly Manif
   return [storageClass, ...volumes];
 }
 
-/** The most replicas that any operation or episode can set: three more than the initial maximum of five. */
+/**
+ * The number of volumes for a StatefulSet: the highest replica count that any operation or episode can set, which is
+ * three more than the initial maximum of five.
+ */
 const VOLUMES = 8;
 
 function claimTemplatesOf({ name, claims }: WorkloadPlan) {
@@ -141,8 +144,9 @@ function withReplicas(manifest: ManifestSpec, replicas: number): ManifestSpec {
 }
 
 /**
- * The strategy of StatefulSets with minReadySeconds. Each update of such a set that reaches its first pod shows
- * kubernetes#136831, which ends the run. So only those get there that a feature gives another strategy.
+ * The update strategy for StatefulSets with minReadySeconds, which excludes the first pod from updates. Every update of
+ * such a set that reaches its first pod triggers kubernetes#136831, which ends the run. With this default, only sets
+ * that a feature gives another strategy get that far.
  */
 export const FIRST_POD_HELD_BACK = { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } };
 

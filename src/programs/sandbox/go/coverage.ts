@@ -1,4 +1,4 @@
-// The coverage of Go programs, in the form that all other files have.
+// Converts the coverage of Go programs to the format used for all other files.
 import { join } from "node:path";
 import type { FileCoverage } from "../../../engine/harness/code-coverage.ts";
 import { addHitSource, type FileHits } from "../../../instrumentation/counters.ts";

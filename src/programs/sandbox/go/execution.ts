@@ -13,33 +13,38 @@ import type { Calls, Instance, Tenant } from "./wasm/instance.ts";
 import { type Invoke, Journal } from "./wasm/journal.ts";
 import { GoModule } from "./wasm/module.ts";
 
-/** The types of Node have no WebAssembly. */
+/** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly RuntimeError: ErrorConstructor };
 
-/** Jumps of the program between two polls of the watchdog. */
+/** The number of calls and jumps that the program may make between two polls of the watchdog. */
 const POLL_FUEL = 2048;
 
 const projects = new Map<string, Project>();
 
-/** A Go program in an instance, with its kernel. */
+/** A Go program that runs in a WebAssembly instance, together with its simulated kernel. */
 export class Execution implements Tenant {
   kernel: Kernel;
-  /** The lines of the step that has not returned; null: there is none. Its later lines depend on the machine. */
+  /**
+   * The lines that a stalled step printed early on, or null if no step has stalled. The step's later lines are omitted,
+   * because they depend on the real machine.
+   */
   printedBeforeStall: readonly string[] | null = null;
   readonly #config: ProgramConfig;
   readonly #watchdog: Watchdog<GoFrame>;
   readonly #instance: Instance;
   #calls: Calls = {};
   #counters = new Counters();
-  /** Null unless the program is on its way to its first pause. */
+  /**
+   * Records the program's calls to the host until its first pause, where a snapshot is taken. Null at all other times.
+   */
   #journal: Journal | null = null;
   #hasGap = false;
-  /** The program counter of the last tick. */
+  /** The program counter at the last watchdog poll. */
   #pc = 0;
   #printedAtPoll: number | undefined;
   readonly #keepSnapshot: (journal: Journal) => void;
 
-  /** @param isRepeated the process has lost its instance to another one */
+  /** @param isRepeated whether the process is being replayed because another process took its WebAssembly instance */
   constructor(config: ProgramConfig, reading: ClockReading, disk: BootDisk, isRepeated: boolean) {
     const { id, program, args, env, stepLimitMs } = config;
     const module = GoModule.load(program);
@@ -135,7 +140,10 @@ export class Execution implements Tenant {
     return kernel;
   }
 
-  /** WebAssembly has ended the program in a way that Go would not have. */
+  /**
+   * Handles a WebAssembly trap or stack overflow, which ends the program in a way that native Go would not. Rethrows
+   * any other error.
+   */
   #trapped(error: unknown): void {
     // V8's stack is far smaller than Go's, and how far it reaches depends on the machine.
     const isTooDeep = error instanceof RangeError && /call stack/.test(error.message);
@@ -152,7 +160,10 @@ export class Execution implements Tenant {
   }
 }
 
-/** The frames outside Go's library, each once: `main.serve (example.com/app/main.go:12)`. */
+/**
+ * Formats the frames that are outside Go's standard library, without duplicates: `main.serve
+ * (example.com/app/main.go:12)`.
+ */
 function describe(frames: readonly GoFrame[]): readonly string[] {
   return [...new Set(culpritsOf(frames).map((frame) => `${frame.function} (${frame.file}:${frame.line})`))];
 }

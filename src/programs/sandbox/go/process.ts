@@ -13,14 +13,17 @@ import { Execution } from "./execution.ts";
 
 type Input = readonly [kind: string, reading: ClockReading, from: string, body: unknown];
 
-/** Go programs write `math.MaxInt64` for a timer that must never fire. */
+/**
+ * A timer duration of about this size or more means "never". Go programs use `math.MaxInt64` for a timer that must
+ * never fire.
+ */
 const NEVER_NS = 2 ** 62;
 
 /**
- * One start of a Go program as a process of the simulator.
+ * A Go program as a process of the simulator, from one start until it ends.
  *
- * A later start on the same host takes its instance. If the process is still alive then, as it is when two worlds take
- * turns, it gets back to its state by taking all its inputs again.
+ * A later start on the same host takes over this process's WebAssembly instance. If this process is still alive then,
+ * as happens when two worlds run alternately, it restores its state by replaying all its inputs.
  */
 export class GoProcess implements RunningProgram {
   readonly #start: (isRepeated: boolean) => Execution;
@@ -79,13 +82,16 @@ export class GoProcess implements RunningProgram {
     return { state: this.#stateOf({ exports: output.exports, seen, exitCode, printed: output.printed }), effects };
   }
 
-  /** How far a stalled step got depends on the machine. So it has no effects, and the state is that before it. */
+  /**
+   * Returns the result of a stalled step: no effects, and the state from before the step. How far such a step got
+   * depends on the real machine, so its work is discarded.
+   */
   #standStill(printed: readonly string[]): Step<ProgramTypes> {
     const { exports = {}, seen = null } = this.#state ?? {};
     return { state: this.#stateOf({ exports, seen, exitCode: null, printed }), effects: [] };
   }
 
-  /** The state is the same object as long as nothing can be seen to have changed. */
+  /** Returns the process state for a view. Returns the previous state object if nothing observable has changed. */
   #stateOf(view: ProgramView): ProgramTypes["state"] {
     const before = this.#state;
     const isSame =

@@ -10,7 +10,10 @@ export interface Call {
   readonly hasCallback: boolean;
 }
 
-/** The package itself knows best where its addon is. */
+/**
+ * Returns the native addon that the module `file` loads, or undefined if it cannot be loaded. The module is loaded
+ * first, because its package knows best where the addon is.
+ */
 function addonOf(file: string): Record<string, (...args: unknown[]) => unknown> | undefined {
   const load = createRequire(file);
   try {
@@ -22,7 +25,10 @@ function addonOf(file: string): Record<string, (...args: unknown[]) => unknown> 
   return path === undefined ? undefined : load(path);
 }
 
-/** A message turns each buffer into a Uint8Array. */
+/**
+ * Converts each Uint8Array in a value back to a Buffer, because a message between threads turns Buffers into
+ * Uint8Arrays.
+ */
 function withBuffers(value: unknown): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value);
   if (typeof value !== "object" || value === null) return value;

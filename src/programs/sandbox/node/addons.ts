@@ -2,7 +2,7 @@ import type { Call } from "./addon-thread.ts";
 import { BlockingThread } from "./blocking-thread.ts";
 import { compileScript } from "./bundle.ts";
 
-/** The result of a call. It has neither member if the addon cannot be loaded. */
+/** The result of a call to a native addon. Both members are absent if the addon cannot be loaded. */
 export interface AddonResult {
   readonly value?: unknown;
   readonly error?: string;
@@ -13,8 +13,9 @@ const results = new Map<string, AddonResult>();
 const thread = new BlockingThread<Call, AddonResult>(() => compileScript("addon-thread", ["", ""]));
 
 /**
- * Calls a pure function of a native addon, and waits for its result. Another thread makes the call, because some of
- * these functions answer only in a later turn of the event loop. They hash passwords, and so results are worth keeping.
+ * Calls a pure function of a native addon, and blocks until it has the result. Another thread makes the call, because
+ * some of these functions answer only in a later turn of the event loop. Results are cached, because the functions hash
+ * passwords, which is slow.
  *
  * @param file the real path of the module that loads the addon
  */

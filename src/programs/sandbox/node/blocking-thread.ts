@@ -7,7 +7,10 @@ interface Channel {
   readonly replies: Int32Array;
 }
 
-/** Starts with its first call, and does not keep the process alive. */
+/**
+ * A worker thread that is called synchronously. The thread starts at the first call, and does not keep the process
+ * alive.
+ */
 export class BlockingThread<Call, Reply> {
   readonly #script: () => string;
   #channel: Channel | null = null;
@@ -17,7 +20,10 @@ export class BlockingThread<Call, Reply> {
     this.#script = script;
   }
 
-  /** Null if there is no reply within the limit. The next call then starts another thread. */
+  /**
+   * Sends a call to the thread, and blocks until the reply arrives. Returns null if there is no reply within `limitMs`,
+   * and the next call then starts a new thread.
+   */
   call(call: Call, limitMs = Number.POSITIVE_INFINITY): Reply | null {
     this.#channel ??= this.#start();
     const { port, replies } = this.#channel;

@@ -11,15 +11,18 @@ export { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "./modules/
 
 const FOLDER = new URL(".", import.meta.url);
 
-/** A path for a cached file that depends on some inputs, and on the sources of the sandbox. */
+/**
+ * Returns the path for a cached file. The path is derived from the given inputs and from the source code of the
+ * sandbox.
+ */
 export const cachePathOf = cacheFor(new URL("..", FOLDER));
 
 /**
- * Compiles a module of this folder and its imports into one cached script, for places that have no loader of TypeScript
- * or of modules: a child process, or a realm. Returns its path.
+ * Compiles a module of this folder and its imports into one cached script, and returns the script's path. This is for
+ * places that cannot load TypeScript or modules: a child process, or a realm.
  *
- * @param module its path in this folder, without the extension
- * @param around the code before and after it. It is CommonJS, and requires packages
+ * @param module the module's path in this folder, without the extension
+ * @param around the code to put before and after the compiled code, which is CommonJS and loads packages with `require`
  */
 export function compileScript(module: string, around: readonly [string, string]): string {
   const file = `${cachePathOf(module, ...around)}.script.cjs`;
@@ -34,9 +37,9 @@ export function compileScript(module: string, around: readonly [string, string])
 
 /** A program that is ready to run in a realm. */
 export interface ProgramBundle {
-  /** Its main file. */
+  /** The path of the program's main file. */
   readonly file: string;
-  /** The directory of its installation. */
+  /** The project directory in which the program is installed. */
   readonly root: string;
 }
 
@@ -48,18 +51,20 @@ export function bundledPrograms(): readonly string[] {
   return [...mainFiles];
 }
 
-/** The modules and files of those programs. */
+/** Returns the modules and files of each program that has been prepared. */
 export function preparedPrograms(): readonly Program[] {
   return [...programs.values()];
 }
 
 /**
- * Prepares a program: compiles those of its own files that the main file imports, directly or not. Other modules are
- * compiled when a process first asks for them. This thread reads each file once, until the next call for the program.
+ * Prepares a program by compiling those of its own files that the main file imports, directly or indirectly. Other
+ * modules are compiled when a process first loads them. This thread reads each file only once, until this function is
+ * called again for the same program.
  *
  * @param entry the program's main file: JavaScript or TypeScript
- * @param within the directory that it sees as `/app`. Left out: that of its installation
- * @throws Error that names file and line of what cannot be compiled
+ * @param within the directory that the program sees as `/app`. Defaults to the project directory in which it is
+ *   installed
+ * @throws Error that names the file and line of code that cannot be compiled
  */
 export function bundleProgram(entry: string | URL, within?: string): ProgramBundle {
   const file = typeof entry === "string" ? resolve(entry) : fileURLToPath(entry);
@@ -71,7 +76,10 @@ export function bundleProgram(entry: string | URL, within?: string): ProgramBund
   return { file, root };
 }
 
-/** An installed tool runs in the project that has installed it. seatrial's own services need nothing from there. */
+/**
+ * Returns the project directory for a program's main file. A tool in node_modules runs in the project that installed
+ * it. seatrial's own services are an exception, because they need nothing from that project.
+ */
 function projectOf(file: string): string {
   const root = packageRootOf(dirname(file));
   const installed = file.indexOf(`${sep}node_modules${sep}`);

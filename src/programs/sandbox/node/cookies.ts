@@ -7,8 +7,9 @@ interface Cookie {
 }
 
 /**
- * The cookies of one client (RFC 6265). All hosts count as one secure site, as behind a load balancer. A cookie ends
- * only when the server deletes it, so that a client can test whether the server refuses an old one.
+ * The cookies of one client (RFC 6265). All hosts count as one secure site, as if behind a load balancer. A cookie does
+ * not expire with time, only when the server deletes it, so that a client can test whether the server rejects an old
+ * one.
  */
 export class CookieJar {
   readonly #cookies = new Map<string, Cookie>();
@@ -29,7 +30,7 @@ export class CookieJar {
     }
   }
 
-  /** The value of the header `cookie`; empty if none applies. */
+  /** Returns the value of the `cookie` header for a request path, or an empty string if no cookie applies. */
   headerFor(requestPath: string): string {
     const asked = withoutQuery(requestPath);
     return [...this.#cookies.values()]

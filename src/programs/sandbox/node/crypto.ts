@@ -12,11 +12,11 @@ export function viewOf(data: Binary): Uint8Array {
 }
 
 /**
- * The platform's cryptography, with the process's own randomness and without threads.
+ * Returns a version of Node's `crypto` that uses the simulated process's random numbers, and no threads.
  *
- * @param random a number from 0 up to 1
+ * @param random returns a number in [0, 1)
  * @param later calls a function in a later turn of the event loop
- * @param wallMs reads the process's calendar
+ * @param wallMs reads the process's wall clock
  */
 export function seededCrypto(random: () => number, later: (fn: () => void) => void, wallMs = () => 0): SeededCrypto {
   const fill = <T extends Binary>(view: T, offset = 0, size = view.byteLength - offset) => {
@@ -24,7 +24,10 @@ export function seededCrypto(random: () => number, later: (fn: () => void) => vo
     for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(random() * 256);
     return view;
   };
-  /** The same function, also with a callback as its last argument, which is called in a later turn. */
+  /**
+   * Wraps a synchronous function so that it also accepts a callback as its last argument. The callback is called in a
+   * later turn of the event loop.
+   */
   const eitherWay =
     <Args extends unknown[]>(act: (...args: Args) => unknown) =>
     (...args: Args) => {
@@ -44,7 +47,7 @@ export function seededCrypto(random: () => number, later: (fn: () => void) => vo
   const randomInt = eitherWay((from: number, to?: number) =>
     to === undefined ? Math.floor(random() * from) : from + Math.floor(random() * (to - from)),
   );
-  /** RFC 9562: version 7 begins with the time, in 48 bits. */
+  /** Generates a UUID (RFC 9562). Version 7 begins with a 48-bit timestamp. */
   const uuid = (version: 4 | 7) => {
     const bytes = fill(Buffer.alloc(16));
     if (version === 7) bytes.writeUIntBE(wallMs(), 0, 6);
@@ -68,7 +71,10 @@ export function seededCrypto(random: () => number, later: (fn: () => void) => vo
   for (const name of ["pbkdf2", "scrypt", "hkdf", "generateKey", "generateKeyPair"])
     own[name] = eitherWay(real[`${name}Sync`]!);
   for (const name of ["sign", "verify"]) own[name] = eitherWay(real[name]!);
-  /** The one function of `subtle` that needs no key. The realm makes a promise of its result. */
+  /**
+   * Implements `subtle.digest`, the only function of `subtle` that needs no key. The realm wraps the result in a
+   * promise.
+   */
   const digest = (algorithm: string | { readonly name: string }, data: Binary) => {
     const name = typeof algorithm === "string" ? algorithm : algorithm.name;
     return new Uint8Array(crypto.createHash(name.replace("-", "")).update(viewOf(data)).digest()).buffer;

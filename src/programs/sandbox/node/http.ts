@@ -15,7 +15,7 @@ export type HttpAnswer =
   | { readonly status: number; readonly body: string; readonly headers?: HttpHeaders }
   | { readonly error: string };
 
-/** The program's response, as clients and their history have it. */
+/** An HTTP response of the program, in the form that clients receive and that their history records. */
 export interface HttpResponse {
   readonly status: number;
   /** Whether the status is below 400. */

@@ -24,50 +24,65 @@ export type { HttpAnswer, HttpRequest };
 
 /** The observable state of a program. */
 export interface ProgramView {
-  /** The exports of its main module, as plain data: a map is a list of its entries. Functions are left out. */
+  /**
+   * The exports of the program's main module, as plain data. A Map becomes a list of its entries, and functions are
+   * omitted.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: like the result of JSON.parse
   readonly exports: any;
-  /** Its answer to the last probe; null: there was none. */
+  /** The program's answer to the last probe, or null if there has been no probe. */
   readonly seen: HttpAnswer | null;
-  /** Null while it runs. */
+  /** The program's exit code, or null while it is running. */
   readonly exitCode: number | null;
-  /** The lines that it printed in its last step. */
+  /** The lines that the program printed in its last step. */
   readonly printed: readonly string[];
 }
 
 export interface ProgramConfig {
   readonly id: ProcessId;
-  /** Its main file (see `bundleProgram`), or the module that was built from a Go package. */
+  /**
+   * The path of the program's main file (see `bundleProgram`), or of the WebAssembly module that was built from a Go
+   * package.
+   */
   readonly program: string;
-  /** Its command line, after the main file. */
+  /** The program's command-line arguments, after the main file. */
   readonly args?: readonly string[];
-  /** The directory of its installation, which it sees as `/app`. */
+  /** The project directory in which the program is installed. The program sees it as `/app`. */
   readonly root: string;
   readonly seed: number;
   readonly peers: readonly ProcessId[];
   readonly env: Readonly<Record<string, string>>;
-  /** Called at each start. The program finds what it returns as `$resident`: see `resident.ts`. */
+  /**
+   * Called at each start of the process. The program can access the returned value as `$resident`: see `resident.ts`.
+   */
   readonly resident?: () => unknown;
   /** Names that stand for several processes, as a service of Kubernetes does. Each connection goes to one of them. */
   readonly services?: Readonly<Record<string, readonly ProcessId[]>>;
   /**
-   * The processes that answer for all other names and addresses. Each connection goes to one of them, and its first
-   * packet has the name or address in `host`. Left out: nothing else can be reached.
+   * The processes that receive connections to all other names and addresses. Each connection goes to one of them, and
+   * its first packet has the requested name or address in `host`. If omitted, other names and addresses are
+   * unreachable.
    */
   readonly gateway?: readonly ProcessId[];
-  /** The peers that run Go programs. Only these speak real TLS with each other; all other TLS is left out. */
+  /**
+   * The peers that run Go programs. Only Go programs use real TLS with each other. All other TLS connections skip the
+   * encryption.
+   */
   readonly goPeers?: readonly ProcessId[];
   /** The texts of files that are on the host from its start, by their paths. */
   readonly files?: Readonly<Record<string, string>>;
   /** The port for the requests of clients. Left out: the first on which the program listens. */
   readonly port?: number;
-  /** The CPU time after which a step counts as one that does not return: see `watchdog.ts`. */
+  /** The CPU time after which a step is treated as stalled, that is, as never returning: see `watchdog.ts`. */
   readonly stepLimitMs?: number;
-  /** Names of gaps that only throw their error, and do not leave the run undecided. */
+  /** The names of unsupported calls that only fail with an error, instead of also making the run undecided. */
   readonly allowUnsupported?: readonly string[];
 }
 
-/** A call that the sandbox lacks (a gap), or a step that does not return. The rest of the run proves nothing. */
+/**
+ * A call that the sandbox does not support (kind `gap`), or a step that does not return. After either, the rest of the
+ * run proves nothing.
+ */
 export type UnsupportedCallOrStall = {
   readonly host: ProcessId;
   /** The program's own frames, innermost first. */
@@ -75,37 +90,43 @@ export type UnsupportedCallOrStall = {
 } & (
   | { readonly kind: "gap"; readonly name: string }
   /**
-   * A step does not return. `busyWait`: its loop reads the clock, and so it may return in Node. `spinWait`: its loop
-   * may wait for the clock or for another goroutine, and so it may return in Go.
+   * A step that does not return. `busyWait` means that its loop reads the clock, so it might return in real Node.
+   * `spinWait` means that its loop may be waiting for the clock or for another goroutine, so it might return in native
+   * Go.
    */
   | { readonly kind: "stall" | "busyWait" | "spinWait" }
 );
 
 const blockers = new WeakMap<ProgramConfig, UnsupportedCallOrStall>();
 
-/** The first one that a process has met, in any of its starts; null: none. Each run has configs of its own. */
+/**
+ * Returns the first unsupported call or stall of a process, across all its restarts, or null if it had none. The config
+ * identifies the process, because each run has its own config objects.
+ */
 export function firstUnsupportedCallOrStall(config: ProgramConfig): UnsupportedCallOrStall | null {
   return blockers.get(config) ?? null;
 }
 
-/** Records one, unless the process has met another before. */
+/** Records an unsupported call or stall of a process, unless one is already recorded for that process. */
 export function reportUnsupported(config: ProgramConfig, what: UnsupportedCallOrStall): void {
   if (!blockers.has(config)) blockers.set(config, what);
 }
 
-/** What a process finds on its disk when it starts. */
+/** The contents of a process's disk at startup, and the number of times that its host has booted. */
 export interface BootDisk {
   readonly records: readonly unknown[];
   readonly hostBoots: number;
 }
 
-/** One start of a program, in any language. */
+/** A running program in any language, from one start until it ends. */
 export type RunningProgram = Pick<Realm, "exports" | "status" | "durations" | "take">;
 
-/** The key of the part of a state that JSON does not show. */
+/** The key for the part of a container's state that is omitted from JSON. */
 const HIDDEN = Symbol("hidden");
 
-/** The types of an ordinary program. Its state holds a realm, and so it is no plain data: only the view is. */
+/**
+ * The machine types for a Node or Go program. The state holds a realm, so only its `ProgramView` part is plain data.
+ */
 export interface ProgramTypes {
   readonly state: ProgramView & { readonly [HIDDEN]: { readonly realm: RunningProgram; readonly digest: number } };
   readonly message: {
@@ -128,21 +149,24 @@ type Kernel = ReturnType<typeof createKernel>;
 
 let kernelScript: vm.Script | undefined;
 
-/** The folder `realm` as one script, whose value is `createKernel`. */
+/** Compiles the `realm` folder into one script, which evaluates to the function `createKernel`. */
 function compileKernel(): vm.Script {
   const file = compileScript("realm/kernel", ['((module) => { "use strict";', "return createKernel; })({})"]);
   return new vm.Script(readFileSync(file, "utf8"), { filename: "seatrial:realm" });
 }
 
-/** Evaluating anything settles the promises of a realm. */
+/** A script that does nothing. Running it drains a realm's microtask queue, as evaluating any script does. */
 const DRAIN = new vm.Script("0");
 const CALL = new vm.Script("$call()");
 
 type Stepped = Step<ProgramTypes>;
 
-/** One start of a process: a JavaScript realm with time, randomness, network and disk of its own. */
+/** A Node process from one start until it ends: a JavaScript realm with its own time, randomness, network and disk. */
 export class Realm {
-  /** Its global object is an ordinary one. That of other contexts asks the host at each access to a global. */
+  /**
+   * The realm's V8 context. `DONT_CONTEXTIFY` gives it an ordinary global object. Without that, each access to a global
+   * would call into the host.
+   */
   readonly #context = vm.createContext(vm.constants.DONT_CONTEXTIFY, { microtaskMode: "afterEvaluate" });
   readonly #kernel: Kernel;
   readonly #config: ProgramConfig;
@@ -150,7 +174,7 @@ export class Realm {
   #exports: unknown;
   #armedUs: Micros | null = null;
   #state: ProgramTypes["state"] | null = null;
-  /** The state as JSON. */
+  /** The last observed state as JSON, used to detect changes. */
   #seen = "";
 
   constructor(config: ProgramConfig, seed: number) {
@@ -217,12 +241,12 @@ export class Realm {
     return this.#exports;
   }
 
-  /** What a supervisor and the generator of faults need to know. It is no part of the trace hash. */
+  /** The status information that a supervisor and the fault generator need. It is not part of the trace hash. */
   get status(): ProgramStatus {
     return JSON.parse(this.#kernel.status());
   }
 
-  /** The durations of its pending timers, and those that it has reported with `$duration`. */
+  /** The durations of the program's pending timers, and the durations that it has reported with `$duration`. */
   get durations(): readonly Duration[] {
     return JSON.parse(this.#kernel.durations());
   }
@@ -235,7 +259,11 @@ export class Realm {
     });
   }
 
-  /** @param body plain data that comes with the input */
+  /**
+   * Runs one step of the process for an input, and returns the new state and the effects.
+   *
+   * @param body plain data that comes with the input
+   */
   take(kind: string, reading: ClockReading, from = "", body?: unknown, main?: () => void): Stepped {
     const watchdog = this.#watchdog;
     // A process that is stuck in a step takes nothing any more.
@@ -263,7 +291,10 @@ export class Realm {
     blockers.set(config, { ...what, host: config.id, stack: describeFrames(config.program, config.root, sites) });
   }
 
-  /** How far a stalled step got depends on the machine. So it has no effects, and the state is that before it. */
+  /**
+   * Returns the result of a stalled step: no effects, and the state from before the step. How far such a step got
+   * depends on the real machine, so its work is discarded.
+   */
   #standStill(printed: readonly string[]): Stepped {
     const { exports = null, seen = null } = this.#state ?? {};
     return { state: { exports, seen, exitCode: null, printed, [HIDDEN]: { realm: this, digest: 0 } }, effects: [] };
@@ -286,7 +317,9 @@ export class Realm {
     return { state: this.#observe(), effects };
   }
 
-  /** The state is the same object as long as nothing can be seen to have changed. */
+  /**
+   * Returns the observable state of the process. Returns the previous state object if nothing observable has changed.
+   */
   #observe(): ProgramTypes["state"] {
     const text: string = this.#kernel.view();
     if (this.#state !== null && this.#seen === text) return this.#state;
@@ -297,13 +330,17 @@ export class Realm {
   }
 }
 
-/** @param json the view as JSON */
+/**
+ * Creates the machine state of a program from its observable view and its realm.
+ *
+ * @param json the view as JSON, from which the state's digest is computed
+ */
 export function createProgramState(view: ProgramView, realm: RunningProgram, json: string): ProgramTypes["state"] {
   const { exports, seen, exitCode, printed } = view;
   return { exports, seen, exitCode, printed, [HIDDEN]: { realm, digest: hashText(json) } };
 }
 
-/** 32 bits of everything that can be seen of a program. */
+/** Returns a 32-bit hash of a program's observable state. */
 export function digestProgram(state: ProgramTypes["state"]): number {
   return state[HIDDEN].digest;
 }
@@ -338,7 +375,10 @@ export const nodeProgram: Machine<ProgramTypes> = {
   },
 };
 
-/** The answer of a kernel to a packet for a program that does not run. */
+/**
+ * Returns the refusal that a host's kernel sends in reply to a packet for a program that is not running, or null if the
+ * packet needs no reply.
+ */
 export function connectionRefusal({ kind, connection, side }: ProgramTypes["message"]): ProgramTypes["message"] | null {
   if (connection === undefined || kind === "reset") return null;
   return { kind: "refused", connection, side: side === "client" ? "server" : "client" };

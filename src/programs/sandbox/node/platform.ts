@@ -25,10 +25,16 @@ type NativeParserClass = (new () => NativeParser) & Record<`kOn${string}` | "REQ
 
 const failures: string[] = [];
 
-/** Why this version of Node cannot run programs; empty if no reason is known. The rest of seatrial still works. */
+/**
+ * The reasons why this version of Node cannot run simulated programs. Empty if no reason is known. The rest of seatrial
+ * works either way.
+ */
 export const PLATFORM_FAILURES: readonly string[] = failures;
 
-/** One of Node's private parts, or an empty object if this version does not give it. */
+/**
+ * Returns one of Node's private APIs, as obtained by `take`. If this version of Node does not provide it, records the
+ * failure and returns an empty object.
+ */
 function takePrivate<T>(name: string, take: () => Record<string, T>): Readonly<Record<string, T>> {
   try {
     return withoutWarnings(take);
@@ -38,28 +44,41 @@ function takePrivate<T>(name: string, take: () => Record<string, T>): Readonly<R
   }
 }
 
-/** A binding of Node that touches nothing outside the process. `process.binding` is deprecated, but the only way. */
+/**
+ * Returns one of Node's native bindings that touch nothing outside the process. `process.binding` is deprecated, but is
+ * the only way to get them.
+ */
 function takeBinding<T>(name: "natives" | "uv" | "zlib") {
   const node = process as unknown as { binding(name: string): Record<string, T> };
   return takePrivate(`the binding ${name}`, () => node.binding(name));
 }
 
-// Each realm runs the same code again. That takes longer once V8 has dropped the bytecode that was not used lately.
+// Keep V8 from discarding bytecode that was not used recently. Every realm runs the same code again, which is slower
+// once the bytecode is gone.
 v8.setFlagsFromString("--no-flush-bytecode");
 
-/** The parser of http. `process.binding` has none in newer versions of Node, but the library keeps its class. */
+/**
+ * Returns the HTTP parser binding for realms. Newer versions of Node no longer offer it through `process.binding`, but
+ * Node's library still exports the parser class.
+ */
 function httpParser(): Record<string, unknown> {
   // biome-ignore lint/style/useNodejsImportProtocol: node: has no such name
   const { HTTPParser } = require("_http_common") as { HTTPParser: NativeParserClass };
   const { METHODS } = require("node:http") as typeof import("node:http");
   const isBusy = ({ incoming }: Parser) => incoming !== null && incoming !== undefined && !incoming.complete;
-  /** The connections of a server, by their parsers. It takes the place of a class in C++ that the parser fills. */
+  /**
+   * The connections of an HTTP server, each represented by its parser. This replaces a C++ class of Node that the
+   * parser fills.
+   */
   class ConnectionsList {
     readonly parsers = new Set<Parser>();
     all = () => [...this.parsers];
     idle = () => this.all().filter((parser) => !isBusy(parser));
     active = () => this.all().filter(isBusy);
-    /** Those that take too long to send a request. A server asks every 30 s. */
+    /**
+     * Should return the connections that are taking too long to send a request, but always returns none. A server calls
+     * this every 30 s.
+     */
     expired = (): readonly never[] => [];
   }
   class Parser extends parserThatEnds(HTTPParser) {
@@ -79,9 +98,10 @@ function httpParser(): Record<string, unknown> {
 }
 
 /**
- * Node keeps a parser, and everything that it knows, until somebody closes it. The realm of a killed process never
- * does. So the parser that Node keeps knows nothing of the realm: it calls back only while one of its methods runs, and
- * is closed after the end of the one that the realm has.
+ * Returns a wrapper class for Node's HTTP parser that does not leak realms. Node keeps a parser, and everything that it
+ * references, alive until it is closed, and the realm of a killed process never closes its parsers. So the native
+ * parser holds no reference to the realm: it calls back only while one of its methods runs, and it is closed once the
+ * realm's wrapper has been garbage collected.
  */
 function parserThatEnds(HTTPParser: NativeParserClass): new () => { initialize(...args: unknown[]): void } {
   const outside = AsyncLocalStorage.snapshot();
@@ -124,7 +144,10 @@ function parserThatEnds(HTTPParser: NativeParserClass): new () => { initialize(.
   return Parser;
 }
 
-/** The parser tells a method by its number, and no version of Node says which is which. */
+/**
+ * Returns the HTTP method names, indexed by the numbers that Node's parser uses for them. No version of Node exposes
+ * this mapping, so it is found by parsing a request with each method.
+ */
 function methodsByNumber(HTTPParser: NativeParserClass, names: readonly string[]): readonly string[] {
   const methods: string[] = [];
   for (const name of names) {
@@ -140,14 +163,14 @@ function methodsByNumber(HTTPParser: NativeParserClass, names: readonly string[]
 
 const PARAMETERS = "exports,require,module,process,internalBinding,primordials";
 
-/** Parts of Node's library that no realm needs. They are most of its size. */
+/** Matches the modules of Node's library that no realm needs. They make up most of the library's size. */
 const UNWANTED =
   /^internal\/(deps\/(?!undici|cjs|minimatch)|bootstrap|main|test|v8_prof|debugger|per_context\/(dom|mess))/;
 
 /**
- * All of Node's library as one script that makes the functions of its modules. It has to be one, and evaluated before
- * anything runs: whenever the evaluation of a script ends, Node settles the promises of its realm, which must not
- * happen in the middle of a callback.
+ * All of Node's library as one script, which evaluates to a function for each module. It has to be a single script that
+ * is evaluated before anything runs, because Node drains a realm's microtask queue whenever a script finishes, which
+ * must not happen in the middle of a callback.
  */
 export const NODE_LIBRARY = new vm.Script(
   `({${Object.entries(takeBinding("natives"))
@@ -173,7 +196,10 @@ const SHARED = [
 let unhandled: { readonly reason: unknown; readonly promise: unknown }[] = [];
 let isListening = false;
 
-/** Node reports the rejections of a realm to the real process, once its own ticks are done. This runs them now. */
+/**
+ * Returns the pending unhandled promise rejections of realms. Node reports them to the real process only after its own
+ * ticks have run, so this runs those ticks now.
+ */
 function unhandledRejections(): typeof unhandled {
   if (!isListening) process.on("unhandledRejection", (reason, promise) => void unhandled.push({ reason, promise }));
   isListening = true;
@@ -184,7 +210,10 @@ function unhandledRejections(): typeof unhandled {
 
 const wasm = new Map<string, unknown>();
 
-/** Compiled once in a worker. Each realm gets an object of its own, whose class it can make its own. */
+/**
+ * Compiles a WebAssembly module, only once per worker, and returns a clone. Each realm gets its own clone, so that it
+ * can give the object its own class.
+ */
 function compileWasm(bytes: ArrayBuffer | ArrayBufferView): unknown {
   const view = viewOf(bytes);
   const key = crypto.createHash("sha1").update(view).digest("hex");
@@ -233,7 +262,8 @@ export const HOST_SERVICES = {
     hostname: () => hostname,
     networkInterfaces: () => ({}),
     cpus: () => [{ model: "simulated", speed: 1000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
-    // These would tell of the real machine, or name folders that the simulated disk lacks.
+    // The real versions of these functions would reveal details of the real machine, or return folders that the
+    // simulated disk lacks.
     tmpdir: () => "/tmp",
     homedir: () => "/data",
     userInfo: () => ({ uid: 1000, gid: 1000, username: "node", homedir: "/data", shell: null }),

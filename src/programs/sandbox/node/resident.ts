@@ -3,28 +3,34 @@ import { bundleProgram } from "./bundle.ts";
 import { realmOfState } from "./machine.ts";
 import { runUntilIdle } from "./standalone.ts";
 
-/** A program that takes long to start, such as the engine of a database. */
+/**
+ * A program that is slow to start, such as a database engine, and so is kept alive in a worker from one run to the
+ * next.
+ */
 export interface ResidentProgram {
   readonly program: URL;
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Such a program, or a function that gives a process something from outside the sandbox at each of its starts. */
+/**
+ * The source of a process's `$resident`: a program that is kept alive between runs, or a function that provides a value
+ * from outside the sandbox at each start of the process.
+ */
 export type Resident = ResidentProgram | ((user: ProcessId) => unknown);
 
-/** The exports of such a program that matter here. */
+/** The exports of a resident program that this module uses. */
 interface Exports {
-  /** Whether it has to start again before the next process can use it. */
+  /** Returns whether the resident program has to be restarted before the next process can use it. */
   isSpent?(): boolean;
 }
 
 const residents = new Map<string, Exports>();
 
 /**
- * The exports of a program that stays in a worker from one run to the next. Each of them has to behave as if it had
- * just started: one worker and two must see the same runs.
+ * Returns the exports of a resident program, which stays alive in a worker from one run to the next. The exports must
+ * behave as if the program had just started, so that runs do not depend on the number of workers.
  *
- * @param user the process that uses it. Each one has its own
+ * @param user the process that uses the program. Each process gets its own instance
  */
 export function loadResident(user: ProcessId, resident: Resident): unknown {
   if (typeof resident === "function") return resident(user);

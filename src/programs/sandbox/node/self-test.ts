@@ -47,7 +47,10 @@ export function checkPlatform(): void {
   hasPassed = true;
 }
 
-/** The failure, or null after the mark of a pass was written. */
+/**
+ * Runs the self-test program. Returns a description of the failure, or writes the marker file `mark` and returns null
+ * if the test passes.
+ */
 function runSelfTest(mark: string): string | null {
   mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
   const program = `${mark}-${process.pid}-${threadId}.cjs`;

@@ -7,10 +7,10 @@ export interface VirtualSurroundings {
 }
 
 /**
- * Calls a function, and then runs all promise jobs of this thread's own realm, with a virtual `Date` and `Math.random`.
+ * Calls `begin`, and then runs all promise jobs of this thread's own realm, with a virtual `Date` and `Math.random`.
  *
- * @returns the reasons of rejections that nobody has handled; null if the caller is itself in a promise job, where V8
- *   runs no others
+ * @returns the reasons of unhandled rejections, or null if the caller is itself in a promise job, where V8 runs no
+ *   other jobs
  */
 export function settlePromises(begin: () => void, { nowMs, random }: VirtualSurroundings): readonly unknown[] | null {
   let canSettle = false;

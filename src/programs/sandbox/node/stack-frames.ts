@@ -1,11 +1,11 @@
 import { programOf } from "./bundle.ts";
 
 /**
- * Where a line of a stack trace is in the user's files, or null if it is not the program's own. The same program then
- * has the same traces in every directory, and on every machine.
+ * Maps a stack frame to its position in the user's source files, or returns null if the frame is not in the program.
+ * This gives a program the same stack traces in every directory and on every machine.
  *
- * @param program its main file
- * @param root the directory of its installation, which it sees as `/app`
+ * @param program the program's main file
+ * @param root the project directory, which the program sees as `/app`
  */
 export function locateStackLine(
   program: string,

@@ -8,21 +8,24 @@ import {
   type UnsupportedCallOrStall,
 } from "./machine.ts";
 
-/** The calendar at the start of a program that runs alone: an afternoon in 2023, in microseconds. */
+/** The wall-clock time at which a standalone program starts, in microseconds: a day in November 2023. */
 const WALL_US = 1_700_000_000_000_000;
 const STEPS_MAX = 100_000;
 
 /** The result of a program that ran alone. */
 export interface StandaloneResult {
-  /** Everything that it printed. */
+  /** Everything that the program printed. */
   readonly printed: string;
-  /** Null if it was still running at the end. */
+  /** The program's exit code, or null if it was still running at the end. */
   readonly exitCode: number | null;
-  /** The first gap of the simulator that it met, or a step that did not return. */
+  /** The program's first unsupported call or stalled step, or null if it had none. */
   readonly obstacle: UnsupportedCallOrStall | null;
 }
 
-/** Runs one program, whose output should be what Node prints. See {@link runUntilIdle}. */
+/**
+ * Runs one program alone in the simulator. Its output should match what it prints in real Node. See
+ * {@link runUntilIdle}.
+ */
 export function runStandalone(program: string, limitMs = 60_000): StandaloneResult {
   const { file, root } = bundleProgram(program);
   const { printed, state, obstacle } = runUntilIdle({ program: file, root, env: {} }, limitMs);

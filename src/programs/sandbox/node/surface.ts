@@ -1,7 +1,10 @@
 import { createRequire } from "node:module";
 import process from "node:process";
 
-/** The public API of the Node that runs seatrial. A realm compares its own with it, and so knows what it lacks. */
+/**
+ * Lists the public API of the real Node that runs seatrial. A realm compares its own API with this list to find out
+ * which members it lacks.
+ */
 
 const require = createRequire(import.meta.url);
 
@@ -33,7 +36,10 @@ const GLOBALS = [
   ..."PerformanceResourceTiming Storage SubtleCrypto navigator sessionStorage".split(" "),
 ];
 
-/** The same for `process`, whose members also differ between a main thread, a worker and a child process. */
+/**
+ * The members of `process` that a realm checks for. They are listed explicitly, because the real members differ between
+ * a main thread, a worker and a child process.
+ */
 const OF_PROCESS = [
   ..."addUncaughtExceptionCaptureCallback dlopen execve finalization kill openStdin report".split(" "),
   "setUncaughtExceptionCaptureCallback",
@@ -41,14 +47,18 @@ const OF_PROCESS = [
 
 const known = new Map<string, ReadonlyMap<string, ApiMember>>();
 
-/** @param name a built-in module, `globalThis`, `performance` or `crypto.subtle` */
+/**
+ * Returns the public members that a module or global object has in real Node.
+ *
+ * @param name a built-in module, `globalThis`, `performance` or `crypto.subtle`
+ */
 export function apiMembersOf(name: string): ReadonlyMap<string, ApiMember> {
   if (!known.has(name)) known.set(name, new Map(withoutWarnings(() => listMembers(name))));
   return known.get(name)!;
 }
 
 function listMembers(name: string): readonly (readonly [string, ApiMember])[] {
-  // Their getters are not called: some load large modules, or open files.
+  // Classify these members by name instead of reading them, because some getters load large modules or open files.
   const listed = (of: object, keys: readonly string[], objects: RegExp) =>
     keys.filter((key) => key in of).map((key) => [key, { kind: objects.test(key) ? "object" : "function" }] as const);
   if (name === "globalThis") return listed(globalThis, GLOBALS, /^[a-z]/);

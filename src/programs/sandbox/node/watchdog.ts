@@ -4,36 +4,51 @@ import v8 from "node:v8";
 
 /** The CPU time that one step of a program may take, unless a simulation has its own limit. */
 const STEP_LIMIT_MS = 5000;
-/** The first step loads all modules. */
+/** The factor by which the first step's time limit is longer, because that step loads all modules. */
 const BOOT_FACTOR = 3;
-/** The heap that a step may fill within the default limit. An endless loop could otherwise end the worker. */
+/**
+ * The number of bytes by which a step may grow the heap under the default time limit. Without this limit, an endless
+ * loop could crash the worker.
+ */
 const GROWTH_MAX_BYTES = Math.min(2 ** 30, v8.getHeapStatistics().heap_size_limit / 3);
 
 /** Calls of `$$tick` between two polls. */
 export const POLL_TICKS = 64;
-/** Reading the CPU time costs microseconds, so it is read only this often. */
+/** The minimum interval between two readings of the CPU time, because a reading takes several microseconds. */
 const READING_MS = 5;
-/** A long call of native code that returns is no endless loop: the time between two readings counts up to this much. */
+/**
+ * The most CPU time that is counted between two readings. This keeps a long native call that does return from being
+ * mistaken for an endless loop.
+ */
 const READING_MAX_MS = 250;
 
-/** The limit of a loop that has stalled before: this, or SLOWEST_FACTOR times the slowest step that returned. */
+/**
+ * The time limit for a loop that has stalled before is this value, or SLOWEST_FACTOR times the slowest step that
+ * returned if that is longer.
+ */
 const KNOWN_LOOP_LIMIT_MS = 30;
 const SLOWEST_FACTOR = 10;
-/** How long the watchdog looks at every tick to find the loop: after the whole limit, and otherwise. */
+/**
+ * How long the watchdog inspects every tick to locate the endless loop. `SEARCH_MS` applies after the full time limit
+ * is reached, and `SHORT_SEARCH_MS` in the other cases.
+ */
 const SEARCH_MS = 300;
 const SHORT_SEARCH_MS = 20;
 
 /** A step that does not return. */
 export interface Stall<Site> {
-  /** From the outermost loop that keeps running, outwards. */
+  /** The stack frames of the stalled step, from the outermost loop that keeps running out to its callers. */
   readonly sites: readonly Site[];
-  /** The loop reads the clock. It may wait for a time that never comes: virtual time stands still during a step. */
+  /**
+   * Whether the endless loop reads the clock. If so, it may be waiting for a time that never comes, because virtual
+   * time does not advance during a step.
+   */
   readonly readsClock: boolean;
 }
 
-/** This thread's measurements of a program. */
+/** The watchdog's measurements of one program in this thread, kept across runs. */
 interface History {
-  /** The ticks of loops that have run to the limit. */
+  /** The tick numbers of the loops that have hit the time limit before. */
   readonly endless: Set<number>;
   /** The CPU time of the slowest boot, and of the slowest other step, that returned. */
   readonly slowestMs: { boot: number; step: number };
@@ -41,9 +56,9 @@ interface History {
 
 const histories = new Map<string, History>();
 
-/** The search for the loop, after a limit was reached. */
+/** The state of the search for the endless loop, which starts when a step reaches a limit. */
 interface Search<Site> {
-  /** Only a loop that is known to be endless ends the step. */
+  /** Whether this search ends the step only if it finds a loop that is already known to be endless. */
   readonly isForKnown: boolean;
   readonly untilMs: number;
   readonly clockReads: number;
@@ -52,8 +67,8 @@ interface Search<Site> {
 }
 
 /**
- * Decides that a step of a program does not return. It counts the CPU time of this thread, so a busy machine makes no
- * difference. The program calls it from its functions and loops: see `instrument/ticks.ts`, and
+ * Detects that a step of a program does not return. It measures this thread's CPU time, so load on the machine makes no
+ * difference. Instrumented programs call it from their functions and loops: see `instrument/ticks.ts`, and
  * `wasm/instrument.ts` for Go.
  */
 export class Watchdog<Site> {
@@ -61,18 +76,18 @@ export class Watchdog<Site> {
   readonly #history: History;
   readonly #captureStack: () => readonly Site[];
   readonly #limitMs: number;
-  /** Null between steps. */
+  /** The kind of the step that is running. Null between steps. */
   #kind: "boot" | "step" | null = null;
   #usedMs = 0;
   #startMs = 0;
-  /** The wall clock and the CPU time at the last reading; NaN: there was none in this step. */
+  /** The real time and the CPU time at the last reading. NaN if there has been no reading in this step. */
   #wallMs = Number.NaN;
   #cpuMs = Number.NaN;
   #heapBytes = 0;
   #search: Search<Site> | null = null;
   #hasSearchedKnown = false;
 
-  /** @param program its main file */
+  /** @param program the program's main file */
   constructor(program: string, captureStack: () => readonly Site[], limitMs = STEP_LIMIT_MS) {
     const key = `${limitMs} ${program}`;
     if (!histories.has(key)) histories.set(key, { endless: new Set(), slowestMs: { boot: 0, step: 0 } });
@@ -95,7 +110,10 @@ export class Watchdog<Site> {
     this.#kind = null;
   }
 
-  /** Does work of the simulator, such as compiling a module, whose time does not count for the step. */
+  /**
+   * Runs `work` without counting its time towards the step's limit. This is for the simulator's own work, such as
+   * compiling a module.
+   */
   without<T>(work: () => T): T {
     if (Number.isNaN(this.#cpuMs)) return work();
     const [cpuMs, heapBytes] = [readCpuMs(), v8.getHeapStatistics().used_heap_size];
@@ -108,9 +126,11 @@ export class Watchdog<Site> {
   }
 
   /**
-   * @param tick the number of the function or loop that calls
-   * @param clockReads how often the program has read the clock since its start
-   * @returns the number of ticks until the next poll; 0: the step has to end
+   * Checks whether the current step has run for too long.
+   *
+   * @param tick the number of the calling function or loop
+   * @param clockReads the number of times that the program has read the clock since it started
+   * @returns the number of ticks until the next poll, or 0 if the step has to end
    */
   poll(tick: number, clockReads: number): number {
     if (this.stall !== null) return 0;
@@ -128,7 +148,9 @@ export class Watchdog<Site> {
     return 0;
   }
 
-  /** Adds the CPU time since the last reading. False if it is too early for a reading. */
+  /**
+   * Adds the CPU time since the last reading to the step's total. Returns false if it is too early for another reading.
+   */
   #measure(): boolean {
     const wallMs = performance.now();
     if (Number.isNaN(this.#wallMs)) this.#startMs = this.#wallMs = wallMs;
@@ -163,7 +185,10 @@ export class Watchdog<Site> {
 
 type TickStack = readonly [tick: number, stack: readonly unknown[]];
 
-/** Whether the first tick is further out. The outermost one does not depend on when the limit was reached. */
+/**
+ * Returns whether the first tick is further out in the call stack or loop nesting than the second. The outermost tick
+ * is reported, because it does not depend on when the limit was reached.
+ */
 function isOuter([tick, stack]: TickStack, [otherTick, otherStack]: TickStack): boolean {
   // The scheduler of Go has no stack of the program.
   if (stack.length === 0 || otherStack.length === 0) return stack.length > otherStack.length;
@@ -172,7 +197,10 @@ function isOuter([tick, stack]: TickStack, [otherTick, otherStack]: TickStack): 
 
 let hasThreadFile = process.platform === "linux";
 
-/** The CPU time of this thread. Where neither Node (from 22.19) nor Linux tells it, that of the process. */
+/**
+ * Returns the CPU time of this thread. Falls back to the CPU time of the whole process if neither Node (22.19 and
+ * later) nor Linux provides it.
+ */
 function readCpuMs(): number {
   const { threadCpuUsage } = process as { threadCpuUsage?: () => NodeJS.CpuUsage };
   if (threadCpuUsage === undefined && hasThreadFile) {

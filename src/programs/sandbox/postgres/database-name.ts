@@ -1,13 +1,16 @@
 // Every name leads to one database. So SQL that names a database, as introspection and migrations do, means that one.
 import { keywordOf, type Token } from "./sql.ts";
 
-/** Every program gets this database, whichever it names. */
+/** The database that every program is connected to, regardless of the name that it asks for. */
 export const DATABASE = "postgres";
 
 const NAME_COLUMN = /^(datname|catalog_name|(table|constraint|sequence|routine|specific|trigger|udt|domain)_catalog)$/;
 const CATALOG = /^(information_schema|pg_database)$/;
 
-/** What replaces a token that names a database; null for any other. */
+/**
+ * If token `i` of a statement names a database, returns replacement SQL that names the simulated database instead.
+ * Returns null for any other token.
+ */
 export function replaceDatabaseName(tokens: readonly Token[], i: number): string | null {
   const { kind, value } = tokens[i]!;
   const at = (offset: number) => keywordOf(tokens[i + offset]);

@@ -3,22 +3,31 @@ import { encryptionAnswer, errorIn, type Message, parametersOf, parseMessages, s
 import { keywordOf, splitStatements } from "./sql.ts";
 import { settingsIn } from "./timeouts.ts";
 
-/** A client of PGlite, with the parts of a session that we keep for each client. */
+/**
+ * A client's connection to PGlite. PGlite has only one session, so this keeps the session state that has to be separate
+ * for each client.
+ */
 export class Connection {
   readonly socket: Socket;
-  /** A prefix for the names of its prepared statements: the session has those of all connections. */
+  /**
+   * The prefix for the names of this connection's prepared statements. It is needed because the shared session holds
+   * the statements of all connections.
+   */
   readonly name: string;
   readonly channels = new Set<string>();
   readonly asked: Message[] = [];
   settings: ReadonlyMap<string, string> = new Map();
-  /** Whether it has ever sent a statement that changes settings. */
+  /** Whether the client has ever sent a statement that changes settings. */
   hasSet = false;
-  /** The server has ended it. */
+  /** Whether the server has closed the connection. */
   hasEnded = false;
   readonly #greeting: Uint8Array;
-  /** Those of the startup message; null before it. */
+  /** The settings from the client's startup message. Null until that message arrives. */
   #defaults: ReadonlyMap<string, string> | null = null;
-  /** `LISTEN` and `UNLISTEN` take effect at the commit. The channel null stands for all. */
+  /**
+   * The `LISTEN` and `UNLISTEN` commands of the current transaction, which take effect when it commits. A null channel
+   * means all channels.
+   */
   #changes: { readonly listens: boolean; readonly channel: string | null }[] = [];
   #rest: Buffer = Buffer.alloc(0);
 
@@ -45,7 +54,11 @@ export class Connection {
     }
   }
 
-  /** @param set all that differ from Postgres's defaults */
+  /**
+   * Saves the session's current settings as this connection's own.
+   *
+   * @param set all settings that differ from Postgres's defaults
+   */
   keepSettings(set: readonly (readonly [string, string])[]): void {
     const settings = new Map([...(this.#defaults ?? []), ...set]);
     // Every client names it, and PGlite has no other.
@@ -65,9 +78,10 @@ export class Connection {
   }
 
   /**
-   * Call it when a transaction has ended. Returns whether the session may have stopped to listen to a channel.
+   * Applies the `LISTEN` and `UNLISTEN` commands of a transaction that has just ended, or discards them if it did not
+   * commit. Returns whether the session may have stopped listening to a channel.
    *
-   * @param answer the one that has ended it
+   * @param answer the server's answer that ended the transaction
    */
   settleListening(answer: readonly Message[]): boolean {
     const changes = this.#changes;

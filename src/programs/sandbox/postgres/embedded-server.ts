@@ -34,15 +34,21 @@ import {
   withoutTimeoutPrefix,
 } from "./timeouts.ts";
 
-/** The `$resident` of the process. */
+/** The `$resident` of the simulated process that serves Postgres with PGlite. */
 export interface EmbeddedResident {
   readonly engine: NonNullable<typeof Engine>;
-  /** False: PGlite is only the fallback, and a run in which a transaction has to wait for another is undecided. */
+  /**
+   * Whether a transaction may queue behind another one. False if PGlite is only the fallback for a missing Postgres: a
+   * run in which a transaction has to wait is then undecided.
+   */
   readonly mayQueue: boolean;
 }
 
 const LOG = "/data/postgres.log";
-/** Statements that need a session of their own, or wait for more from the client in the middle of a query. */
+/**
+ * Matches the statements that cannot be simulated with PGlite: those that need their own session, or that wait for more
+ * client input in the middle of a query.
+ */
 const CANNOT = /\bpg_(try_)?advisory_(un)?lock(_shared|_all)?\b|\bcopy\b[^;]*\bfrom\s+stdin\b/i;
 const MAY_SET = /(^|;)\s*(set|reset|discard)\s|\bset_config\b/i;
 const IDLE_TIMEOUT = "idle_in_transaction_session_timeout";
@@ -70,16 +76,19 @@ class EmbeddedServer {
   #hasChanged = true;
   /** The connection that is in a transaction, or in the middle of a request. */
   #holder: Connection | null = null;
-  /** Its transaction is open, or its statement sleeps. */
+  /** Whether the connection that holds the session has an open transaction, or is in `pg_sleep`. */
   #isInTransaction = false;
-  /** The end of its `pg_sleep`, or of its time to be idle. */
+  /**
+   * The timer for the connection that holds the session. It fires at the end of that connection's `pg_sleep` or
+   * idle-in-transaction timeout.
+   */
   #timer: NodeJS.Timeout | undefined;
   #isAsleep = false;
-  /** Those that have asked something, in the order in which they did. */
+  /** The connections that have unanswered requests, in order of arrival. */
   readonly #waiting: Connection[] = [];
-  /** The settings that the session has now, as JSON. Null: they are unknown. */
+  /** The session's current settings as JSON, or null if they are unknown. */
   #applied: string | null = null;
-  /** The holder may have changed them. */
+  /** Whether the connection that holds the session may have changed the session's settings. */
   #mayHaveSet = false;
 
   constructor(resident: EmbeddedResident, probe: string | null, observers: Observers) {
@@ -138,7 +147,7 @@ class EmbeddedServer {
       this.#observers.onGap(gapName("concurrentTransactions"));
   }
 
-  /** Answers what a connection has asked up to the end of a request. */
+  /** Answers a connection's pending messages, up to the end of its next request. */
   #answer(connection: Connection): void {
     const { asked } = connection;
     const end = asked.findIndex(({ kind }) => kind === "Q" || kind === "S");
@@ -208,7 +217,10 @@ class EmbeddedServer {
     else if (status !== null) this.#limitIdleTime(connection, status);
   }
 
-  /** Its transaction has ended. What it has set and listens to is kept for it, and the session is free again. */
+  /**
+   * Frees the shared session after a connection's transaction has ended, and saves that connection's settings and
+   * `LISTEN` channels.
+   */
   #release(connection: Connection, answer: readonly Message[]): void {
     if (connection.settleListening(answer)) {
       const channels = new Set([...this.connections].flatMap((one) => [...one.channels]));
@@ -252,7 +264,10 @@ class EmbeddedServer {
       this.#query(`SELECT set_config(${quoteString(name)}, ${quoteString(value)}, false)`);
   }
 
-  /** An error ends the transaction, too. */
+  /**
+   * Reports a statement as unsupported, and returns the error messages for the client. Like any error, this also aborts
+   * the transaction.
+   */
   #refuse(sql: string, isWhole: boolean): readonly Message[] {
     const status = this.#query("SELECT 1 / 0").at(-1)!;
     const what = CANNOT.exec(sql)![0].replace(/\s+/g, " ");

@@ -17,7 +17,10 @@ import { TIMEOUT_ERRORS, TIMEOUT_PREFIX } from "./timeouts.ts";
 export const PGLITE_PACKAGE = "@electric-sql/pglite";
 const TEMPLATE = fileURLToPath(new URL("./template.mjs", import.meta.url));
 
-/** The clock stands still during a query. So `pg_sleep` returns at once, and tells us to hold back the answer. */
+/**
+ * SQL that replaces `pg_sleep`. The clock does not advance during a query, so the replacement returns at once, and
+ * tells the server to delay the answer.
+ */
 const SLEEP = `
 ALTER FUNCTION pg_catalog.pg_sleep(float8) RENAME TO seatrial_real_pg_sleep;
 CREATE FUNCTION pg_catalog.pg_sleep(seconds float8) RETURNS void LANGUAGE plpgsql STRICT AS $$
@@ -43,9 +46,10 @@ export function findPglite(): string | null {
 }
 
 /**
- * Makes the template of a schema, unless an earlier command has. Throws if the schema has a mistake.
+ * Returns the resident that runs PGlite with a schema. Builds the schema's template database, unless an earlier command
+ * has cached it. Throws if the schema has an error.
  *
- * @param calendarMs the time at which the schema runs
+ * @param calendarMs the wall-clock time at which the schema's statements run
  */
 export function embeddedResident(
   library: string,

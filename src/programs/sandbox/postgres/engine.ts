@@ -6,15 +6,15 @@ import process from "node:process";
 import { PGlite } from "@electric-sql/pglite";
 import { DataFiles, type FileSystem, type WalSink } from "./files.ts";
 
-/** The types of Node have no WebAssembly. */
+/** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object };
 
-/** The services of a simulated process for its Postgres. */
+/** The services that a simulated process provides to its PGlite engine. */
 export interface EngineHost {
-  /** Milliseconds of the calendar, and since some moment. */
+  /** The process's wall clock and monotonic clock, in milliseconds. */
   readonly clock: { date(): number; monotonic(): number };
   random(bytes: Uint8Array): void;
-  /** The write-ahead log of earlier starts; empty: there is none. */
+  /** The write-ahead log from earlier starts of the process. Empty if there is none. */
   readonly log: Uint8Array;
   readonly journal: WalSink;
 }
@@ -32,7 +32,7 @@ interface Module {
 }
 
 const { PGDATA } = PGlite.paths;
-/** The result of `main` when it has started and keeps its state. */
+/** The value that Postgres's `main` returns when it has started successfully and keeps its state. */
 const ALIVE = 99;
 const SETTINGS = {
   search_path: "public",
@@ -53,7 +53,10 @@ const SETTINGS = {
   wal_init_zero: "off",
 };
 
-/** Libraries for functions and full text search. They cannot be loaded later: their memory is restored. */
+/**
+ * The Postgres libraries for PL/pgSQL and full text search, which are loaded at startup. They cannot be loaded later,
+ * because the engine's memory is restored from a snapshot.
+ */
 const LIBRARIES = ["plpgsql", "dict_snowball"];
 const RTLD_NOW = 2;
 const RTLD_GLOBAL = 256;
@@ -62,7 +65,7 @@ const fields = Buffer.from("\0\0\0\0\0\x03\0\0user\0postgres\0database\0postgres
 fields.writeInt32BE(fields.length);
 const STARTUP = new Uint8Array(fields);
 
-/** Memory and files at one moment. */
+/** A snapshot of the engine's memory and files. */
 interface Moment {
   readonly pages: readonly { readonly at: number; readonly bytes: Uint8Array }[];
   readonly stack: number;
@@ -80,7 +83,7 @@ function draw(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Time and randomness are those of the process that uses the engine. */
+/** Makes time and randomness come from the simulated process that currently uses the engine. */
 function borrowClock(): void {
   const RealDate = Date;
   const date = () => owner?.clock.date() ?? 0;
@@ -98,10 +101,10 @@ class Engine {
   readonly #database: PGlite;
   readonly #module: Module;
   readonly #files: DataFiles;
-  /** Before the start of Postgres, and when it was ready for queries. */
+  /** Snapshots of the engine from before Postgres started, and from when it was ready for queries. */
   readonly #unstarted: Moment;
   readonly #started: Moment;
-  /** The messages of Postgres to every client that connects. */
+  /** The messages that Postgres sends to every client that connects. */
   readonly greeting: Uint8Array;
 
   constructor(database: PGlite, template: Uint8Array) {
@@ -120,12 +123,15 @@ class Engine {
     this.#started = this.#save();
   }
 
-  /** It has loaded a library, of which it keeps a part that cannot be put back. */
+  /**
+   * Whether the engine has loaded a library since it started. Such an engine cannot be reused, because restoring a
+   * snapshot does not fully undo the load.
+   */
   get isSpoiled(): boolean {
     return this.#files.libraries.size > 0;
   }
 
-  /** Starts Postgres for a process. Whoever used it before must not use it any more. */
+  /** Starts Postgres for a process. The process that used the engine before must not use it any more. */
   open(next: EngineHost): void {
     owner = next;
     this.#files.journal = null;
@@ -140,7 +146,7 @@ class Engine {
     this.#files.journal = next.journal;
   }
 
-  /** Messages of Postgres's protocol, and what it answers. */
+  /** Sends Postgres protocol messages to the engine, and returns its response. */
   query(user: EngineHost, messages: Uint8Array): Uint8Array {
     if (user !== owner) throw new Error("this Postgres has been started again by another process");
     return this.#database.execProtocolRawSync(messages);
@@ -186,7 +192,7 @@ function isEmpty(page: Uint8Array): boolean {
 
 /** Set once the engine can be used. */
 export let engine: Pick<Engine, "open" | "query" | "greeting"> | null = null;
-/** A process that starts later needs another engine. */
+/** Returns whether this engine can no longer be reused, so that the next process to start needs a new one. */
 export let isSpent: () => boolean = () => true;
 
 borrowClock();

@@ -10,7 +10,7 @@ export interface FileSystem {
   mkdirTree(path: string, mode: number): void;
   chmod(path: string, mode: number): void;
   writeFile(path: string, bytes: Uint8Array, options: { readonly canOwn: boolean }): void;
-  /** Finds all nodes by their names. Those in one place are a chain. */
+  /** Emscripten's hash table of all nodes by name. The nodes in one bucket form a linked list. */
   readonly nameTable: (Node | undefined)[];
   readFile(path: string, options?: object): Uint8Array;
   getDevice(device: number): { readonly stream_ops: Pick<StreamOperations, "read"> };
@@ -21,7 +21,7 @@ interface Node {
   parent: Node;
   readonly mode: number;
   readonly rdev: number;
-  /** Of a file its bytes, of a directory its entries. */
+  /** The bytes of a file, or the entries of a directory. */
   contents: Uint8Array | Record<string, Node>;
   usedBytes: number;
   stream_ops: StreamOperations;
@@ -52,20 +52,20 @@ interface Saved {
   readonly nextInode: number;
 }
 
-/** Postgres makes a file there at each start, with a name that it draws. */
+/** The shared memory directory. At each start, Postgres creates a file with a random name there. */
 const SHARED_MEMORY = "/dev/shm";
-/** The name of a part of the log. */
+/** Matches the file name of a write-ahead log segment. */
 const SEGMENT = /^[0-9A-F]{24}$/;
 const HEADER = 24 + 8;
 
 export class DataFiles {
-  /** Null: nobody wants to know. */
+  /** The receiver of writes to the write-ahead log, or null if they need not be recorded. */
   journal: WalSink | null = null;
   /** The libraries that were loaded since the start, such as extensions. */
   readonly libraries = new Set<string>();
   readonly #fs: FileSystem;
   readonly #root: string;
-  /** Bytes that belong to a saved moment. They are copied before they are changed. */
+  /** The file contents that belong to a snapshot. They are copied before they are changed. */
   readonly #kept = new WeakSet<object>();
 
   constructor(fs: FileSystem, root: string) {
@@ -75,7 +75,10 @@ export class DataFiles {
     fs.chmod(root, 0o700);
   }
 
-  /** Replaces `/dev/urandom`. Emscripten's device keeps some bytes for later, even from one run to the next. */
+  /**
+   * Makes `/dev/urandom` read from `random`. Emscripten's own device buffers some bytes, which would carry over from
+   * one run to the next.
+   */
   drawFrom(random: (bytes: Uint8Array) => void): void {
     const { stream_ops: operations } = this.#fs.getDevice(this.#fs.lookupPath("/dev/urandom").node.rdev);
     operations.read = (_stream, to, offset, length) => {
@@ -143,7 +146,7 @@ export class DataFiles {
     this.#fs.nextInode = nextInode;
   }
 
-  /** Takes one file from another moment. */
+  /** Restores a single file from a snapshot. */
   copyFrom({ nodes }: Saved, path: string): void {
     const { node } = this.#fs.lookupPath(path);
     Object.assign(node, nodes.find(([one]) => one === node)![1]);
@@ -151,7 +154,10 @@ export class DataFiles {
 
   // ---- The write-ahead log
 
-  /** All files share the functions of the file system in memory. These do the same, and a little more. */
+  /**
+   * Wraps the operations of the in-memory file system, which all files share, to track loaded libraries, record writes
+   * to the write-ahead log, and copy snapshot contents on write.
+   */
   #watch(): void {
     const { readFile } = this.#fs;
     this.#fs.readFile = (path, options) => {
@@ -160,7 +166,7 @@ export class DataFiles {
     };
     const operations = this.#fs.lookupPath(`${this.#root}/PG_VERSION`).node.stream_ops;
     const { read, write } = operations;
-    // That is how `dlopen` reads a library.
+    // `dlopen` loads a library through this `read` operation.
     operations.read = (stream, ...rest) => {
       if (stream.node.name.endsWith(".so")) this.libraries.add(stream.node.name);
       return read(stream, ...rest);
@@ -178,7 +184,10 @@ export class DataFiles {
     };
   }
 
-  /** Postgres writes whole pages, of which little is new. */
+  /**
+   * Records a write to the write-ahead log in the journal. Only the changed bytes are recorded, because Postgres writes
+   * whole pages of which little is new.
+   */
   #append(node: Node, bytes: Uint8Array, position: number): void {
     const before = (node.contents as Uint8Array).subarray(position, Math.min(position + bytes.length, node.usedBytes));
     let start = 0;
@@ -195,7 +204,7 @@ export class DataFiles {
     this.journal!.append(entry);
   }
 
-  /** Writes what a journal has, up to where the disk has lost something. */
+  /** Rebuilds the write-ahead log files from a journal, up to the first entry that the disk has lost. */
   replay(log: Uint8Array): void {
     const view = new DataView(log.buffer, log.byteOffset, log.byteLength);
     const segments = new Map<string, Uint8Array>();
@@ -218,5 +227,5 @@ export class DataFiles {
   }
 }
 
-/** As `--wal-segsize` in `template.mjs`. */
+/** The size of a write-ahead log segment. It must match `--wal-segsize` in `template.mjs`. */
 const SEGMENT_BYTES = 1 << 20;

@@ -1,4 +1,5 @@
-// What a simulated Postgres cannot do, in the words of a report. The server reports each as an unsupported call.
+// The features that a simulated Postgres does not support, worded for reports. The server reports each use as an
+// unsupported call.
 import type { Fields, Rows } from "./protocol.ts";
 
 const PREFIX = "postgres.";
@@ -22,14 +23,17 @@ const GAPS = {
   failure: "cannot go on",
 } as const;
 
-/** The name of a gap, as `allowUnsupported` has it. */
+/** Returns the name of an unsupported Postgres call, in the form that `allowUnsupported` takes. */
 export function gapName(kind: keyof typeof GAPS, detail?: string): string {
   return `${PREFIX}${kind}${detail === undefined ? "" : `: ${detail}`}`;
 }
 
 const NEEDS_SUPERUSER = /superuser|_server_(files|program)|denied (to set parameter|for function (pg|lo)_)/i;
 
-/** The gap that has caused an error which a real deployment would not give; null for any other error. */
+/**
+ * If a limitation of the simulation caused a Postgres error that a real deployment would not give, returns the name of
+ * that unsupported call. Returns null for any other error.
+ */
 export function gapBehind({ C: code, M: text = "", D: detail = "", H: hint = "" }: Fields): string | null {
   if (code === "42501" && NEEDS_SUPERUSER.test(text + detail + hint)) return gapName("superuser", text);
   const [, name, file] =
@@ -37,7 +41,9 @@ export function gapBehind({ C: code, M: text = "", D: detail = "", H: hint = "" 
   return (name ?? file) === undefined ? null : gapName("extension", name ?? file);
 }
 
-/** Why a run is undecided after an unsupported call; null if it is not one of Postgres. */
+/**
+ * Explains why a run is undecided after an unsupported Postgres call. Returns null if `name` is not a Postgres call.
+ */
 export function explainPostgresGap(host: string, name: string): string | null {
   const [, kind = "", detail] = /^postgres\.(\w+)(?:: (.*))?$/s.exec(name) ?? [];
   if (!Object.hasOwn(GAPS, kind)) return null;
@@ -47,13 +53,19 @@ export function explainPostgresGap(host: string, name: string): string | null {
   return `${what}. If the program can do without it, add ${JSON.stringify(name)} to allowUnsupported`;
 }
 
-/** Why a run says nothing although it got to its end: the probe of a Postgres still fails. Otherwise null. */
+/**
+ * Explains why a completed run proves nothing if the probe query of a Postgres still fails at its end. Returns null if
+ * the probe does not fail.
+ */
 export function explainProbeFailure(host: string, state: unknown): string | null {
   const failure = (state as { exports?: { postgresProbeError?: unknown } } | null)?.exports?.postgresProbeError;
   return typeof failure === "string" ? `the probe of ${host} fails, so properties see no rows: ${failure}` : null;
 }
 
-/** How either engine tells the simulated process what properties have to know. */
+/**
+ * The callbacks through which both Postgres engines report probe results and unsupported calls to the simulated
+ * process, where properties can see them.
+ */
 export interface Observers {
   onProbe(rows: Rows, error?: string): void;
   onGap(name: string): void;

@@ -12,15 +12,19 @@ import { readSchema } from "./schema.ts";
 import { formatPostgresMessage } from "./wording.ts";
 
 export interface PostgresOptions extends Pick<Service, "mayFail"> {
-  /** The SQL that makes the tables and rows with which each run starts: a file, a folder of migrations, or a list. */
+  /**
+   * The SQL that creates the tables and rows with which each run starts: a file, a folder of migrations, or a list of
+   * these.
+   */
   readonly schema?: string | URL | readonly (string | URL)[];
-  /** A query that is made after each commit. Properties find its rows in `state.exports.rows`. */
+  /** A query that runs after each commit. Properties find its rows in `state.exports.rows`. */
   readonly probe?: string;
   /** The earlier name of `probe`. */
   readonly look?: string;
   /**
-   * `postgres` runs the installed Postgres, whose transactions overlap. `pglite` runs one transaction at a time. Left
-   * out: the first if it is installed. Otherwise the second, and runs in which transactions meet are undecided.
+   * The database engine. `postgres` runs the installed Postgres, whose transactions can overlap. `pglite` runs one
+   * transaction at a time. Defaults to `postgres` if that is installed. Otherwise it falls back to `pglite`, and runs
+   * in which transactions would overlap are undecided.
    */
   readonly engine?: "postgres" | "pglite";
 }
@@ -36,7 +40,12 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
     throw new Error(`postgres() needs an engine. ${INSTALL_HINT}, or run: npm install --save-dev ${PGLITE_PACKAGE}`);
   const own = installed === null ? (engine ?? "pglite") : `postgres ${installed.major}`;
 
-  /** @param recorded the engine that a scenario names. Those without one are from when there was only PGlite */
+  /**
+   * Prepares the Postgres engine for a scenario, and returns it as a resident.
+   *
+   * @param recorded the engine that the scenario names. A scenario without one dates from when PGlite was the only
+   *   engine
+   */
   function prepare(recorded: string | undefined): Resident {
     const name = recorded ?? (engine === undefined && library !== null ? "pglite" : own);
     if (name === "pglite") {
@@ -53,7 +62,7 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
     return nativeResident(installation, files);
   }
 
-  // Whoever defines a simulation learns at once of a mistake in the schema.
+  // Prepare the engine now, so that an error in the schema is reported as soon as the simulation is defined.
   const residents = new Map<string | undefined, Resident>([[own, prepare(own)]]);
   return {
     program: new URL(`./server${SOURCE_EXTENSION}`, import.meta.url),

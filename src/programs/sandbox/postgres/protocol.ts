@@ -1,10 +1,10 @@
 // Messages of Postgres's protocol, version 3.
 
 export interface Message {
-  /** The letter that it begins with. The first messages of a connection have none. */
+  /** The message's type letter. The first messages of a connection have none. */
   readonly kind: string;
   readonly bytes: Buffer;
-  /** Of a query or a statement to prepare. */
+  /** The SQL text, if the message is a Query or a Parse. */
   readonly sql?: string;
 }
 
@@ -14,15 +14,18 @@ const CANCEL = 80_877_102;
 const TLS = 80_877_103;
 const ENCRYPTION = [TLS, 80_877_104];
 
-/** TLS is accepted, and then not encrypted, like all TLS in a simulation. GSSAPI is declined. */
+/**
+ * Returns the server's answer to a request for encryption. TLS is accepted but the connection stays unencrypted, like
+ * all TLS in a simulation. GSSAPI is declined.
+ */
 export function encryptionAnswer({ bytes }: Message): string {
   return bytes.readInt32BE(4) === TLS ? "S" : "N";
 }
 
 /**
- * The complete messages in what has arrived.
+ * Splits received bytes into complete messages and the incomplete rest.
  *
- * @param isFirst nothing was agreed upon yet; then there is at most one
+ * @param isFirst whether the connection is still in its startup phase, in which case at most one message is returned
  */
 export function parseMessages(
   bytes: Buffer,
@@ -51,7 +54,7 @@ export function parseMessages(
   return { messages, rest: bytes.subarray(at) };
 }
 
-/** A message of any kind. A string is written in UTF-8, with a zero at its end; a number has four bytes. */
+/** Builds a protocol message from parts. A string is encoded as zero-terminated UTF-8, and a number as four bytes. */
 export function buildMessage(kind: string, ...parts: readonly (string | number | Uint8Array)[]): Message {
   const body = parts.map((part) => {
     if (typeof part !== "number") return typeof part === "string" ? Buffer.from(`${part}\0`) : part;
@@ -136,7 +139,10 @@ function statementOf(parse: Buffer): string {
   return textAt(parse, parse.indexOf(0, 5) + 1);
 }
 
-/** The same message, with the names of its prepared statements behind a prefix. */
+/**
+ * Returns the bytes of a message with `prefix` added to the name of its prepared statement. The unnamed statement is
+ * left unchanged.
+ */
 export function prefixStatementNames({ kind, bytes }: Message, prefix: string): Buffer {
   let at: number;
   if (kind === "P") at = 5;
@@ -155,7 +161,7 @@ export function sqlBytesOf({ kind, bytes }: Message): Buffer {
   return bytes.subarray(start, bytes.indexOf(0, start));
 }
 
-/** The same Query or Parse with other SQL. */
+/** Returns a copy of a Query or Parse message with its SQL replaced. */
 export function withSql(message: Message, sql: Uint8Array): Message {
   const { kind, bytes } = message;
   const old = sqlBytesOf(message);
@@ -163,12 +169,12 @@ export function withSql(message: Message, sql: Uint8Array): Message {
   return buildMessage(kind, bytes.subarray(5, start), sql, bytes.subarray(start + old.length));
 }
 
-/** A simple query. */
+/** Returns the bytes of a simple Query message. */
 export function queryMessage(sql: string): Uint8Array {
   return new Uint8Array(buildMessage("Q", sql).bytes);
 }
 
-/** An error, as "feature not supported". */
+/** Builds an error message with the SQLSTATE for "feature not supported". */
 export function errorMessage(message: string): Message {
   return errorWith({ C: "0A000", M: message });
 }
@@ -207,5 +213,8 @@ function typed(text: string | null, type: number): unknown {
   return NUMBERS.has(type) ? Number(text) : text;
 }
 
-/** The SQLSTATE of the notices by which our own functions in Postgres ask for something, such as `sleep 0.5`. */
+/**
+ * The SQLSTATE of the notices that seatrial's own SQL functions raise to send a request to the simulator, such as
+ * `sleep 0.5`.
+ */
 export const REQUEST_CODE = "ST001";

@@ -4,7 +4,10 @@ import { gapName } from "./gaps.ts";
 import { keywordOf, type Statement, splitStatements, type Token } from "./sql.ts";
 import { isTimeoutName, TIMEOUT_PREFIX } from "./timeouts.ts";
 
-/** Keywords that read the clock, and their types. They become calls of functions with the same names. */
+/**
+ * The SQL keywords that read the clock, with their result types. They are rewritten to calls of functions with the same
+ * names.
+ */
 export const TIME_KEYWORDS: Readonly<Record<string, string>> = {
   current_timestamp: "timestamptz",
   localtimestamp: "timestamp",
@@ -13,14 +16,20 @@ export const TIME_KEYWORDS: Readonly<Record<string, string>> = {
   current_date: "date",
 };
 
-/** Input that a type of date or time reads as the present. */
+/** Matches input that a date or time type interprets relative to the current time, such as `now` or `tomorrow`. */
 export const PRESENT = /^\s*(now(\(\))?|(today|tomorrow|yesterday)( [\d:]+)?)\s*$/i;
 
 const TIME_TYPE = /^(date|time|timetz|timestamp|timestamptz|zone)$/;
-/** Not `pg_statio_all_tables`, in which Sequelize looks up the names of tables. */
+/**
+ * Matches the names of views and functions that expose the real server's locks and statistics. `pg_statio_all_tables`
+ * is excluded, because Sequelize looks up table names in it.
+ */
 const STATISTICS = /^(pg_locks|pg_blocking_pids|pg_stat_\w+|pg_current_wal_\w+|pg_control_\w+)$/;
 const UNSEEDED = /^(pgp_(sym|pub)_encrypt(_bytea)?|array_shuffle|array_sample)$/;
-/** Up to version 15, whoever may create roles may also grant these. */
+/**
+ * Matches the predefined roles that give access to the server's programs and files. Up to Postgres 15, any role that
+ * may create roles may also grant these.
+ */
 const SERVER_ROLE = /^pg_(execute_server_program|(read|write)_server_files)$/;
 
 export interface Rewritten {
@@ -30,9 +39,12 @@ export interface Rewritten {
 
 interface Scope {
   readonly sql: string;
-  /** False: the engine has virtual time and seeded randomness of its own, and only timeouts and the database are replaced. */
+  /**
+   * Whether the SQL is for an installed Postgres. If false, the engine has its own virtual time and seeded randomness,
+   * so only timeouts and the database name are rewritten.
+   */
   readonly isNative: boolean;
-  /** In the body of a function or a `DO`. */
+  /** Whether the SQL is the body of a function or of a `DO` block. */
   readonly isBody: boolean;
   readonly gaps: Set<string>;
 }
@@ -81,7 +93,11 @@ function replacementOf(scope: Scope, tokens: readonly Token[], i: number): strin
   return `pg_catalog."${value}"${keywordOf(tokens[i + 1]) === "(" ? "" : "()"}`;
 }
 
-/** A real Postgres has a `set_config` of ours, which also covers names that are parameters. */
+/**
+ * Returns whether the function `caller` takes a setting name that has to be rewritten. With an installed Postgres,
+ * `set_config` needs no rewriting, because seatrial replaces it by a version that also handles names passed as
+ * parameters.
+ */
 function namesSetting({ isNative }: Scope, caller: string): boolean {
   return caller === "current_setting" || (caller === "set_config" && !isNative);
 }

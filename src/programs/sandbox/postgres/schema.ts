@@ -7,15 +7,17 @@ export type SchemaSource = string | URL;
 
 export interface SchemaFile {
   readonly path: string;
-  /** The part to run. Its lines are those of the file. */
+  /** The part of the file to run. Its line numbers match those of the file. */
   readonly sql: string;
 }
 
-/** Migrations that undo others: golang-migrate, Diesel, db-migrate, Postgrator and Flyway. */
+/** Matches the file names of down migrations in golang-migrate, Diesel, db-migrate, Postgrator and Flyway. */
 const DOWN_FILE = /(^|[._-])down\.sql$|\.undo\.|^U[\d._]+__/;
-/** The same as the second part of a file: node-pg-migrate, dbmate, goose and sql-migrate. */
+/**
+ * Matches the comment that begins the down migration inside a file, in node-pg-migrate, dbmate, goose and sql-migrate.
+ */
 const DOWN_PART = /^\s*--[\s-]*(down migration|migrate:down|\+goose down|\+migrate down)\b/im;
-/** pg_dump writes these commands for psql. */
+/** Matches the psql commands `\restrict` and `\unrestrict`, which pg_dump writes. */
 const RESTRICTION = /^\\(un)?restrict \w+/gm;
 
 /** The files in the order in which they run. Throws if one is missing. */
@@ -41,7 +43,7 @@ function migrationsIn(folder: string): readonly string[] {
   return files;
 }
 
-/** Drizzle lists its migrations. */
+/** Returns the paths of the migration files that Drizzle's journal lists. */
 function journalEntries(journal: string, folder: string): readonly string[] {
   let files: string[];
   try {
@@ -55,7 +57,10 @@ function journalEntries(journal: string, folder: string): readonly string[] {
   return files;
 }
 
-/** Prisma has a folder for each migration. Numbers in names count by their value. */
+/**
+ * Returns the SQL files in a folder, except down migrations, sorted by name with numbers compared by value. Searches
+ * `depth` levels of subfolders, because Prisma has a folder for each migration.
+ */
 function sqlFilesIn(folder: string, depth: number): readonly string[] {
   const stem = (name: string) => name.replace(/__.*/, "");
   const byNumber = new Intl.Collator("en", { numeric: true }).compare;
@@ -69,7 +74,7 @@ function sqlFilesIn(folder: string, depth: number): readonly string[] {
     });
 }
 
-/** `file:line` of a place in a file's SQL, or of a line below it. */
+/** Returns `file:line` for an offset in a schema file's SQL, moved down by `linesBelow` lines. */
 export function placeIn({ path, sql }: SchemaFile, offset: number, linesBelow = 0): string {
   return `${path}:${sql.slice(0, offset).split("\n").length + linesBelow}`;
 }

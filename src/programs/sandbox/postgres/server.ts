@@ -13,7 +13,10 @@ const { $resident: resident, $unsupported: unsupported } = globalThis as unknown
 
 /** The rows that the probe query finds. Properties see them. */
 export let rows: Rows = [];
-/** Why the probe fails, as it does until a migration has made its tables. It must not fail at the end of a run. */
+/**
+ * The error of the probe query, if it fails. Failing is normal until a migration has created its tables, but the probe
+ * must succeed at the end of a run.
+ */
 export let postgresProbeError: string | undefined;
 
 const observers: Observers = {
@@ -25,7 +28,7 @@ const observers: Observers = {
     try {
       unsupported(name);
     } catch {
-      // It is reported. The server goes on, for simulations that allow it.
+      // The unsupported call has been reported. Keep the server running, for simulations that allow the call.
     }
   },
 };

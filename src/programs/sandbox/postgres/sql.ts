@@ -1,16 +1,16 @@
 // The tokens and statements of SQL, as in chapter 4.1 of Postgres's manual ("Lexical Structure"). No grammar.
 
 export interface Token {
-  /** `name`: a quoted identifier. `string`: in single quotes or dollar quotes. */
+  /** The kind of token. A `name` is a quoted identifier, and a `string` is in single quotes or dollar quotes. */
   readonly kind: "word" | "name" | "string" | "symbol";
-  /** A word in lower case; a name or a string without its quotes. */
+  /** The token's text. A word is in lower case, and a name or a string has its quotes removed. */
   readonly value: string;
   readonly start: number;
   readonly end: number;
 }
 
 export interface Statement {
-  /** Without the semicolon. There is at least one. */
+  /** The statement's tokens, without the closing semicolon. Never empty. */
   readonly tokens: readonly Token[];
   readonly start: number;
   readonly end: number;
@@ -25,7 +25,10 @@ function matchAt(pattern: RegExp, sql: string, at: number): string | null {
   return pattern.exec(sql)?.[0] ?? null;
 }
 
-/** Everything but blanks and comments. A quote or comment that is not closed lasts to the end. */
+/**
+ * Splits SQL into tokens, skipping whitespace and comments. An unclosed quote or comment extends to the end of the
+ * text.
+ */
 export function tokenize(sql: string): readonly Token[] {
   const tokens: Token[] = [];
   for (let at = 0; at < sql.length; ) {
@@ -41,7 +44,7 @@ export function tokenize(sql: string): readonly Token[] {
   return tokens;
 }
 
-/** Such comments nest. */
+/** Returns the offset just after the block comment that begins at `start`. Block comments nest in Postgres. */
 function endOfComment(sql: string, start: number): number {
   const marks = /\/\*|\*\//g;
   marks.lastIndex = start;
@@ -73,7 +76,12 @@ function tokenAt(sql: string, start: number): Token {
   };
 }
 
-/** @param open the place of the quote. After an `E`, a backslash escapes the next character; it stays in the value */
+/**
+ * Reads the quoted string or identifier that begins at `start`.
+ *
+ * @param open the offset of the opening quote. If an `E` precedes it, a backslash escapes the next character, and is
+ *   kept in the value
+ */
 function quotedAt(sql: string, start: number, open: number): Token {
   const quote = sql[open]!;
   let at = open + 1;
@@ -83,12 +91,15 @@ function quotedAt(sql: string, start: number, open: number): Token {
   return { kind: quote === "'" ? "string" : "name", value, start, end: Math.min(at + 1, sql.length) };
 }
 
-/** A word or symbol as it is, and "" for anything quoted, which is never a keyword. */
+/** Returns the text of a word or symbol token. Returns "" for a quoted token, which is never a keyword. */
 export function keywordOf(token: Token | undefined): string {
   return token?.kind === "word" || token?.kind === "symbol" ? token.value : "";
 }
 
-/** A semicolon ends a statement, except in brackets (`CREATE RULE`) and in `BEGIN ATOMIC … END`. */
+/**
+ * Splits SQL into statements. A semicolon ends a statement, except inside brackets (as in `CREATE RULE`) and inside
+ * `BEGIN ATOMIC … END`.
+ */
 export function splitStatements(sql: string): readonly Statement[] {
   const statements: Statement[] = [];
   let tokens: Token[] = [];

@@ -13,7 +13,7 @@ const [output, empty, time] = process.argv.slice(2);
 /** @type {{ path: string, sql: string, statements: [start: number, end: number][] }[]} */
 const schema = JSON.parse(readFileSync(0, "utf8"));
 
-/** Their files go into the template, so that programs can create them, too. */
+/** The Postgres extensions whose files are included in the template, so that programs can create them too. */
 const EXTENSIONS =
   "btree_gin btree_gist citext cube fuzzystrmatch hstore intarray ltree pg_trgm pgcrypto tablefunc unaccent uuid_ossp";
 

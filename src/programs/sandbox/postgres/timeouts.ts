@@ -2,7 +2,7 @@
 import { buildMessage, type Fields, type Message, SYNC, valuesOf } from "./protocol.ts";
 import { keywordOf, type Statement } from "./sql.ts";
 
-/** Each timeout, and the error that Postgres sends when it strikes. */
+/** The timeout settings, each with the error that Postgres sends when it expires. */
 export const TIMEOUT_ERRORS = {
   statement_timeout: { C: "57014", M: "canceling statement due to statement timeout" },
   lock_timeout: { C: "55P03", M: "canceling statement due to lock timeout" },
@@ -17,7 +17,11 @@ export const TIMEOUT_ERRORS = {
 
 export type TimeoutName = keyof typeof TIMEOUT_ERRORS;
 export const TIMEOUT_NAMES = Object.keys(TIMEOUT_ERRORS) as readonly TimeoutName[];
-/** Postgres accepts any setting with a dot in its name, and treats it like others in `SET LOCAL` and `ROLLBACK`. */
+/**
+ * The prefix under which seatrial stores the timeout settings, so that Postgres keeps their values without enforcing
+ * them. Postgres accepts any setting with a dot in its name, and handles it like any other in `SET LOCAL` and
+ * `ROLLBACK`.
+ */
 export const TIMEOUT_PREFIX = "seatrial.";
 
 /** The values of the timeouts that are set, as they were written. */
@@ -29,7 +33,10 @@ export function isTimeoutName(name: string | undefined): name is TimeoutName {
 
 const UNITS_MS = { "": 1, us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Milliseconds; infinite for a timeout that is off, and NaN for a value that Postgres would refuse. */
+/**
+ * Parses a timeout setting into milliseconds. Returns Infinity for a disabled timeout, and NaN for a value that
+ * Postgres would reject.
+ */
 export function parseTimeout(value = "0"): number {
   const [, number, unit = ""] = /^\s*(\d*\.?\d+(?:e\+?\d+)?)\s*(us|ms|s|min|h|d)?\s*$/.exec(value) ?? [];
   const ms = Math.round(Number(number) * UNITS_MS[unit as keyof typeof UNITS_MS]);
@@ -48,7 +55,10 @@ export function timeoutSetBy({ tokens }: Statement): Timeouts | null {
 const NO_VALUES = new Uint8Array(6);
 const OWN = "seatrial";
 
-/** Asks a session for its timeouts. It takes no snapshot, and leaves the unnamed statement and portal alone. */
+/**
+ * The messages that query a session's timeout settings. They take no snapshot, and do not touch the unnamed statement
+ * or portal.
+ */
 export const SHOW_TIMEOUTS: readonly Message[] = [
   ...TIMEOUT_NAMES.flatMap((name) => [
     buildMessage("P", OWN, `SHOW ${TIMEOUT_PREFIX}${name}`, new Uint8Array(2)),
@@ -60,13 +70,16 @@ export const SHOW_TIMEOUTS: readonly Message[] = [
   SYNC,
 ];
 
-/** The answer to {@link SHOW_TIMEOUTS}. */
+/** Parses the timeout settings from the answer to {@link SHOW_TIMEOUTS}. */
 export function timeoutsIn(answer: readonly Message[]): Timeouts {
   const values = answer.filter(({ kind }) => kind === "D").map((row) => valuesOf(row)[0]);
   return Object.fromEntries(TIMEOUT_NAMES.map((name, i) => [name, values[i] || "0"]));
 }
 
-/** The settings in a startup message: its parameters, and those in `options`, such as `-c search_path=shop`. Timeouts get our names. */
+/**
+ * Returns the settings in a startup message: its parameters, and those in `options`, such as `-c search_path=shop`. The
+ * names of timeouts get `TIMEOUT_PREFIX`.
+ */
 export function settingsIn(parameters: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const words = (parameters.get("options") ?? "").match(/(?:\\.|[^\s\\])+/g) ?? [];
   const options = words.flatMap((word) => {
@@ -78,7 +91,10 @@ export function settingsIn(parameters: ReadonlyMap<string, string>): ReadonlyMap
   return new Map([...options, ...others].map(([name, value]) => [ownName(name.toLowerCase()), value]));
 }
 
-/** The column of `SHOW statement_timeout` has the name of the setting. */
+/**
+ * Removes `TIMEOUT_PREFIX` from the column name in a RowDescription. This is needed because a query such as `SHOW
+ * statement_timeout` names its column after the rewritten setting.
+ */
 export function withoutTimeoutPrefix(description: Message): Message {
   const { bytes } = description;
   const end = 7 + TIMEOUT_PREFIX.length;

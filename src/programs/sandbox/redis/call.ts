@@ -2,16 +2,16 @@
 import { ErrorReply, OK, type Reply } from "./reply.ts";
 import type { Keyspace } from "./store.ts";
 
-/** One call of a command. */
+/** The arguments and context for one execution of a Redis command. */
 export interface CommandCall {
-  /** Without the name of the command. */
+  /** The command's arguments, without the command name. */
   readonly args: readonly string[];
   readonly store: Keyspace;
-  /** Milliseconds of the calendar when the command began: it stays the same while a script runs. */
+  /** The wall-clock time in milliseconds at which the command began. It does not advance while a script runs. */
   readonly now: number;
-  /** From 0 up to 1. */
+  /** Returns a random number in [0, 1). */
   random(): number;
-  /** Hears for how long entries of a stream must be idle before this command claims them. */
+  /** Called with the minimum idle time that stream entries need before this command claims them. */
   readonly onIdleTime?: (ms: number) => void;
 }
 
@@ -27,12 +27,12 @@ export function replyingOk(run: (call: CommandCall) => unknown): Command[1] {
   };
 }
 
-/** A command that waits until one of its keys has something. */
+/** A blocking command that waits until one of its keys has data. */
 export class BlockedCommand {
   readonly keys: readonly string[];
-  /** In milliseconds; 0: forever. */
+  /** The timeout in milliseconds. 0 means to wait forever. */
   readonly timeoutMs: number;
-  /** Null: still nothing. */
+  /** Tries the command again. Returns its reply, or null if there is still no data. */
   readonly attempt: () => Reply;
   readonly otherwise: Reply;
   constructor(keys: readonly string[], timeoutMs: number, attempt: () => Reply, otherwise: Reply) {
@@ -47,7 +47,7 @@ export const SYNTAX_ERROR = "ERR syntax error";
 export const NOT_AN_INTEGER = "ERR value is not an integer or out of range";
 export const NOT_A_FLOAT = "ERR value is not a valid float";
 
-/** An integer of 64 bits. */
+/** Parses a signed 64-bit integer. Throws an error reply with `message` if the text is not one. */
 export function parseLong(text: string | undefined, message: string = NOT_AN_INTEGER): bigint {
   if (text === undefined) throw new ErrorReply(SYNTAX_ERROR);
   if (!/^(0|-?[1-9]\d{0,18})$/.test(text) || !fitsLong(BigInt(text))) throw new ErrorReply(message);
@@ -56,19 +56,19 @@ export function parseLong(text: string | undefined, message: string = NOT_AN_INT
 
 export const fitsLong = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
 
-/** The same as a number, for indexes, counts and times. */
+/** Parses a 64-bit integer and returns it as a `number`, for indexes, counts and times. */
 export function parseInteger(text: string | undefined, message: string = NOT_AN_INTEGER): number {
   return Number(parseLong(text, message));
 }
 
-/** An integer that is at least `least`. */
+/** Parses an integer that must be at least `least`. Otherwise throws an error reply with `message`. */
 export function parseAtLeast(least: number, text: string | undefined, message: string): number {
   const value = parseInteger(text, message);
   if (value < least) throw new ErrorReply(message);
   return value;
 }
 
-/** How many items a command takes out. */
+/** Parses the number of items that a command pops. It must not be negative. */
 export function parseCount(text: string): number {
   return parseAtLeast(0, text, "ERR value is out of range, must be positive");
 }
@@ -85,7 +85,10 @@ export function parseDouble(text: string | undefined, message: string = NOT_A_FL
   return Number(text);
 }
 
-/** Options behind the fixed arguments: each name has as many values as `known` says. */
+/**
+ * Parses the options that follow a command's fixed arguments. `known` gives the number of values that each option name
+ * takes.
+ */
 export function parseOptions(
   args: readonly string[],
   known: Readonly<Record<string, number>>,
@@ -101,7 +104,9 @@ export function parseOptions(
   return found;
 }
 
-/** The part of a list or a text between two indexes, of which negative ones count from its end. */
+/**
+ * Returns the part of a list or string from index `start` to `stop`, inclusive. Negative indexes count from the end.
+ */
 export function indexRange<T extends { readonly length: number; slice(from: number, to: number): T }>(
   items: T,
   start: number,
@@ -112,7 +117,7 @@ export function indexRange<T extends { readonly length: number; slice(from: numb
   return items.slice(from, Math.max(from, to + 1));
 }
 
-/** Whether a text fits a pattern with `*`, `?`, `[a-z]` and `\`. */
+/** Returns a function that tests whether a text matches a glob pattern with `*`, `?`, `[a-z]` and `\`. */
 export function matchesGlob(pattern: string): (text: string) => boolean {
   const literal = (one: string) => `\\x${one.charCodeAt(0).toString(16).padStart(2, "0")}`;
   // Ranges may run backwards, and a set may lack its end.
@@ -129,7 +134,10 @@ export function matchesGlob(pattern: string): (text: string) => boolean {
   return (text) => expression.test(text);
 }
 
-/** `SCAN` and its like: everything in one go, because keys do not change in the middle of a command. */
+/**
+ * Returns the matching items for `SCAN` and related commands. All items come in the first batch, because keys do not
+ * change in the middle of a command.
+ */
 export function scanReply<T>(
   items: readonly T[],
   nameOf: (item: T) => string,

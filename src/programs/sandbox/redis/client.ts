@@ -1,24 +1,24 @@
-/** One connection, and what Redis remembers of it. */
+/** A client connection, with the state that Redis keeps for it. */
 export class Client {
   readonly id: number;
   readonly send: (bytes: string) => void;
   version: 2 | 3 = 2;
   database = 0;
   name = "";
-  /** Commands since MULTI; null: there was none. */
+  /** The commands queued since MULTI, or null if no transaction is open. */
   queue: (readonly string[])[] | null = null;
-  /** One of them was refused. */
+  /** Whether a command was rejected since MULTI, so that EXEC will abort the transaction. */
   isSpoiled = false;
   /** The commands that EXEC has just run. */
   executed: readonly (readonly string[])[] | null = null;
-  /** Databases and keys since WATCH. */
+  /** The keys that the client watches with WATCH, each together with its database number. */
   readonly watched = new Set<string>();
   hasSeenChange = false;
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
-  /** It waits for a key. Its next commands have to wait, too. */
+  /** Whether the client is blocked, waiting for a key. Its later commands have to wait too. */
   isBlocked = false;
-  /** Takes the commands that have waited. */
+  /** Resumes processing the commands that the client sent while it was blocked. */
   proceed: () => void = () => {};
 
   constructor(id: number, send: (bytes: string) => void) {

@@ -8,7 +8,7 @@ const DECIMALS = 17;
 
 const bitsOf = (value: bigint) => value.toString(2).length;
 
-/** The nearest `long double`. */
+/** Rounds a fraction to the nearest `long double`. */
 function rounded([numerator, denominator]: Fraction): Fraction {
   const size = numerator < 0n ? -numerator : numerator;
   const scaled = (shift: number): Fraction =>
@@ -26,7 +26,7 @@ function parse(text: string): Fraction {
   return rounded(power < 0n ? [digits, 10n ** -power] : [digits * 10n ** power, 1n]);
 }
 
-/** The sum of two finite decimal numbers, as Redis writes it: with 17 decimals, less the zeros at their end. */
+/** Adds two finite decimal numbers, and formats the sum as Redis does: with 17 decimals, and trailing zeros removed. */
 export function addDecimals(first: string, second: string): string {
   const [[a, b], [c, d]] = [parse(first), parse(second)];
   const [numerator, denominator] = rounded([a * d + c * b, b * d]);

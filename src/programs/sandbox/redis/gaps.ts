@@ -1,7 +1,11 @@
-// What a real Redis has and this one lacks. The client gets an error, and the run is undecided.
+// The features of a real Redis that the simulated one lacks. A client that uses one gets an error, and the run is
+// undecided.
 import { ErrorReply } from "./reply.ts";
 
-/** The error for a gap. Its name is the one that reports show, and that `allowUnsupported` takes. */
+/**
+ * The error reply for a Redis feature that is not simulated. `gap` is the name that reports show, and that
+ * `allowUnsupported` takes.
+ */
 export class Unsupported extends ErrorReply {
   readonly gap: string;
   constructor(gap: string, message = `ERR ${gap} cannot be simulated`) {
@@ -10,7 +14,10 @@ export class Unsupported extends ErrorReply {
   }
 }
 
-/** An unknown subcommand may be one of a later Redis, so it is a gap rather than the program's mistake. */
+/**
+ * Returns the error for an unknown subcommand. It counts as unsupported rather than as the program's bug, because a
+ * later Redis may have that subcommand.
+ */
 export function unknownSubcommand(command: string, action: string): Unsupported {
   const message = `ERR unknown subcommand '${action}'. Try ${command} HELP.`;
   return new Unsupported(`${command} ${action.toUpperCase()}`, message);
@@ -19,7 +26,7 @@ export function unknownSubcommand(command: string, action: string): Unsupported 
 const CONDITIONS = ["IFEQ", "IFNE", "IFDEQ", "IFDNE"];
 const REFERENCES = ["KEEPREF", "DELREF", "ACKED"];
 
-/** Options of real commands that the parsers here reject. */
+/** The options that a real Redis accepts and the simulated one rejects, by command. */
 const MISSING_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   SET: CONDITIONS,
   COPY: ["DB"],
@@ -32,7 +39,10 @@ const MISSING_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(["ZUNION", "ZINTER", "ZUNIONSTORE", "ZINTERSTORE"].map((name) => [name, ["COUNT"]])),
 };
 
-/** The gap behind the error that a command has got; null: a real Redis refuses the command, too. */
+/**
+ * Returns the name of the unsupported feature that caused a command's error, or null if a real Redis would reject the
+ * command too.
+ */
 export function gapOf([name, ...args]: readonly string[], error: ErrorReply): string | null {
   if (error instanceof Unsupported) return error.gap;
   const command = name!.toUpperCase();

@@ -5,8 +5,8 @@ import { formatRedisMessage } from "./wording.ts";
 
 export interface RedisOptions extends Pick<Service, "mayFail"> {
   /**
-   * When what was written reaches the disk, as the setting of this name does with `appendonly yes`. Left out: never,
-   * and a Redis that was killed comes back empty.
+   * Controls when writes reach the disk, like the Redis setting of this name with `appendonly yes`. By default nothing
+   * is written to disk, so a Redis that is killed restarts empty.
    */
   readonly appendfsync?: "always" | "everysec";
 }

@@ -25,7 +25,10 @@ import { ErrorReply, formatDouble, type Reply, Status } from "./reply.ts";
 import { type Lua, type Script, sha1Of } from "./scripts.ts";
 import { VERSION } from "./version.ts";
 
-/** Redis would answer BUSY to other clients while such a script runs. Virtual time stands still, so it is a gap. */
+/**
+ * The most Lua instructions that a script may run. A real Redis would answer BUSY to other clients during a longer
+ * script. That is unsupported here, because virtual time does not advance while a script runs.
+ */
 const INSTRUCTIONS_MAX = 20_000_000;
 const ENDLESS = "a Lua script of more than 20 million instructions";
 
@@ -33,13 +36,16 @@ const ENDLESS = "a Lua script of more than 20 million instructions";
 let running: {
   readonly script: Script;
   readonly call: (command: readonly string[]) => Reply;
-  /** What `tostring` has given to tables. fengari's own addresses depend on earlier scripts. */
+  /**
+   * The addresses that `tostring` has returned for tables in this script. A table's position in this list replaces its
+   * address, because fengari's own addresses depend on earlier scripts.
+   */
   readonly addresses: string[];
-  /** Where it has failed. */
+  /** The line of the script at which it failed. */
   line: number;
 };
 
-/** A reply as a script sees it: null is false, as Redis has it. */
+/** Converts a Redis reply to the Lua value that a script sees. As in Redis, null becomes false. */
 function toLua(reply: Reply): LuaValue {
   if (reply === null) return false;
   if (typeof reply === "bigint") return Number(reply);
@@ -61,7 +67,7 @@ function toLua(reply: Reply): LuaValue {
   }
 }
 
-/** The result of a script, as Redis sends it. */
+/** Converts a script's Lua result to a Redis reply. */
 function replyOf(value: LuaValue): Reply {
   if (typeof value === "string") return value;
   if (typeof value === "number") return castToInteger(value);
@@ -111,7 +117,7 @@ const PRELUDE_ARGUMENTS: readonly LuaFunction[] = [
   }),
 ];
 
-// These stay at the bottom of the stack.
+// The stack indexes of four values that stay at the bottom of the Lua stack.
 const [ENVIRONMENT, GLOBALS, COMPILED, ON_ERROR] = [1, 2, 3, 4];
 
 function noteLine(state: State): number {

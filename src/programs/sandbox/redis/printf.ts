@@ -7,7 +7,7 @@ function fractionOf(value: number): readonly [bigint, bigint] {
   return [BigInt(whole), 1n << exponent];
 }
 
-/** The nearest integer to a quotient of positive numbers; of two, the even one. */
+/** Divides two positive integers and rounds to the nearest integer, with ties going to the even one. */
 export function divideRounding(numerator: bigint, denominator: bigint): bigint {
   const [quotient, twiceLeft] = [numerator / denominator, (numerator % denominator) * 2n];
   return twiceLeft > denominator || (twiceLeft === denominator && quotient % 2n === 1n) ? quotient + 1n : quotient;
@@ -42,7 +42,7 @@ function general(value: number, significant: number): string {
   return chosen.replace(/(?:\.0*|(\.\d*?)0+)(?=e|$)/, "$1");
 }
 
-/** `%e`, `%f` or `%g` with a precision. */
+/** Formats a number as C's `%e`, `%f` or `%g` does with the given precision. */
 function formatFloat(value: number, style: string, precision: number): string {
   if (Number.isNaN(value)) return "nan";
   const sign = value < 0 || Object.is(value, -0) ? "-" : "";
@@ -51,7 +51,7 @@ function formatFloat(value: number, style: string, precision: number): string {
   return sign + (style === "f" ? fixed : exponential)(value, precision);
 }
 
-/** As Lua 5.1 turns a number into a string: `%.14g`. */
+/** Converts a number to a string as Lua 5.1 does, with `%.14g`. */
 export function formatLuaNumber(value: number): string {
   return Number.isInteger(value) && value !== 0 && Math.abs(value) < 1e14 ? String(value) : formatFloat(value, "g", 14);
 }
@@ -61,7 +61,7 @@ export function castToInteger(value: number): bigint {
   return Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
 }
 
-/** The next arguments of `string.format`. */
+/** Reads the next argument of `string.format`, as a number or as a string. */
 export interface FormatArguments {
   number(): number;
   text(): string;

@@ -1,5 +1,5 @@
-// What a Redis does with the commands of its clients: transactions, waiting, subscriptions and scripts. It knows no
-// sockets and no disk.
+// The core of the simulated Redis: executes clients' commands, including transactions, blocking commands, subscriptions
+// and scripts. It does not deal with sockets or the disk.
 import { BlockedCommand, type Command, type CommandCall } from "./call.ts";
 import { Client } from "./client.ts";
 import { GROUP_COMMANDS } from "./commands/groups.ts";
@@ -33,28 +33,28 @@ const DATA: ReadonlyMap<string, Command> = new Map(
 const CONNECTION: ReadonlyMap<string, ServerCommand> = new Map(
   [SERVER_COMMANDS, PUBSUB_COMMANDS, SCRIPT_COMMANDS].flatMap((commands) => Object.entries(commands)),
 );
-/** The commands that version 2 allows to a subscribed client. */
+/** Matches the commands that a subscribed client may send in protocol version 2 (RESP2). */
 const WHILE_SUBSCRIBED = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;
 const DATABASES = 16;
 
-/** The services of a process for its Redis. */
+/** The services that the simulated process provides to its Redis. */
 export interface RedisHost {
   now(): number;
   random(): number;
   /** Calls a function after some milliseconds. */
   later(ms: number, fn: () => void): unknown;
-  /** Keeps what has changed something, before its client hears of it. */
+  /** Persists a batch of commands that changed data. Called before the client gets its reply. */
   keep(work: CommandBatch): void;
   readonly lua: Lua | null;
-  /** When `keep` syncs; undefined: it keeps nothing. */
+  /** The `appendfsync` setting, which says when `keep` syncs to disk. Undefined if `keep` persists nothing. */
   readonly appendfsync?: string | undefined;
-  /** Hears of a command or an option that a real Redis has and this one lacks. */
+  /** Called when a client uses a command or option that a real Redis has and this one lacks. */
   reportGap?(name: string): void;
-  /** Hears of a time that clients rely on, such as the expiry of a lock. */
+  /** Called with a duration that clients rely on, such as the expiry of a lock. */
   reportDuration?(ms: number, what: string): void;
 }
 
-/** Commands that belong together, and all that their outcome depends on. */
+/** Commands that are persisted and replayed as one unit, with everything that their outcome depends on. */
 export interface CommandBatch {
   readonly database: number;
   readonly commands: readonly (readonly string[])[];
@@ -77,10 +77,10 @@ export class Redis {
   readonly stores: readonly Keyspace[];
   /** The time at which the command began. */
   now = 0;
-  /** Of the random numbers in this command. */
+  /** The state of the random number generator for the current command. */
   #seed = 0;
   #changes = 0;
-  /** Databases and keys that this command has changed. */
+  /** The keys that the current command has changed, each together with its database number. */
   readonly #touched = new Set<string>();
   readonly #blocked: Blocked[] = [];
 
@@ -123,13 +123,13 @@ export class Redis {
     this.surroundings.keep({ database, commands: whole, now: this.now, seed });
   }
 
-  /** From 0 up to 1, and the same when the command is done again. */
+  /** Returns a random number in [0, 1). A replay of the command gets the same numbers. */
   readonly random = (): number => {
     this.#seed = (Math.imul(this.#seed, 1_103_515_245) + 12_345) & 0x7fffffff;
     return this.#seed / 2 ** 31;
   };
 
-  /** Undefined: the answer has been sent already. */
+  /** Executes a client's command and returns its reply. Returns undefined if the reply has already been sent. */
   #reply(client: Client, command: readonly string[]): Reply | BlockedCommand | undefined {
     const name = command[0]!.toUpperCase();
     try {
@@ -162,7 +162,7 @@ export class Redis {
     if (arity === undefined) {
       const args = command.slice(1).map((arg) => `'${arg.slice(0, 128)}' `);
       const more = args.length === 0 ? "" : `, with args beginning with: ${args.join("").slice(0, 128)}`;
-      // It may be one of a later Redis, or of a module.
+      // An unknown command counts as unsupported, because a later Redis or a module may have it.
       throw new Unsupported(name, `ERR unknown command '${command[0]!.slice(0, 128)}'${more}`);
     }
     const count = command.length - 1;
@@ -171,7 +171,7 @@ export class Redis {
     return DATA.has(name) ? "data" : "connection";
   }
 
-  /** Carries out a command on data. */
+  /** Executes a command that reads or writes data, as opposed to a connection command. */
   run(client: Pick<Client, "database">, [name, ...args]: readonly string[]): Reply | BlockedCommand {
     const redis = this;
     const call: CommandCall = {
@@ -189,7 +189,7 @@ export class Redis {
     return reply.attempt() ?? reply;
   }
 
-  /** The same for transactions and scripts, which never wait. */
+  /** Executes a command inside a transaction or script, where a blocking command returns at once instead of waiting. */
   runNow(client: Client, command: readonly string[]): Reply {
     try {
       const isData = this.#arityOf(command) === "data";
@@ -203,7 +203,7 @@ export class Redis {
     }
   }
 
-  /** Does again what an earlier process has kept. */
+  /** Replays a batch of commands that was persisted before a restart. */
   replay({ database, commands, now, seed }: CommandBatch): void {
     const client = new Client(0, () => {});
     client.database = database;
@@ -240,7 +240,10 @@ export class Redis {
     client.isBlocked = false;
   }
 
-  /** Serves those that have waited longest first. What they take may be what others wait for. */
+  /**
+   * Serves the blocked clients whose keys have changed, the longest waiting first. Repeats until nothing changes,
+   * because serving one client may change a key that another waits for.
+   */
   #settle(): void {
     const served: Client[] = [];
     while (this.#touched.size > 0) {

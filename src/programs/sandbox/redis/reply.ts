@@ -16,7 +16,7 @@ export type Reply =
 
 // The engine of scripts has classes of its own, in another realm: so replies are told apart by their `kind`.
 
-/** A text such as `OK`. */
+/** A status reply, such as `OK`. */
 export class Status {
   readonly kind = "status";
   readonly text: string;
@@ -39,7 +39,10 @@ export class Double {
   }
 }
 
-/** `pairs`: members with their scores, for example. Version 2 has neither lists of pairs nor maps. */
+/**
+ * A reply that is a list of pairs, such as members with their scores. Protocol version 2 (RESP2) sends both pairs and
+ * maps as flat lists.
+ */
 export class Pairs {
   readonly kind: "pairs" | "map" | "listed map" = "pairs";
   readonly pairs: readonly (readonly [Reply, Reply])[];
@@ -52,7 +55,7 @@ export class MapReply extends Pairs {
   override readonly kind: "map" | "listed map" = "map";
 }
 
-/** A map that version 2 has as a list of pairs. */
+/** A map reply that protocol version 2 (RESP2) sends as a list of pairs instead of a flat list. */
 export class ListedMap extends MapReply {
   override readonly kind = "listed map";
 }
@@ -65,13 +68,13 @@ export class SetReply {
   }
 }
 
-/** No list, where there could be one. */
+/** The null array reply, which a command sends in place of an array. */
 export class NullArray {
   readonly kind = "nothing";
 }
 export const NULL_ARRAY = new NullArray();
 
-/** As Redis writes a number that need not be whole. */
+/** Formats a floating-point number as Redis does. */
 export function formatDouble(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
   if (Object.is(value, -0)) return "-0";
@@ -106,7 +109,7 @@ export function encodeReply(reply: Reply, version: 2 | 3): string {
   }
 }
 
-/** The commands in what has arrived, and the bytes that are not yet a whole one. */
+/** Parses received bytes into complete commands, and returns them with the incomplete rest. */
 export function parseCommands(bytes: string): { readonly commands: readonly string[][]; readonly rest: string } {
   const commands: string[][] = [];
   let at = 0;

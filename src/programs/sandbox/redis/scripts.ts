@@ -7,9 +7,13 @@ import type { ServerCommand } from "./serving.ts";
 
 /** Runs scripts: see `lua.ts`. */
 export interface Lua {
-  /** @param call carries out a command */
+  /**
+   * Runs a script, and returns its reply.
+   *
+   * @param call executes a Redis command on behalf of the script
+   */
   run(script: Script, call: (command: readonly string[]) => Reply): Reply;
-  /** The compiler's error, or null. */
+  /** Compiles a script. Returns the compile error, or null on success. */
   compile?(script: Pick<Script, "text" | "sha">): ErrorReply | null;
 }
 
@@ -18,9 +22,9 @@ export interface Script {
   readonly sha: string;
   readonly keys: readonly string[];
   readonly args: readonly string[];
-  /** Of `math.random`. */
+  /** The seed for the script's `math.random`. */
   readonly seed?: number;
-  /** Hears of a part of Redis's Lua that the engine lacks. */
+  /** Called when the script uses a feature of Redis's Lua that this engine lacks. */
   readonly reportGap?: (name: string) => void;
 }
 
@@ -44,7 +48,10 @@ export class ScriptCache {
     this.#texts.clear();
   }
 
-  /** The same command, without a need for a script that was sent earlier. */
+  /**
+   * Rewrites an EVALSHA command as an EVAL with the script's text, so that it does not depend on the cache. Other
+   * commands are returned unchanged.
+   */
   whole(command: readonly string[]): readonly string[] {
     const [name, sha, ...rest] = command as [string, string, ...string[]];
     const text = /^evalsha/i.test(name) ? this.find(sha) : undefined;
@@ -54,7 +61,7 @@ export class ScriptCache {
 
 const NOT_IN_SCRIPTS =
   /^(P?(UN)?SUBSCRIBE|MULTI|EXEC|DISCARD|(UN)?WATCH|EVAL(SHA)?(_RO)?|SCRIPT|AUTH|HELLO|CLIENT|CONFIG|QUIT|RESET|ROLE)$/i;
-/** The commands here that Redis flags as `write` or `may_replicate`. */
+/** Matches the supported commands that Redis flags as `write` or `may_replicate`. */
 const WRITES = new RegExp(
   `^(${[
     "[MH]?SET(NX)?|P?SETEX|SETRANGE|SETBIT|GET(SET|DEL|EX)|APPEND|(IN|DE)CR(BY)?|[HZ]INCRBY|H?INCRBYFLOAT|HMSET",
@@ -86,7 +93,9 @@ function engineOf({ surroundings: { lua } }: Redis): Lua {
   return lua;
 }
 
-/** Keeps a script that compiles, and returns its SHA-1. */
+/**
+ * Compiles a script, adds it to the script cache, and returns its SHA-1. Throws an error reply if it does not compile.
+ */
 function load(redis: Redis, text: string): string {
   flagsOf(text);
   const error = engineOf(redis).compile?.({ text, sha: sha1Of(text) });
@@ -94,7 +103,7 @@ function load(redis: Redis, text: string): string {
   return redis.scripts.load(text);
 }
 
-/** EVAL and its like. */
+/** Creates the command EVAL or EVALSHA, or one of their read-only forms. */
 function evaluating(source: "text" | "sha", isReadOnly: boolean): ServerCommand {
   const run: ServerCommand[1] = (redis, client, [named, keyCount, ...given]) => {
     const count = parseInteger(keyCount);

@@ -8,7 +8,10 @@ import { parseCommands } from "./reply.ts";
 import type { Lua } from "./scripts.ts";
 
 const LOG = "/data/appendonly.log";
-/** `always` or `everysec`, as in the configuration of Redis; left out: nothing is kept. */
+/**
+ * The `appendfsync` setting: `always` or `everysec`, as in Redis's configuration. If it is not set, nothing is
+ * persisted.
+ */
 const appendfsync = process.env["APPENDFSYNC"];
 const hadLog = appendfsync !== undefined && existsSync(LOG);
 const before = hadLog ? readFileSync(LOG, "latin1") : "";
@@ -30,7 +33,7 @@ function keep(entry: Entry): void {
   }
 }
 
-/** What the simulator adds to the globals. */
+/** The globals that the simulator adds to a process. */
 const simulator = globalThis as {
   readonly $resident?: { readonly engine: Lua };
   $unsupported?(name: string): never;
@@ -41,7 +44,8 @@ function reportGap(name: string): void {
   try {
     simulator.$unsupported?.(name);
   } catch {
-    // It reports the gap and throws. Only the client's command fails, and this process goes on.
+    // `$unsupported` reports the unsupported call and throws. Only the client's command should fail, so this process
+    // keeps running.
   }
 }
 

@@ -7,7 +7,10 @@ import { ErrorReply, MapReply, NULL_ARRAY, OK, type Reply, Status } from "./repl
 import { configure } from "./settings.ts";
 import { VERSION } from "./version.ts";
 
-/** How many arguments a command has, and what it does; undefined: it has answered already. */
+/**
+ * The arity of a server command, and its implementation. The implementation returns undefined if it has already sent
+ * its reply.
+ */
 export type ServerCommand = readonly [
   arity: number,
   run: (redis: Redis, client: Client, args: readonly string[]) => Reply | BlockedCommand | undefined,
@@ -84,7 +87,7 @@ function info(redis: Redis): string {
   ].join("\r\n");
 }
 
-/** There are no replicas, so a client that asks for some waits until its timeout. */
+/** Implements WAIT. There are no replicas, so a client that asks for any blocks until its timeout. */
 function waitForReplicas([replicas, timeout]: readonly string[]): Reply | BlockedCommand {
   const timeoutMs = parseInteger(timeout, "ERR timeout is not an integer or out of range");
   if (timeoutMs < 0) throw new ErrorReply("ERR timeout is negative");

@@ -3,7 +3,7 @@ import { matchesGlob } from "./call.ts";
 import { Unsupported, unknownSubcommand } from "./gaps.ts";
 import { ErrorReply, MapReply, OK, type Reply } from "./reply.ts";
 
-/** Settings that no client can notice here, with their defaults. */
+/** The Redis settings that have no effect that a client could notice in the simulation, with their defaults. */
 const WITHOUT_EFFECT = {
   loglevel: "notice",
   "slowlog-log-slower-than": "10000",
@@ -39,7 +39,7 @@ function set(settings: Map<string, string>, args: readonly string[]): Reply {
   return OK;
 }
 
-/** A change that would have an effect in a real Redis is a gap. */
+/** Implements CONFIG. Changing a setting that would have an effect in a real Redis is reported as unsupported. */
 export function configure(settings: Map<string, string>, [action = "", ...args]: readonly string[]): Reply {
   const verb = action.toLowerCase();
   if (verb === "resetstat") return OK;

@@ -15,7 +15,7 @@ export type ValueType = keyof Types;
 export interface Entry {
   readonly type: ValueType;
   data: Types[ValueType];
-  /** In milliseconds of the calendar; null: never. */
+  /** The wall-clock time in milliseconds at which the key expires, or null if it never does. */
   expiresAt: number | null;
 }
 
@@ -25,7 +25,7 @@ export class Keyspace {
   readonly #onChange: (key: string) => void;
   readonly #onExpiry: (ms: number) => void;
 
-  /** @param onExpiry hears of the time to live that a key gets */
+  /** @param onExpiry called with the time to live, in milliseconds, whenever a key gets a new expiry */
   constructor(now: () => number, onChange: (key: string) => void, onExpiry: (ms: number) => void = () => {}) {
     this.#onExpiry = onExpiry;
     this.#now = now;
@@ -40,7 +40,9 @@ export class Keyspace {
     return undefined;
   }
 
-  /** The value of a key; undefined: there is none. */
+  /**
+   * Returns the value of a key, or undefined if the key does not exist. Throws WRONGTYPE if the key has another type.
+   */
   read<T extends ValueType>(key: string, type: T): Types[T] | undefined {
     const entry = this.find(key);
     if (entry === undefined) return undefined;
@@ -48,7 +50,10 @@ export class Keyspace {
     return entry.data as Types[T];
   }
 
-  /** The same, but it makes what is not there. Call {@link changed} after a change. */
+  /**
+   * Returns the value of a key, first creating it with `empty` if the key does not exist. Call {@link changed} after
+   * modifying the value.
+   */
   make<T extends Exclude<ValueType, "string">>(key: string, type: T, empty: () => Types[T]): Types[T] {
     const known = this.read(key, type);
     if (known !== undefined) return known;
@@ -57,14 +62,17 @@ export class Keyspace {
     return data;
   }
 
-  /** Replaces whatever the key has. */
+  /** Sets a key, replacing its previous value, type and expiry. */
   put<T extends ValueType>(key: string, type: T, data: Types[T], expiresAt: number | null = null): void {
     if (expiresAt !== null && expiresAt !== this.#entries.get(key)?.expiresAt) this.#onExpiry(expiresAt - this.#now());
     this.#entries.set(key, { type, data, expiresAt });
     this.changed(key);
   }
 
-  /** Something has changed a key. One without items goes away. */
+  /**
+   * Must be called after a key's value has changed. Deletes the key if it is now an empty list, hash, set or sorted
+   * set, and calls `onChange`.
+   */
   changed(key: string): void {
     const entry = this.#entries.get(key);
     if (entry !== undefined && entry.type !== "string" && entry.type !== "stream") {
@@ -81,7 +89,7 @@ export class Keyspace {
     return true;
   }
 
-  /** Removes members or fields from the value of a key. Returns how many it had. */
+  /** Removes members or fields from the value of a key. Returns the number that were actually removed. */
   removeItems(key: string, type: "hash" | "set" | "zset", items: readonly string[]): number {
     const data = this.read(key, type);
     const count = items.filter((item) => data?.delete(item)).length;

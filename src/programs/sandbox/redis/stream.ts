@@ -3,7 +3,7 @@ import { Unsupported } from "./gaps.ts";
 import { ErrorReply } from "./reply.ts";
 
 export type StreamId = readonly [ms: number, sequence: number];
-/** Counts entries that have been deleted, too. */
+/** A block of stream entries. Its `size` includes entries that have since been deleted. */
 interface Block {
   size: number;
   last: StreamId;
@@ -11,10 +11,13 @@ interface Block {
 export interface StreamEntry {
   readonly id: StreamId;
   readonly fields: readonly string[];
-  /** Redis keeps entries in blocks of up to 100. Trimming with `~` removes only whole blocks. */
+  /**
+   * The block that holds this entry. Redis stores entries in blocks of up to 100, and trimming with `~` removes only
+   * whole blocks.
+   */
   readonly block?: Block;
 }
-/** An entry that a consumer has got and not yet confirmed. */
+/** A stream entry that a consumer has received and not yet acknowledged. */
 export interface PendingEntry {
   readonly id: StreamId;
   consumer: string;
@@ -24,9 +27,9 @@ export interface PendingEntry {
 export interface ConsumerGroup {
   last: StreamId;
   read: number;
-  /** By the text of the id, in the order of the ids. */
+  /** The group's unacknowledged entries, keyed by the text of their ID, in ID order. */
   readonly pending: Map<string, PendingEntry>;
-  /** When each was seen last. */
+  /** The time at which each consumer was last seen, by consumer name. */
   readonly consumers: Map<string, number>;
 }
 
@@ -38,7 +41,11 @@ const BLOCK_ENTRIES = 100;
 export const ZERO_ID = "ERR The ID specified in XADD must be greater than 0-0";
 const BAD_ID = "ERR Invalid stream ID specified as stream command argument";
 
-/** @param sequence the second part, if the text has none */
+/**
+ * Parses a stream ID, such as `5-1`, `5`, `-` or `+`.
+ *
+ * @param sequence the sequence number to use if the text has none
+ */
 export function parseStreamId(text: string, sequence: number): StreamId {
   if (text === "-") return [0, 0];
   if (text === "+") return [LAST_SEQUENCE, LAST_SEQUENCE];
@@ -59,7 +66,11 @@ export class Stream {
   added = 0;
   readonly groups = new Map<string, ConsumerGroup>();
 
-  /** @param id `*`, or with `*` for its second part, or whole */
+  /**
+   * Appends an entry to the stream, and returns its ID.
+   *
+   * @param id `*` to generate the ID, `ms-*` to generate only its sequence number, or a complete ID
+   */
   add(id: string, fields: readonly string[], now: number): StreamId {
     const next = this.#next(id, now);
     if (compareIds(next, [0, 0]) === 0) throw new ErrorReply(ZERO_ID);
@@ -90,7 +101,7 @@ export class Stream {
     return this.items.filter(({ id }) => compareIds(id, after) > 0);
   }
 
-  /** Removes all entries but the wanted ones. */
+  /** Removes all entries that `isWanted` rejects, and returns the number removed. */
   keep(isWanted: (item: StreamEntry, index: number) => boolean): number {
     const before = this.items.length;
     this.items = this.items.filter(isWanted);

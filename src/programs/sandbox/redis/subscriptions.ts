@@ -5,7 +5,9 @@ import type { Redis } from "./redis.ts";
 import { encodeReply, type Reply } from "./reply.ts";
 import type { ServerCommand } from "./serving.ts";
 
-/** Version 3 marks what nobody has asked for. */
+/**
+ * Sends a pub/sub message to a client. Protocol version 3 (RESP3) marks it as a push, because it answers no request.
+ */
 function push(client: Client, message: readonly Reply[]): void {
   const text = encodeReply(message, client.version);
   client.send(client.version === 3 ? `>${text.slice(1)}` : text);

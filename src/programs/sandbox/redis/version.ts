@@ -1,2 +1,2 @@
-/** The version that this Redis reports. What later ones have added is a gap: see `gaps.ts`. */
+/** The version that this Redis reports. Features of later versions are reported as unsupported: see `gaps.ts`. */
 export const VERSION = "7.4.0";

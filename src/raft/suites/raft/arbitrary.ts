@@ -21,10 +21,13 @@ import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec
 
 const OPERATION_KINDS = ["read", "changeMembership", "leaveJoint", "transferLeadership"] as const;
 
-/** Members send datagrams, which no process refuses. They wait for each fsync, so no two files have unsynced writes. */
+/**
+ * The kinds of fault in the Raft suite. Connection faults are omitted, because members send datagrams, which are never
+ * refused. Faults that need unsynced writes in two files are omitted, because members wait for each fsync.
+ */
 export const RAFT_FAULTS: readonly Fault["kind"][] = [...COMMON_FAULTS, "partial", "hungDisk"];
 
-/** The features that a run has (swarm testing). So runs differ in kind, not only in detail. */
+/** The subset of features that one run uses (swarm testing), so that runs differ in kind and not only in detail. */
 interface Swarm extends RaftSwarm<RaftSystemSpec> {
   readonly operations: readonly (typeof OPERATION_KINDS)[number][];
 }
@@ -66,7 +69,10 @@ const systemSpec: Arbitrary<RaftSystemSpec> = fc
     return { ...system, overrides: override === null || isUnsafe ? {} : { m1: override } };
   });
 
-/** Moments at which a member is in the middle of something, so that a request meets it there. */
+/**
+ * The notes at which a member is in the middle of a transition. Requests wait for these notes so that they arrive at
+ * such a moment.
+ */
 const MOMENTS = [
   "election/started",
   "election/won",

@@ -52,7 +52,7 @@ function operationFactory({ reads, changes, transfers }: EnabledOperations): Ope
 
 type Change = Extract<RaftOperation, { kind: "changeMembership" }>["changes"][number];
 
-/** Changes that follow each other and concern one member. */
+/** Sequences of membership changes that apply to the same member, one after the other. */
 const PLANS = [
   ["addLearner", "promoteLearner"],
   ["promoteLearner"],
@@ -156,8 +156,9 @@ function voterReplacement(
 }
 
 /**
- * Most voters are removed or demoted at once. In the middle of that, the leader is cut off together with the voters
- * that stay, who are a majority of the new half only. Clients ask both sides. Later some of the others return.
+ * Most voters are removed or demoted in one joint change. In the middle of it, the leader is partitioned together with
+ * the remaining voters, who are a majority of the new configuration only. Clients send requests to both sides. Later
+ * some of the other members return.
  */
 function partitionedJointChange(
   { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<RaftOperation>,
@@ -195,7 +196,7 @@ function partitionedJointChange(
     });
 }
 
-/** The leader disappears, and clients put every kind of request to the members that campaign. */
+/** The leader becomes unavailable, and clients send every kind of request to the members that are campaigning. */
 function requestsDuringElection(context: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
   const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   return fc

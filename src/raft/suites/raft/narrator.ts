@@ -10,7 +10,7 @@ import {
 } from "../../etcd/raft-narration.ts";
 import type { RaftSuiteTypes } from "./system.ts";
 
-/** The names of those who put requests to members. */
+/** The name under which traces show the sender of a request to a member. */
 const CLIENT = "client";
 
 /** Describes a run in the terms of the Raft paper: votes, terms, entries, and clients' requests and responses. */

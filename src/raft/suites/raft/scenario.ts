@@ -32,7 +32,7 @@ const change = <K extends string>(kind: K) => Schema.Struct({ kind: Schema.Liter
 
 /** The operations of clients and operators of a Raft cluster. */
 export const OperationSchema = Schema.Union([
-  /** Makes `count` proposals at once. Their commands are `command`, `command.1` and so on. */
+  /** Submits `count` proposals at once. Their commands are `command`, `command.1` and so on. */
   Schema.Struct({
     kind: Schema.Literal("propose"),
     ...request,

@@ -8,7 +8,10 @@ import {
 import { decode } from "../../../engine/harness/schema.ts";
 import { memberIdsOf, type RaftScenario, type RaftSystemSpec, SystemSchema } from "./scenario.ts";
 
-/** Simpler clusters, the greatest simplification first: fewer members, then switches at their defaults. */
+/**
+ * Yields simpler clusters for shrinking, the largest simplification first: fewer members, then options at their
+ * defaults.
+ */
 export function* simplerSystems(scenario: RaftScenario): Iterable<RaftScenario> {
   for (const system of fewerMembers(scenario.system)) yield withSystem(scenario, system);
   if (Object.keys(scenario.system.overrides).length > 0)

@@ -16,7 +16,7 @@ import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema 
 import { simplerSystems } from "./simplify.ts";
 import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
 
-/** How many polls apart a new proposal is made after the heal. */
+/** The number of polls between two probe proposals after the faults have been healed. */
 const PROBE_POLLS = 5;
 
 /** Raft alone, with every fault of the simulator. */

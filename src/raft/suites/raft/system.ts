@@ -62,22 +62,23 @@ function configOf({ system }: RaftScenario, id: string, initialConfiguration: Co
   return Object.assign(raftConfigOf(system.config, id, initialConfiguration), system.overrides[id]);
 }
 
-/** The hash stands for the whole state. */
+/** Returns the digest of the chain's state, which is simply its hash, because that covers the whole state. */
 function digestChain({ hash }: ChainState): number {
   return hash;
 }
 
 /**
- * A member that was removed, is not certain of it, and deposes every leader; or null. Thesis 4.2.3: "servers not in
- * C_new will not receive heartbeats, so they will time out and start new elections [...] and this will cause the
- * current leader to revert to follower state". Only PreVote prevents that, or CheckQuorum on all members that it asks
- * for a vote.
+ * Returns a removed member that does not know for certain that it was removed, and that deposes every leader. Returns
+ * null if there is none. Thesis 4.2.3: "servers not in C_new will not receive heartbeats, so they will time out and
+ * start new elections [...] and this will cause the current leader to revert to follower state". Only PreVote prevents
+ * that, or CheckQuorum on all members that it asks for a vote.
  *
- * The member may have the configuration without itself. While it does not know that this is committed, it is right to
- * campaign (thesis 4.2.2).
+ * The member may already have the configuration that excludes it. As long as it does not know that this configuration
+ * is committed, it is right to campaign (thesis 4.2.2).
  *
- * It can keep its removal from being committed only if a leader backs up by one entry at a time. Each new leader starts
- * again at the end of its log, and may be deposed before it has found the last entry that a follower shares.
+ * The member can prevent its removal from being committed only if leaders decrement nextIndex one entry at a time. Each
+ * new leader then starts again at the end of its log, and may be deposed before it has found the last entry that a
+ * follower shares.
  */
 export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>[]): ProcessId | null {
   const up = processes.filter(({ status, apart }) => status === "up" && apart !== true);
@@ -98,8 +99,8 @@ export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>
 }
 
 /**
- * Whether the members that are left can elect one of them. A configuration without a quorum stops no cluster if it is
- * outdated, or if another member can win without it.
+ * Whether the remaining members can elect a leader among themselves. A configuration without a quorum does not block
+ * the cluster if it is outdated, or if another member can win without it.
  */
 export function canElectLeader(processes: readonly ProcessView<RaftSuiteTypes>[]): boolean {
   const up = processes.filter(({ status, apart }) => status === "up" && apart !== true);

@@ -3,7 +3,7 @@ import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Operation } from "../../../engine/harness/scenario.ts";
 import type { Fault, FaultPointSpec } from "../../../engine/simulator/faults.ts";
 
-/** Creates the operations that episodes need. Operations that a run does not use are null. */
+/** Creates the operations that episodes need. A field is null if the run does not use that kind of operation. */
 export interface OperationFactory<Op extends Operation> {
   /** Several writes at once. */
   write(atMs: number, to: string, count: number): Op;
@@ -72,7 +72,10 @@ function isolatedLeader<Op extends Operation>(context: EpisodeContext<Op>): Arbi
     });
 }
 
-/** A member is away while much is committed. It comes back to a compacted log, and then another member goes away. */
+/**
+ * A member is unavailable while many entries are committed. When it returns, the log has been compacted, and then
+ * another member becomes unavailable.
+ */
 function laggingMember<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   return fc
@@ -158,7 +161,7 @@ function leadersCrashInTurn<Op extends Operation>(context: EpisodeContext<Op>): 
           after: fc.integer({ min: 1, max: 3 }),
           crash: fc.boolean(),
           torn: fc.boolean(),
-          /** A torn write needs a batch of several entries. */
+          /** The number of entries proposed at once. A torn write needs a batch of several. */
           batch: fc.constantFrom(1, 1, 8),
           at: fc.constantFrom("send", "send", "persist"),
         }),
@@ -227,7 +230,7 @@ function slowFollower<Op extends Operation>(context: EpisodeContext<Op>): Arbitr
       fault: fc.constantFrom("clog", "loss", "reorder"),
       durationMs: fc.noBias(fc.integer({ min: Math.ceil(timeout / 5), max: timeout * 2 })),
       writes: fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 4, maxLength: 12 }),
-      /** The member loses power at one of its writes, when it catches up. */
+      /** The kind of write at which the member loses power while it catches up, or null for no crash. */
       crashAt: fc.constantFrom(null, null, null, "entries", "entries", "snapshot"),
     })
     .map(({ atMs, member, link, fault, durationMs, writes, crashAt }) => {
@@ -348,7 +351,7 @@ export function lateHeartbeatReplies<Op extends Operation>(
     }));
 }
 
-/** A start time at which there may already be a leader. */
+/** Generates an episode's start time, late enough that a leader may already have been elected. */
 export function episodeStartMs(chaosMs: number, timeout: number): Arbitrary<number> {
   // fast-check would put half of all values at the ends of the range, and the chaos ends before a late episode does.
   return fc.noBias(fc.integer({ min: Math.min(timeout * 2, chaosMs - 1), max: chaosMs }));

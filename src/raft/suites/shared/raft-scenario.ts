@@ -15,19 +15,22 @@ export interface RaftSwarm<System> {
 }
 
 interface Generators<Op extends Operation> {
-  /** At most a minority of them is lost permanently. */
+  /** The ids of the voters. At most a minority of them is lost permanently. */
   readonly voters: readonly string[];
   readonly operation: Arbitrary<Op>;
   readonly episode: Arbitrary<Episode<Op>>;
   readonly faultContext: FaultContext;
 }
 
-/** The heartbeat interval at which the chaos lasts as long as it was drawn. */
+/**
+ * The reference heartbeat interval. With this interval the chaos phase keeps its drawn duration; with a shorter one it
+ * is shortened in proportion.
+ */
 const HEARTBEAT_INTERVAL_MS = 100;
 
 /**
- * Shortens the chaos of a cluster with fast heartbeats, down to `minMs`. A run costs as much as it has heartbeats, and
- * its operations and faults are then equally dense at every pace.
+ * Shortens the chaos phase of a cluster with fast heartbeats, but not below `minMs`. The cost of a run is proportional
+ * to its number of heartbeats, and this gives every run the same number of operations and faults per heartbeat.
  */
 export function paced<Swarm extends RaftSwarm<{ readonly config: { readonly heartbeatIntervalMs: number } }>>(
   swarm: Swarm,
@@ -43,7 +46,10 @@ export function operationTime(chaosMs: number, electionTimeoutMs: number): Arbit
   return fc.noBias(fc.oneof({ weight: 9, arbitrary: elected }, { weight: 1, arbitrary: fc.nat(chaosMs) }));
 }
 
-/** One operation in five waits until a member makes one of these notes. If it names a member, it goes to that one. */
+/**
+ * Makes one operation in five wait until a member emits one of these notes. If such an operation is addressed to a
+ * member, it goes to the member that emitted the note.
+ */
 export function sometimesAt<Op extends Operation>(notes: readonly string[], operation: Arbitrary<Op>): Arbitrary<Op> {
   const note = fc.noBias(
     fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: fc.constantFrom(...notes) }),
@@ -51,7 +57,7 @@ export function sometimesAt<Op extends Operation>(notes: readonly string[], oper
   return fc.tuple(operation, note).map(([op, detail]) => {
     if (detail === null) return op;
     const on = { effect: "note", detail, nth: 1, edge: "after" } as const;
-    // It waits from half its time on, so that more such moments are still to come.
+    // Start waiting at half of the operation's time, so that more of these notes are still to come.
     return { ...op, atMs: Math.floor(op.atMs / 2), on, ...("to" in op ? { to: "self" } : {}) };
   });
 }

@@ -23,10 +23,13 @@ import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation
 import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues } from "./operation-maker.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
 
-/** To a process that cannot handle SIGTERM, a deployment is the same as `kill`. */
+/**
+ * The kinds of fault in the store suite. `terminate` and `rollingRestart` are omitted: for a process that cannot handle
+ * SIGTERM, they are the same as `kill`.
+ */
 const KINDS = FAULT_KINDS.filter((kind) => kind !== "terminate" && kind !== "rollingRestart");
 
-/** The features that a run has (swarm testing). So runs differ in kind, not only in detail. */
+/** The subset of features that one run uses (swarm testing), so that runs differ in kind and not only in detail. */
 interface Swarm extends RaftSwarm<StoreSystemSpec> {
   readonly operations: readonly OperationKind[];
   readonly episodes: readonly EpisodeKind[];
@@ -36,7 +39,10 @@ interface Swarm extends RaftSwarm<StoreSystemSpec> {
 /** The time that leases and locks need to be granted, renewed and to expire. */
 const LEASES_MS = 6000;
 
-/** Moments at which a member is in the middle of something, so that a call meets it there. */
+/**
+ * The notes at which a member is in the middle of a transition. Calls wait for these notes so that they arrive at such
+ * a moment.
+ */
 const MOMENTS = [
   "election/won",
   "election/leader-stepped-down",
@@ -96,15 +102,19 @@ const clientConfig = fc.record({
 /** How fast a watcher that is behind catches up: the revisions of a batch, and the milliseconds between batches. */
 const watchSyncRate = fc.constantFrom<[number, number][]>([1, 10], [2, 20], [3, 50], [10, 20], [10, 100]);
 
-/** The most revisions that a run usually makes. */
+/** An estimate of the highest number of revisions that a typical run creates. */
 const REVISIONS = 400;
 
-/** etcd's members always check their quorum, and never read by lease. The raft suite covers the other settings. */
+/**
+ * Generates the members' read mode. It is mostly `readIndex`, because etcd's members always check their quorum and
+ * never use lease reads. The raft suite covers the other settings.
+ */
 const readMode = weighted<"readIndex" | "lease">([6, "readIndex"], [1, "lease"]);
 
 /**
- * A client opens its stream again after it has heard nothing for twice `watchSilenceMs`. A watcher that is behind may
- * have no events for the client meanwhile. It must have the time to catch up, or the client begins again without end.
+ * Generates the configurations of members and clients, with a `watchSilenceMs` that is long enough for a watcher to
+ * catch up. A client reopens its stream after it has heard nothing for twice that time, and a watcher that is behind
+ * may have no events for it meanwhile. With too short a time, the client would start over endlessly.
  */
 const configs = fc
   .tuple(raftConfig, readMode, memberConfig, clientConfig, watchSyncRate)
@@ -152,8 +162,9 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
 }
 
 /**
- * A session does one thing at a time, and contenders for a lock take turns. So after the heal, new calls may wait for all
- * locks and leases to be held one after another. Half of the usual limit is left after that.
+ * Returns the time limit for converging after the heal, extended by the time for which the workload holds locks and
+ * leases. A session does one thing at a time, and contenders for a lock take turns, so new calls may have to wait until
+ * all locks and leases have been held one after another. Half of the usual limit remains after that.
  */
 function settleMsFor(usualMs: number, workload: readonly StoreOperation[]): number {
   const holdingMs = workload.reduce(
@@ -172,8 +183,8 @@ function workloadOf(drawn: readonly StoreOperation[], { system, chaosMs }: Swarm
 }
 
 /**
- * Adds clients to the side of half of the partitions, because only they see what a stale leader says. The time of the
- * partition decides which clients, as in {@link OperationMaker}.
+ * Adds about half of the clients to the cut-off side of two thirds of the partitions, because only clients on that side
+ * see what a stale leader says. The partition's time determines which clients, as in {@link OperationMaker}.
  */
 function withClients(fault: Fault, clients: readonly string[]): Fault {
   if (fault.kind !== "partition" || hashPair(fault.atMs, 11) % 3 === 0) return fault;

@@ -40,7 +40,10 @@ const KINDS = {
 
 export type EpisodeKind = keyof typeof KINDS;
 
-/** These stand for several kinds each. */
+/**
+ * The relative frequency of each kind of episode; the default is 1. `raft` and `contention` weigh more because each
+ * stands for several kinds.
+ */
 const WEIGHTS: Partial<Record<EpisodeKind, number>> = { raft: 5, contention: 3 };
 
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];

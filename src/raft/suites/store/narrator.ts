@@ -16,7 +16,7 @@ import {
   weightedForStore,
 } from "../../etcd/store-narration.ts";
 
-/** The names of those who put requests to processes. */
+/** The name under which traces show the sender of a request to a process. */
 const OPERATOR = "user";
 
 /** Describes a run of a store and its clients in the terms of etcd's log and `etcdctl`. */
@@ -60,7 +60,7 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
     }
     if (input.kind !== "receive") return [];
     const { from, message } = input;
-    // These messages get their line when they are sent.
+    // Skip Raft messages, answers and watch responses, which already got their trace line when they were sent.
     if (isRaftMessage(message) || message.kind === "answer" || message.kind === "watchResponse") return [];
     const line = { who: from, whom: id, ...this.#store.phrase(message, atUs) };
     this.#store.take(message, atUs);

@@ -26,7 +26,7 @@ export type OperationKind = (typeof OPERATION_KINDS)[number];
 
 const COUNTERS = ["counter/1", "counter/2"] as const;
 const LOCKS = ["lock/a", "lock/a", "lock/b"] as const;
-/** Leases whose ids the operations choose. There are few of them, so clients meet. */
+/** The lease ids that operations choose from. There are few, so that clients often use the same lease. */
 const LEASES = [1, 2, 3] as const;
 
 /** A random operation at a random time of the chaos. */
@@ -169,7 +169,10 @@ function operationsOf(
   };
 }
 
-/** A list of up to `maxLength` items; now and then one that is just within or beyond the smallest `txnOpsMax`. */
+/**
+ * Generates a list of up to `maxLength` items, or occasionally one whose length is just within or just beyond the
+ * smallest `txnOpsMax`.
+ */
 function mostlyShort<T>(item: Arbitrary<T>, maxLength: number): Arbitrary<T[]> {
   return fc.noBias(
     fc.oneof(

@@ -13,7 +13,7 @@ export interface WorkloadScope {
   readonly keys: readonly string[];
 }
 
-/** The value of every write until {@link withUniqueValues} gives it its own. */
+/** The value of every write until {@link withUniqueValues} replaces it with a unique one. */
 export const PLACEHOLDER_VALUE = "v";
 
 /** The accounts between which transfers move money. */
@@ -21,15 +21,15 @@ export const ACCOUNTS = ["account/1", "account/2", "account/3"] as const;
 /** The first balance of each account. */
 const BALANCE = 100;
 
-/** One session of a client. */
+/** Identifies a session of a client. */
 export interface ClientSession {
   readonly client: string;
   readonly session: number;
 }
 
 /**
- * Makes the operations of episodes. The time of an operation decides which session asks for it, and about which key.
- * That gives enough variety without random draws, so an episode can shrink and grow while its other choices stay.
+ * Creates the operations of episodes. An operation's session and key are derived from its time. That gives enough
+ * variety without random draws, so an episode can shrink and grow while its other choices stay the same.
  */
 export class OperationMaker {
   readonly #scope: WorkloadScope;
@@ -41,7 +41,8 @@ export class OperationMaker {
   }
 
   /**
-   * Makes operations for one session only. That does one after the other, and each sees the effects of those before.
+   * Returns an OperationMaker whose operations all use this session. A session runs its operations in order, so each
+   * sees the effects of the earlier ones.
    */
   as(place: ClientSession): OperationMaker {
     return new OperationMaker(this.#scope, place);
@@ -116,7 +117,8 @@ export class OperationMaker {
   }
 
   /**
-   * How the episodes that all suites on Raft share make their operations. `transfers`: operators may move leadership.
+   * Returns the operation factory for the episodes that all Raft-based suites share. `transfers` says whether operators
+   * may transfer leadership.
    */
   asking(transfers: boolean): OperationFactory<StoreOperation> {
     return {
@@ -131,8 +133,8 @@ export class OperationMaker {
 }
 
 /**
- * Fills the accounts, if the workload has transfers. It is one transaction, so the sum of the accounts is either 0 or
- * complete at any time.
+ * Returns the operation that sets the initial account balances, if the workload has transfers. It is a single
+ * transaction, so at any time the sum of the accounts is either 0 or the full total.
  */
 export function initialBalances(workload: readonly StoreOperation[], atMs: number): StoreOperation[] {
   if (!workload.some(({ kind }) => kind === "transfer")) return [];

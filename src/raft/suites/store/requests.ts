@@ -29,7 +29,11 @@ export function performOperation(
   if (missing !== null) world.tell(() => `operation ${index}: there is no ${missing} for it`);
 }
 
-/** @returns the name that stands for no process, or null */
+/**
+ * Sends an operator's request, such as a defragmentation, directly to a member.
+ *
+ * @returns a name in the operation that resolves to no process, or null on success
+ */
 function performAtMember(
   world: World<StoreWorldTypes>,
   operation: Exclude<StoreOperation, ClientOperation>,
@@ -48,7 +52,11 @@ function performAtMember(
   return null;
 }
 
-/** @returns the name that stands for no process, or null */
+/**
+ * Submits an operation to the client that it names.
+ *
+ * @returns a name in the operation that resolves to no process, or null on success
+ */
 function performByClient(
   world: World<StoreWorldTypes>,
   operation: ClientOperation,
@@ -68,7 +76,10 @@ function performByClient(
   return null;
 }
 
-/** The member of that name. `self` is the member that reached the point for which the operation waited. */
+/**
+ * Resolves a name or role to the id of a member, or to null if it is not one. `self` is the member that reached the
+ * fault point for which the operation waited.
+ */
 function resolveMember(world: World<StoreWorldTypes>, name: string, self: string | null): string | null {
   const id = resolveProcess(world, name, self);
   return id === null || isClientId(id) ? null : id;
@@ -78,7 +89,7 @@ function resolveProcess(world: World<StoreWorldTypes>, name: string, self: strin
   return name === "self" ? self : (world.resolve(name)?.id ?? null);
 }
 
-/** The parameters of a request beside its operation. */
+/** The parameters of a request that do not come from its operation. */
 interface RequestContext {
   /** The number of the request among those of the operation. */
   readonly number: number;
@@ -184,21 +195,24 @@ function txnOp(op: TxnOpSpec, seen: Revision, number: number): TxnOp {
   }
 }
 
-/** Numbers all names but the first. */
+/** Appends `.number` to the text, except for number 0: `x`, `x.1`, `x.2`. */
 function numbered(text: string, number: number): string {
   return number === 0 ? text : `${text}.${number}`;
 }
 
 /**
- * The revision that a scenario means. One that is relative to `seen` is at least 1, because 0 stands for the current
- * revision.
+ * Resolves a revision in a scenario to a number. A revision relative to `seen` is at least 1, because 0 stands for the
+ * current revision.
  */
 export function revisionOf(spec: RevisionSpec, seen: Revision): Revision {
   if (typeof spec === "number") return spec;
   return Math.max(1, seen + Number(spec.slice("seen".length)));
 }
 
-/** etcd, clientv3.GetPrefixRangeEnd: the first key after all keys with the prefix. */
+/**
+ * Returns the key range of an operation. For a prefix, the range ends at the first key after all keys with that prefix
+ * (etcd, clientv3.GetPrefixRangeEnd).
+ */
 export function rangeOf({ key, prefix, rangeEnd }: { key: string; prefix: boolean; rangeEnd: string }): KeyRange {
   if (!prefix) return { key, rangeEnd };
   for (let i = key.length - 1; i >= 0; i--) {

@@ -4,7 +4,7 @@ import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engin
 import { integer, Milliseconds, numberIn, withDefault } from "../../../engine/harness/schema.ts";
 import { raftConfigFields } from "../../etcd/raft-config.ts";
 
-/** The members' configuration beside Raft's. The fields are those of MemberConfig, with durations in milliseconds. */
+/** The members' settings apart from Raft's. The fields are those of MemberConfig, with durations in milliseconds. */
 const memberConfigFields = {
   forwardProposals: withDefault(Schema.Boolean, true),
   requestTimeoutMs: withDefault(numberIn(1, 600_000), 7000),
@@ -46,13 +46,19 @@ export const SystemSchema = Schema.Struct({
 });
 
 const trigger = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
-/** `client` is a client's id, or `self`: the client that reached the point in `on`. */
+/**
+ * The fields of an operation that a client performs. `client` is a client's id, or `self` for the client that reached
+ * the fault point in `on`.
+ */
 const byClient = { ...trigger, client: withDefault(Schema.String, "c1"), session: withDefault(integer(0, 19), 0) };
-/** `to` is a member's id, a role such as `leader`, or `self`. Without it the client asks the next member. */
+/**
+ * The fields of a single call by a client. `to` is a member's id, a role such as `leader`, or `self`. Without `to`, the
+ * client calls the next member.
+ */
 const call = { ...byClient, to: Schema.optionalKey(Schema.String) };
-/** Operators put these requests to a member. */
+/** The fields of a request that an operator sends directly to the member `to`. */
 const byOperator = { ...trigger, to: withDefault(Schema.String, "leader") };
-/** `count` makes several operations of the same kind. They write `x`, `x.1`, `x.2` and so on. */
+/** The field `count`, which repeats an operation. The repetitions write `x`, `x.1`, `x.2` and so on. */
 const counted = { count: withDefault(integer(1, 1000), 1) };
 
 /**
@@ -67,7 +73,8 @@ const RevisionSchema = Schema.Union([
 ]);
 
 /**
- * One key; all keys that begin with `key`, if `prefix` is set; or those from `key` up to but not including `rangeEnd`.
+ * The fields that select keys: the single `key`; all keys that begin with `key`, if `prefix` is set; or the keys from
+ * `key` up to but not including `rangeEnd`.
  */
 const ranged = {
   key: Schema.String,
@@ -88,7 +95,7 @@ const get = {
   ...ranged,
   revision: withDefault(RevisionSchema, 0),
   limit: withDefault(integer(0, 1_000_000), 0),
-  /** The member answers from its own content, which may be old. */
+  /** If true, the member answers from its local state, which may be stale. */
   serializable: withDefault(Schema.Boolean, false),
   keysOnly: withDefault(Schema.Boolean, false),
   countOnly: withDefault(Schema.Boolean, false),
@@ -169,7 +176,7 @@ export const OperationSchema = Schema.Union([
     filters: withDefault(Schema.Array(Schema.Literals(["noPut", "noDelete"])), []),
     progressNotify: withDefault(Schema.Boolean, false),
     fragment: withDefault(Schema.Boolean, false),
-    /** 0: until the end of the run. */
+    /** How long the watch lasts. 0 means until the end of the run. */
     forMs: withDefault(Milliseconds, 0),
   }),
   /** Compacts all revisions that the client has seen, except the latest `keep`. */

@@ -20,13 +20,18 @@ import {
   TxnOpSchema,
 } from "./scenario.ts";
 
-/** Simpler scenarios, the greatest simplification first: smaller systems, then simpler workloads. */
+/**
+ * Yields simpler scenarios for shrinking, the largest simplification first: smaller systems, then simpler workloads.
+ */
 export function* simplerScenarios(scenario: StoreScenario): Iterable<StoreScenario> {
   yield* simplerSystems(scenario);
   yield* simplerWorkloads(scenario);
 }
 
-/** Fewer members, then fewer clients, then switches at their defaults. */
+/**
+ * Yields the scenario with simpler systems for shrinking: fewer members, then fewer clients, then options at their
+ * defaults.
+ */
 export function* simplerSystems(scenario: StoreScenario): Iterable<StoreScenario> {
   const { system } = scenario;
   for (const members of fewerVoters(system.members))
@@ -44,8 +49,8 @@ export function* simplerSystems(scenario: StoreScenario): Iterable<StoreScenario
 }
 
 /**
- * Workloads in the order of their times; with equal operations merged into one that is made several times; and with all
- * options at their defaults.
+ * Yields the scenario with simpler workloads for shrinking: sorted by time; with equal operations merged into one that
+ * has a `count`; and with all options at their defaults.
  */
 export function* simplerWorkloads(scenario: StoreScenario): Iterable<StoreScenario> {
   const { workload } = scenario;
@@ -66,12 +71,12 @@ export function* simplerWorkloads(scenario: StoreScenario): Iterable<StoreScenar
 
 type Counted = Extract<StoreOperation, { readonly count: number }>;
 
-/** How far apart operations may be that are merged. The first choice is any distance. */
+/** The maximum time gaps between operations that shrinking merges, tried in this order. The first allows any gap. */
 const GAPS_MS = [Number.POSITIVE_INFINITY, 999];
 
 /**
- * Merges operations of the same kind that follow each other in one session: the first one stays, with the number of
- * them.
+ * Merges consecutive operations of the same kind in one session: the first one stays, and its `count` becomes their
+ * total.
  */
 function mergeRepeated(workload: readonly StoreOperation[], gapMs: number): readonly StoreOperation[] {
   const merged: StoreOperation[] = [];
@@ -94,7 +99,10 @@ function isAlike(a: Counted, b: Counted, gapMs: number): boolean {
   return a.on === undefined && b.on === undefined;
 }
 
-/** An operation, or one in a transaction, with one option at its default. */
+/**
+ * Yields simpler operations for shrinking, each with one option of the operation, or of an operation in its
+ * transaction, reset to its default.
+ */
 export function* simplerOperations(operation: StoreOperation): Iterable<StoreOperation> {
   yield* withOneDefault(OperationSchema, operation);
   if (operation.kind !== "txn") return;

@@ -17,7 +17,7 @@ import { simplerOperations, simplerScenarios } from "./simplify.ts";
 import { membersOf, storeSystem } from "./system.ts";
 import { findScenarioError } from "./validation.ts";
 
-/** How many polls apart the clients make probes after the heal. */
+/** The number of polls between two rounds of client probes after the faults have been healed. */
 const PROBE_POLLS = 10;
 
 /** A replicated store and its clients, with every fault of the simulator. */
@@ -51,15 +51,17 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
 };
 
 /**
- * Whether a store's Raft can take a rule. All members are voters and stay so, and a member proposes only as leader. The
- * raft suite takes the other rules.
+ * Whether the store suite can reach this Raft rule. Some rules are unreachable because all members are permanently
+ * voters, and a member proposes only as leader. The raft suite covers those rules.
  */
 function isReachable(rule: string): boolean {
   const others = ["election/not-promotable", "proposal/not-leader", "transfer/refused", "transfer/timeout-now-ignored"];
   return !rule.startsWith("configuration/") && !others.includes(rule);
 }
 
-/** A put by each client, and a linearizable read of everything. */
+/**
+ * Probes that the store makes progress: submits a put from each running client, and a linearizable read of all keys.
+ */
 function probe(world: World<StoreWorldTypes>, id: string): void {
   const clients = world.processes.filter((process) => isClientId(process.id) && process.status === "up");
   const call = (client: string, name: string, request: StoreRequest) =>

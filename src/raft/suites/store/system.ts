@@ -114,7 +114,7 @@ function firstHolder(processes: readonly ProcessView<StoreWorldTypes>[]): string
   return processes.find(holds)?.id ?? null;
 }
 
-/** The fields that observers may name in their concerns. */
+/** The fields of states whose changes observers can subscribe to. */
 const FIELDS = [
   // Fields of a member. Raft's have to come first: see changedRaftFields.
   ...RAFT_FIELDS,

@@ -1,22 +1,23 @@
-// The paths and names of earlier releases. The build and a checkout generate their modules from compat.json.
+// Keeps the import paths and export names of earlier releases working. Both the build and a checkout generate the
+// compatibility modules from compat.json.
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 
 const TOP = new URL("../../../../", import.meta.url);
 
 /**
- * For each released path: the files that have its exports today, each with its export clauses. The file that the path
- * itself has become stands first.
+ * Maps each import path of an earlier release to the files that now have its exports, each with its export clauses. The
+ * file that the path itself was moved to comes first.
  *
  * @type {ReadonlyMap<string, Record<string, string[]>>}
  */
 export const RELEASED = new Map(Object.entries(JSON.parse(readFileSync(new URL("compat.json", TOP), "utf8"))));
 
 /**
- * The source of the module at a released path.
+ * Returns the source of the compatibility module for an import path of an earlier release.
  *
  * @param {string} path
- * @param {(file: string) => string} specifierOf how the module imports a file
+ * @param {(file: string) => string} specifierOf returns the specifier with which the module imports a file
  * @param {"js" | "d.ts"} language
  */
 export function renderReleasedModule(path, specifierOf, language) {
@@ -30,7 +31,8 @@ export function renderReleasedModule(path, specifierOf, language) {
 }
 
 /**
- * The lists that declare which state the properties of a file read (src/engine/checkers/state-format.ts).
+ * Returns the modules with the property lists that declare which state the properties in this file read
+ * (src/engine/checkers/state-format.ts).
  *
  * @param {string} path
  */
@@ -42,8 +44,8 @@ function propertyListsOf(path) {
 }
 
 /**
- * In a checkout: the URL from which a user's module gets a file of seatrial. If the released names of that path have
- * moved, or it has properties, it is a generated module.
+ * In a checkout, returns the URL from which a user's module imports a file of seatrial. This is a generated
+ * compatibility module if the file's released exports have moved, or if it has properties.
  *
  * @param {string} url
  */
@@ -58,12 +60,17 @@ export function withReleasedNames(url) {
   const draft = new URL(randomUUID(), generated);
   mkdirSync(new URL(".", generated), { recursive: true });
   writeFileSync(draft, today + renderReleasedModule(path, (file) => new URL(file, TOP).href, "js"));
-  // Other threads must never read half a file.
+  // Rename the finished file into place, so that other threads never read half of it.
   renameSync(draft, generated);
   return generated.href;
 }
 
-/** @param {string} url of a module. seatrial's own modules and the generated ones import today's names. */
+/**
+ * Whether a module is one of seatrial's own or a generated one. These import the current names, not those of earlier
+ * releases.
+ *
+ * @param {string} url the module's URL
+ */
 export function isOwnImporter(url) {
   return url.startsWith(TOP.href) && /^(?:models|properties|src|node_modules)\//.test(url.slice(TOP.href.length));
 }

@@ -7,12 +7,12 @@ import { readFileSync } from "node:fs";
 /** For each file that was loaded without edits, the files that import it. */
 const importers = new Map();
 /**
- * By number of the edition: the edited sources, the files to load again, and the edited files that nothing has loaded
+ * For each edition number: the edited sources, the files to load again, and the edited files that have not been loaded
  * yet.
  */
 const editions = new Map();
 
-/** The top of seatrial's modules, which may itself be in a folder node_modules. */
+/** The URL of seatrial's root directory, which may itself be inside a node_modules folder. */
 const TOP = new URL("../../../../", import.meta.url).href;
 
 /** The compiled modules of a package. Their imports are read from their text, because most are loaded without hooks. */
@@ -92,7 +92,11 @@ export async function load(url, context, nextLoad) {
   return { ...loaded, source };
 }
 
-/** @param {string} url Packages that seatrial or the user's suite depends on are never edited. */
+/**
+ * Whether a file belongs to a package that seatrial or the user's suite depends on. Such files are never edited.
+ *
+ * @param {string} url
+ */
 function isOfPackage(url) {
   return (url.startsWith(TOP) ? url.slice(TOP.length - 1) : url).search(/\/node_modules\/(?!\.cache\/seatrial\/)/) >= 0;
 }

@@ -34,7 +34,8 @@ function ask(question) {
 }
 
 /**
- * After this, a module whose URL ends with `?edits=EDITION` is loaded with these sources (by URL) instead of the files.
+ * Registers an edition. Afterwards, a module whose URL ends with `?edits=EDITION` is loaded with these sources (by URL)
+ * instead of the files on disk.
  *
  * @type {(edition: string, sources: Readonly<Record<string, string>>) => Promise<void>}
  */
@@ -42,7 +43,11 @@ export async function prepareEdition(edition, sources) {
   await ask({ question: "prepare", edition, sources });
 }
 
-/** @param {string} edition Returns the edited files that none of its modules has imported. */
+/**
+ * Returns the edited files that none of the edition's modules has imported.
+ *
+ * @param {string} edition
+ */
 export function unusedEdits(edition) {
   return ask({ question: "unused", edition });
 }

@@ -9,14 +9,15 @@ const exported = isCheckout ? JSON.parse(readFileSync(new URL("package.json", TO
 /** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
   const resolved = await nextResolve(isCheckout ? inCheckout(specifier, context.parentURL) : specifier, context);
-  // `npm init` writes `"type": "commonjs"` into package.json, which few people mean for TypeScript. As an ES module, it
-  // can import seatrial, and edits of models reach it.
+  // Load TypeScript as ES modules, even though `npm init` writes `"type": "commonjs"` into package.json, which few
+  // people intend for TypeScript. An ES module can import seatrial, and edits of models apply to it.
   const isTypeScript = /^file:[^?#]*\.tsx?(?:[?#]|$)/.test(resolved.url) && !resolved.url.includes("/node_modules/");
   return isTypeScript ? { ...resolved, format: "module" } : resolved;
 }
 
 /**
- * A checkout runs its sources. The project gets the same ones, and neither an old `dist` nor another installation.
+ * Resolves a project's imports of seatrial to the sources of the running checkout, rather than to an old `dist` or
+ * another installation.
  *
  * @type {(specifier: string, importer?: string) => string}
  */

@@ -1,6 +1,6 @@
-// Module hooks that compile the sources of a checkout. They run in a thread of their own.
+// Module hooks that compile the sources of a checkout. They run in their own thread.
 //
-// tsx compiles the TypeScript of users, but not ours: it defines the name of every closure each time that one is made,
+// tsx compiles users' TypeScript, but not seatrial's: its output sets the name of a closure each time one is created,
 // which takes about 5 % of the time of a run.
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -15,7 +15,11 @@ const COMPILER = require("esbuild/package.json").version;
 /** @type {(file: string, source: string) => string} */
 let transform = (_file, source) => source;
 
-/** @param {typeof transform} change From now on, each source without edits passes through it before it is compiled. */
+/**
+ * Sets a function that transforms each unedited source of seatrial before it is compiled.
+ *
+ * @param {typeof transform} change
+ */
 export function transformOwnSources(change) {
   transform = change;
 }
@@ -24,7 +28,7 @@ export function transformOwnSources(change) {
 export async function load(url, context, nextLoad) {
   if (!isOwnSource(url)) return nextLoad(url, context);
   const file = fileURLToPath(url);
-  // With a query, it belongs to an edition, and other hooks may have an edited source.
+  // A URL with a query belongs to an edition, so other hooks may supply an edited source.
   const source = url.includes("?")
     ? String((await nextLoad(url, { ...context, format: "module" })).source)
     : transform(file, readFileSync(file, "utf8"));
@@ -55,11 +59,11 @@ async function compiled(source, file) {
 function keep(key, code) {
   try {
     mkdirSync(CACHE, { recursive: true });
-    // Other threads must never read half a file.
+    // Write a temporary file and rename it, so that other threads never read half a file.
     const draft = CACHE + randomUUID();
     writeFileSync(draft, code);
     renameSync(draft, CACHE + key);
   } catch {
-    // A checkout that cannot be written to is compiled at each start.
+    // Ignore the error: a read-only checkout is simply compiled at each start.
   }
 }

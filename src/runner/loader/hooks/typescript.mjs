@@ -1,12 +1,12 @@
-// Lets Node.js load TypeScript: that of a checkout of seatrial, and that of users. A package is compiled, and starts
-// sooner.
+// Lets Node.js load TypeScript, both from a checkout of seatrial and from users' projects. The published package is
+// already compiled, and starts sooner.
 import { existsSync } from "node:fs";
 import module from "node:module";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 
-/** That of a checkout; a package has none. */
+/** The path of seatrial's own tsconfig.json. It exists in a checkout, but not in the published package. */
 const OWN_TSCONFIG = fileURLToPath(new URL("../../../../tsconfig.json", import.meta.url));
 
 /** Whether seatrial runs from its sources. */
@@ -19,10 +19,10 @@ let registered;
 let hasHooks = false;
 
 /**
- * `module.register`, without the warning that Node 26 prints for it in each thread. Its successor,
+ * Calls `module.register`, and suppresses the warning that Node 26 prints for it in each thread. Its successor,
  * `module.registerHooks`, is not in Node 20.
  *
- * @param {string} file of the hooks, from the folder of this one
+ * @param {string} file the hooks module, relative to this file's folder
  * @param {import("node:module").RegisterOptions<unknown>} [options]
  */
 export function registerHooks(file, options) {
@@ -35,7 +35,7 @@ export function registerHooks(file, options) {
   }
 }
 
-/** Lets Node.js load seatrial's own sources, where they are not compiled. */
+/** Lets Node.js load seatrial's own TypeScript sources in a checkout. */
 export function acceptOwnSources() {
   if (!isCheckout) return;
   process.setSourceMapsEnabled(true);
@@ -58,20 +58,24 @@ export async function acceptProjectOf(file) {
   const hasTypeScript = tsconfig !== undefined || /\.[cm]?tsx?$/.test(file);
   if (!hasTypeScript && !isCheckout) return;
   await preloadEntry();
-  // Hooks that are registered first are asked last: tsx gets the answers of these.
+  // Hooks that are registered first are called last, so tsx gets the results of these.
   if (!hasHooks) registerHooks("./project-hooks.mjs");
   hasHooks = true;
   await register(tsconfig ?? false);
 }
 
-/** @param {string | false} tsconfig a path; false: none, whatever is in the current directory */
+/**
+ * Registers tsx with a tsconfig, replacing an earlier registration.
+ *
+ * @param {string | false} tsconfig a path, or false to use none, even if the current directory has one
+ */
 async function register(tsconfig) {
   if (tsconfig === registered) return;
   const tsx = await import("tsx/esm/api");
   await unregister?.();
   unregister = tsx.register({ tsconfig });
   registered = tsconfig;
-  // Once more, so that these hooks are asked before tsx.
+  // Register seatrial's own hooks again, so that they are called before tsx.
   acceptOwnSources();
 }
 

@@ -1,7 +1,7 @@
 // Module hooks for a test file that the command line loads for its simulations. Outside its runner, vitest refuses to
-// define tests. Here it ignores them, and `expect` works as always.
+// define tests. With these hooks, test definitions are ignored, and `expect` works as usual.
 const QUERY = "?seatrial-without-runner";
-/** Vitest 3 reads this while it is imported. */
+/** Code that defines a stub of the global worker state, which Vitest 3 reads while it is imported. */
 const WORKER_STATE = 'globalThis.__vitest_worker__ ??= { config: {}, environment: { name: "node" } };';
 
 /** @type {import("node:module").ResolveHook} */

@@ -28,7 +28,7 @@ const PATCHING = {
   ],
 };
 
-/** The types that a result may have; none: any. */
+/** The result types allowed for each role of an expression. An empty list allows any type. */
 const RESULTS: Readonly<Record<Role, readonly Type[]>> = {
   condition: [BOOL],
   message: [STRING],
@@ -40,7 +40,7 @@ const RESULTS: Readonly<Record<Role, readonly Type[]>> = {
 
 /** Compiles the expressions of one policy. */
 class Compiler {
-  /** The programs of the variables, or why they have none. */
+  /** The compiled program of each of the policy's variables, or its compilation error. */
   readonly variables = new Map<string, Program | string>();
   readonly #names: readonly (readonly [string, Type])[];
   readonly #programs = new Map<string, Program | string>();
@@ -58,7 +58,7 @@ class Compiler {
       ...(variables.length === 0 ? [] : [["variables", structType("kubernetes.variables", typeOf)] as const]),
       ...(hasParams ? [["params", params] as const] : []),
     ];
-    // Each variable sees only those before it.
+    // A variable can refer only to the variables declared before it.
     for (const { name, expression = "" } of variables)
       if (expression.trim() !== "") this.variables.set(name, this.#checked(expression, "variable"));
   }
@@ -69,7 +69,7 @@ class Compiler {
     return compile(expression, environmentWith(names, isPatch ? PATCHING : undefined));
   }
 
-  /** The program, or why there is none. */
+  /** Returns the compiled program for an expression, or its compilation error. Results are cached. */
   program(expression: string, role: Role): Program | string {
     const key = `${role} ${expression}`;
     if (!this.#programs.has(key)) this.#programs.set(key, this.#checked(expression, role));
@@ -91,15 +91,24 @@ class Compiler {
   }
 }
 
-/** A variable keeps its type only if that is a built-in scalar, a list or a map. */
+/**
+ * Returns the type with which a policy variable is declared. Built-in scalars, lists and maps keep their type; all
+ * other types become `dyn`.
+ */
 function declarable(type: Type): Type {
   if (type.name === "list" || type.name === "map") return { ...type, params: type.params.map(declarable) };
   return type.kind === "plain" && type.params.length === 0 && !type.name.startsWith("net.") ? type : DYN;
 }
 
-/** All webhooks share one scope, and clients can send any number of expressions. */
+/**
+ * The maximum number of cached programs per compiler. The limit is needed because all webhooks share one scope, and
+ * clients can send any number of expressions.
+ */
 const PROGRAMS_MAX = 1000;
-/** By the variables of a policy, which never change; then without and with parameters. */
+/**
+ * A cache of compilers, keyed by a policy's variable list, which never changes. Each entry holds the compiler without
+ * parameters, then the one with parameters.
+ */
 const COMPILERS = new WeakMap<Scope["variables"], Compiler[]>();
 
 function compilerOf(scope: Scope): Compiler {
@@ -110,9 +119,9 @@ function compilerOf(scope: Scope): Compiler {
   return compilers[position]!;
 }
 
-/** The value of `variables`. Each is evaluated when it is first read. */
+/** The value of `variables` in an expression. Each variable is evaluated lazily, when it is first read. */
 class Variables extends MapValue {
-  /** What the evaluations so far have cost. */
+  /** The total cost of the variables evaluated so far. */
   cost = 0;
   readonly #programs: Compiler["variables"];
   readonly #input: (name: string) => Value | undefined;
@@ -150,7 +159,10 @@ class Variables extends MapValue {
   }
 }
 
-/** The values of all names. Messages and audit annotations have no authoriser, not even through a variable. */
+/**
+ * Creates the bindings for all names that an expression can use. Messages and audit annotations have no access to the
+ * authorizer, not even through a variable.
+ */
 function activation(compiler: Compiler, inputs: Inputs, hasAuthorizer: boolean) {
   const { user, resource: about, decide } = inputs;
   const values = new Map<string, Value>();
@@ -179,7 +191,7 @@ function evaluator(scope: Scope, inputs: Inputs): ReturnType<Expressions["evalua
   };
 }
 
-/** A message that cannot be used is null. */
+/** Converts an expression's value to the result for its role. A message that is not usable becomes null. */
 function resultOf(value: Value, role: Role): Evaluated {
   if (role === "message") return { value: usableMessage(value) };
   try {

@@ -1,13 +1,14 @@
-/** The results of mutations as JSON (apiserver cel/mutation). */
+/** Converts the results of mutating expressions to JSON (apiserver cel/mutation). */
 import type { Json } from "../../../../../models/machinery/kinds/index.ts";
 import { fail, isList, MapValue, numberOf, Opaque, Optional, typeNameOf, type Value } from "../language/values.ts";
 import { textOf } from "../library/conversions.ts";
 import { JSON_PATCH } from "./types.ts";
 
 /**
- * Fails for a value that JSON cannot hold, and for a struct that is not named after its place.
+ * Converts a CEL value to JSON. Throws if JSON cannot represent the value, or if a struct's type name does not match
+ * its position in the object.
  *
- * @param path the name that a struct at this place must have; null: any
+ * @param path the type name that a struct at this position must have, or null to allow any
  */
 export function toJson(value: Value, path: string | null): Json {
   if (value === null || typeof value === "boolean") return value;

@@ -17,7 +17,10 @@ import {
 import { asResource, declare } from "../schema/declarations.ts";
 import { propertyNamed } from "../schema/names.ts";
 
-/** `texts` are the names of fields of type string. */
+/**
+ * Creates a struct type. `texts` lists the names of its string fields, separated by spaces; `others` holds its
+ * remaining fields.
+ */
 function record(name: string, texts: string, others: Readonly<Record<string, Type>> = {}): Type {
   const fields = new Map([
     ...(texts.match(/\S+/g) ?? []).map((field) => [field, STRING] as const),
@@ -64,7 +67,10 @@ export const NAMESPACE: Type = record("kubernetes.Namespace", "", {
 
 export const JSON_PATCH: Type = record("JSONPatch", "op path from", { value: DYN });
 
-/** `Object`, `Object.spec` and so on may have any fields (apiserver cel/mutation/typeresolver.go). */
+/**
+ * Returns the type of this name that mutating expressions can construct, or undefined. `Object`, `Object.spec` and so
+ * on may have any fields (apiserver cel/mutation/typeresolver.go).
+ */
 export function patchTypeNamed(name: string): Type | undefined {
   if (name === JSON_PATCH.name) return JSON_PATCH;
   return name === "Object" || name.startsWith("Object.") ? structType(name, () => DYN) : undefined;

@@ -35,15 +35,15 @@ import { typeNameOf } from "./values.ts";
 /** The names that an expression can use. */
 export interface Environment {
   readonly functions: ReadonlyMap<string, readonly Overload[]>;
-  /** A name may have dots. */
+  /** The types of the variables, by name. A name may contain dots. */
   readonly variables: ReadonlyMap<string, Type>;
   /** The type that a name such as `int` or `Object.spec` stands for. */
   typeNamed(name: string): Type | undefined;
-  /** Whether there is the macro `cel.bind`. */
+  /** Whether the macro `cel.bind` is available. */
   readonly hasBind?: boolean;
 }
 
-/** What a name, with or without dots, stands for. */
+/** The variable or type that a simple or dotted name resolves to. */
 export interface Reference {
   readonly kind: "variable" | "type";
   readonly name: string;
@@ -83,7 +83,10 @@ function mismatch({ at }: Expr, expected: Type, found: Type): Issue {
   return new Issue(at, `expected type '${formatType(expected)}' but found '${formatType(found)}'`);
 }
 
-/** The elements of a literal must have one type, except in the arguments of `format` (cel-go cel/validator.go). */
+/**
+ * Reports literals whose elements have mixed types, which is allowed only in the arguments of `format` (cel-go
+ * cel/validator.go).
+ */
 function mixedLiterals(expr: Expr, typeOf: (expr: Expr) => Type): Issue[] {
   if (expr.kind === "call" && expr.name === "format") return [];
   const mixed = (elements: readonly Element[]) => {
@@ -230,7 +233,7 @@ class Checker {
     );
   }
 
-  /** The types of a generic function, with new variables. */
+  /** Returns the types of a generic function's signature with fresh type variables in place of the declared ones. */
   #instantiated(types: readonly Type[], fresh = new Map<string, Type>()): Type[] {
     return types.map((type) => {
       if (type.kind !== "variable")

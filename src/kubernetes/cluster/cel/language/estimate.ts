@@ -1,6 +1,6 @@
 /**
- * The highest cost that an expression can have (cel-go checker/cost.go). A server refuses definitions by this number,
- * so it follows upstream also where that is imprecise.
+ * Estimates the worst-case cost of an expression (cel-go checker/cost.go). The API server rejects definitions based on
+ * this number, so the estimate follows upstream even where upstream is imprecise.
  */
 
 import { RESERVED_WORDS } from "../../../../../models/apiserver/admission/dynamic/expressions.ts";
@@ -28,16 +28,20 @@ interface Entries {
   readonly value: Size;
 }
 
-/** What is known about the value of a part of the expression. */
+/** The estimated cost and size of a subexpression. */
 interface Known {
   readonly cost: number;
-  /** The way to it from a variable, such as `self`, `ports`, `@items`. */
+  /** The path from a variable to the value, such as `self`, `ports`, `@items`. */
   readonly path: readonly string[];
   readonly size: Size | undefined;
   readonly entries: Entries | undefined;
 }
 
-/** @param root the type of the variables, with the limits of its schema */
+/**
+ * Returns the worst-case cost of a checked expression.
+ *
+ * @param root the type of the variables, with the size limits of its schema
+ */
 export function estimateCost(checked: Checked, root: Type): number {
   return Math.min(UNBOUNDED, new Estimator(checked, root).of(checked.expr).cost);
 }
@@ -83,7 +87,10 @@ class Estimator {
     return this.#sizeAt(path) ?? (isScalar(this.#checked.typeOf(expr)) ? exactly(1) : undefined);
   }
 
-  /** Every path begins at the root, whatever its first name is (apiextensions schema/cel/compilation.go, EstimateSize). */
+  /**
+   * Returns the size bounds of the value at a path, if they are known. Every path is resolved from the root type,
+   * whatever its first name is (apiextensions schema/cel/compilation.go, EstimateSize).
+   */
   #sizeAt(path: readonly string[]): Size | undefined {
     let type: Type | undefined = path.length === 0 ? undefined : this.#root;
     for (const name of path.slice(1)) {

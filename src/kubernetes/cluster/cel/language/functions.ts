@@ -9,13 +9,13 @@ export interface Size {
   readonly max: number;
 }
 
-/** Sizes and costs stop growing here, as Go's are 64 bits wide. */
+/** The value at which sizes and costs saturate, because they are 64-bit integers in Go. */
 export const UNBOUNDED = 2 ** 64;
 export const UNKNOWN_SIZE: Size = { min: 0, max: UNBOUNDED };
 
 export const exactly = (size: number): Size => ({ min: size, max: size });
 
-/** What an estimate knows about an argument. */
+/** The information about a call's argument that a cost estimate can use. */
 export interface Operand {
   readonly expr: Expr;
   readonly type: Type;
@@ -29,20 +29,26 @@ export interface Cost {
   /** The highest cost, and the size of the result if it is known. */
   estimate(args: readonly Operand[]): { readonly cost: number; readonly size?: Size };
   actual(args: List, result: Value): number;
-  /** Whether it counts only if the checker has chosen this overload; else a call that is dispatched late costs 1. */
+  /**
+   * If set, this cost applies only when the type checker has chosen the overload. A call that is dispatched at run time
+   * then costs 1.
+   */
   readonly needsStaticTypes?: true;
 }
 
 export interface Overload {
   readonly name: string;
   readonly isMember: boolean;
-  /** With the receiver of a member function first. */
+  /** The parameter types. For a member function, the receiver comes first. */
   readonly params: readonly Type[];
   readonly result: Type;
   readonly run: (...args: Value[]) => Value;
-  /** Whether it runs with these arguments. Left out: if they have the types of its parameters. */
+  /**
+   * Whether the overload applies to these arguments. Defaults to checking that the arguments have the types of the
+   * parameters.
+   */
   readonly accepts?: (args: List) => boolean;
-  /** Left out: a call costs 1. */
+  /** The cost of a call. Defaults to 1. */
   readonly cost?: Cost;
   /** Finds a mistake in literal arguments before the expression runs. */
   readonly check?: (call: Call, typeOf: (expr: Expr) => Type) => Issue | null;

@@ -24,7 +24,7 @@ import {
 /** The most that one evaluation may cost (apiserver apis/cel/config.go, PerCallLimit). */
 export const CALL_COST_MAX = 1_000_000;
 
-/** An evaluation has cost too much. Nothing absorbs this error. */
+/** Thrown when an evaluation exceeds the cost limit. Unlike other evaluation errors, no operator can suppress it. */
 export class CostLimitError extends Error {
   constructor() {
     super("operation cancelled: actual cost limit exceeded");
@@ -50,13 +50,16 @@ export class Evaluation {
 
 export type Plan = (evaluation: Evaluation) => Value;
 
-/** Throws an EvaluationError if a conversion of a constant fails. */
+/**
+ * Turns a checked expression into a function that evaluates it. Throws an EvaluationError if a conversion of a constant
+ * fails.
+ */
 export function plan(checked: Checked, environment: Environment): Plan {
   return new Planner(checked, environment).plan(checked.expr);
 }
 
 const CONVERSIONS: readonly string[] = "bool bytes double duration dyn int string timestamp type uint".split(" ");
-/** Functions whose failed dispatch does not list the types of the arguments. */
+/** Matches the functions whose "no such overload" error does not list the types of the arguments. */
 const TERSE = /^(?:\W|_|size$|matches$|contains$|startsWith$|endsWith$)/;
 
 function noOverload(name: string, args: List): never {
@@ -77,7 +80,7 @@ class Planner {
   readonly #checked: Checked;
   readonly #environment: Environment;
   readonly #locals: string[] = [];
-  /** Parts that were evaluated while planning. They cost nothing later. */
+  /** The values of subexpressions that were constant-folded during planning. They cost nothing at run time. */
   readonly #constants = new Map<Plan, Value>();
 
   constructor(checked: Checked, environment: Environment) {
@@ -94,7 +97,10 @@ class Planner {
     };
   }
 
-  /** Whether it is a variable, a field or an element. Such a path costs 1, and each of its steps 1 more. */
+  /**
+   * Whether the expression is a variable, a field selection or an index access. Such a path costs 1, plus 1 for each of
+   * its steps.
+   */
   #isPath(expr: Expr): boolean {
     const reference = this.#checked.references.get(expr);
     if (reference !== undefined) return reference.kind === "variable";
@@ -292,7 +298,10 @@ function present(entries: readonly (readonly [Value, Value | undefined])[]): (re
   return entries.filter((entry): entry is readonly [Value, Value] => entry[1] !== undefined);
 }
 
-/** cel-go turns a constant list of these into a set, in which a search costs nothing. */
+/**
+ * Whether the value is a list of scalars. cel-go turns such a list into a set if it is constant, and a lookup in that
+ * set costs nothing.
+ */
 function isListOfScalars(value: Value | undefined): boolean {
   return isList(value) && value.every((element) => typeof element !== "object" || numberOf(element) !== undefined);
 }
@@ -306,7 +315,10 @@ function appending(accumulator: Plan, more: Plan): Plan {
   };
 }
 
-/** `&&` or `||`. A term with the deciding value wins over errors in other terms, also in earlier ones. */
+/**
+ * Returns the plan for `&&` (`deciding` is false) or `||` (`deciding` is true). A term that evaluates to `deciding`
+ * determines the result even if other terms fail, including earlier ones.
+ */
 function logical(terms: readonly Plan[], deciding: boolean): Plan {
   return (evaluation) => {
     let error: EvaluationError | undefined;
@@ -320,7 +332,7 @@ function logical(terms: readonly Plan[], deciding: boolean): Plan {
   };
 }
 
-/** A field or an element. After an optional step, all further steps are optional. */
+/** Selects a field or an element of `outer`. After an optional selection, all further selections are optional too. */
 function step(evaluation: Evaluation, outer: Value, key: Value, isOptional: boolean): Value {
   const target = outer instanceof Optional ? outer.value : outer;
   if (target === undefined) return NONE;

@@ -24,7 +24,7 @@ const PATTERNS: readonly (readonly [Token["kind"], RegExp])[] = [
 ];
 const BLANK = /(?:[\t \r\n\f]|\/\/[^\n]*)*/y;
 
-/** Throws an Issue at text that is no token. */
+/** Splits the source into tokens. Throws an Issue at text that is not a valid token. */
 export function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
   const matchAt = (pattern: RegExp, at: number) => {

@@ -11,7 +11,7 @@ const CONSTANTS: ReadonlyMap<string, Value> = new Map([
   ["null", null],
 ]);
 
-/** The binary operators that group from the left, weakest first. */
+/** The left-associative binary operators, from lowest to highest precedence. */
 const LEVELS: readonly (readonly string[])[] = [
   ["<", "<=", ">=", ">", "==", "!=", "in"],
   ["+", "-"],
@@ -76,7 +76,10 @@ class Parser {
     return this.#tokens[this.#position++]!;
   }
 
-  /** Counts a level of the tree. All later stages recurse, so its depth has a limit. */
+  /**
+   * Increments the nesting depth, and throws if it exceeds the limit. The depth is limited because all later stages
+   * recurse over the tree.
+   */
   #descend(): void {
     if (++this.#depth > DEPTH_MAX) throw new Issue(this.#next.at, `expression recursion limit exceeded: ${DEPTH_MAX}`);
   }
@@ -95,7 +98,7 @@ class Parser {
     return expr;
   }
 
-  /** A chain of `||` or of `&&` is one call with all its terms. */
+  /** Parses a chain of `||` or of `&&` into a single call that has all the terms as arguments. */
   #logical(operator: "||" | "&&"): Expr {
     const term = () => (operator === "||" ? this.#logical("&&") : this.#binary(0));
     const terms = [term()];

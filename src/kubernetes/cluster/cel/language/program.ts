@@ -9,7 +9,7 @@ import { EvaluationError, type Value } from "./values.ts";
 
 export type Result =
   | { readonly kind: "value"; readonly value: Value; readonly cost: number }
-  /** `tooCostly`: the evaluation was stopped at the limit of one call. */
+  /** A failed evaluation. `tooCostly` means that it was stopped at the per-call cost limit. */
   | { readonly kind: "error" | "tooCostly"; readonly message: string; readonly cost: number };
 
 export interface Program {
@@ -21,7 +21,10 @@ export interface Program {
   run(variable: (name: string) => Value | undefined): Result;
 }
 
-/** Why an expression cannot run: it has a mistake of syntax or types, or a constant in it has no value. */
+/**
+ * The reason why an expression cannot run: a syntax or type error (`compilation`), or a constant that cannot be
+ * evaluated (`instantiation`).
+ */
 export interface Uncompiled {
   readonly kind: "compilation" | "instantiation";
   readonly message: string;

@@ -22,7 +22,7 @@ export interface Select extends Located {
   readonly kind: "select";
   readonly operand: Expr;
   readonly field: string;
-  /** `a.b`, `a.?b` or `has(a.b)`. */
+  /** The form of the selection: `a.b`, `a.?b` or `has(a.b)`, respectively. */
   readonly mode: "value" | "optional" | "presence";
 }
 
@@ -60,7 +60,10 @@ export interface StructLiteral extends Located {
 export interface Comprehension extends Located {
   readonly kind: "comprehension";
   readonly range: Expr;
-  /** The element or key; or the index or key, and the value. */
+  /**
+   * The names of the loop variables. A single variable is the list element or map key. With two, the first is the index
+   * or key, and the second is the value.
+   */
   readonly variables: readonly string[];
   readonly accumulator: string;
   readonly initial: Expr;
@@ -106,7 +109,7 @@ export function childrenOf(expr: Expr): readonly Expr[] {
   }
 }
 
-/** Each issue with its line of the source, and a mark below its place (cel-go common/error.go). */
+/** Formats each issue with its source line and a caret below its position (cel-go common/error.go). */
 export function describeIssues(source: string, issues: readonly Issue[]): string {
   const sorted = [...issues].sort((one, other) => one.at - other.at);
   const texts = sorted.map(({ at, message }) => {

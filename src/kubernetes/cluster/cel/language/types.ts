@@ -1,4 +1,4 @@
-/** The types of CEL, and when one fits another (cel-go checker/types.go). */
+/** The types of CEL, and the rules for when one type is assignable to another (cel-go checker/types.go). */
 
 export interface Type {
   /** `variable`: a parameter of a generic function. `struct`: a type with fields. `plain`: any other. */
@@ -24,7 +24,10 @@ export function typeVariable(name: string): Type {
 }
 
 export const DYN: Type = plainType("dyn");
-/** A value whose type is known only when the expression runs. Unlike `dyn`, a device selector may result in it. */
+/**
+ * The type of a value whose type is known only at run time. Unlike `dyn`, it is allowed as the result type of a device
+ * selector.
+ */
 export const ANY: Type = plainType("any");
 export const BOOL: Type = plainType("bool");
 export const INT: Type = plainType("int");
@@ -34,7 +37,10 @@ export const BYTES: Type = plainType("bytes");
 export const NULL: Type = plainType("null_type");
 export const DURATION: Type = plainType("google.protobuf.Duration");
 export const TIMESTAMP: Type = plainType("google.protobuf.Timestamp");
-/** The type of an expression with a mistake. It fits everything, so that one mistake is reported once. */
+/**
+ * The type of an expression that has a type error. It is compatible with every type, so that each error is reported
+ * only once.
+ */
 export const ERROR: Type = plainType("!error!");
 
 export const listOf = (element: Type): Type => plainType("list", element);
@@ -78,13 +84,18 @@ function isAsGeneral(one: Type, other: Type): boolean {
 
 const NEVER_NULL: readonly string[] = ["bool", "int", "uint", "double", "string", "bytes", "list", "map", "type"];
 
-/** What is known about the type variables of one expression. */
+/** The bindings of the type variables of one expression. */
 export class Substitutions {
   readonly #types = new Map<string, Type>();
-  /** The earlier types of the variables that the current attempt has bound. */
+  /**
+   * The previous bindings of the type variables that the current unification has changed, kept to undo it if it fails.
+   */
   #undo: (readonly [string, Type | undefined])[] = [];
 
-  /** Whether each type fits its counterpart. Variables are bound only if all do. */
+  /**
+   * Whether each given type is compatible with the corresponding wanted type. Type variables are bound only if all
+   * pairs are compatible.
+   */
   unify(given: readonly Type[], wanted: readonly Type[]): boolean {
     this.#undo = [];
     if (this.#allFit(given, wanted)) return true;

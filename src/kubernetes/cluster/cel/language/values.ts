@@ -19,7 +19,9 @@ export type Value =
 
 export type List = readonly Value[];
 
-/** An expression has no value. `&&` and `||` can absorb this error. */
+/**
+ * The error thrown when evaluating an expression fails. `&&` and `||` suppress it if another term decides their result.
+ */
 export class EvaluationError extends Error {}
 
 export function fail(message: string): never {
@@ -36,7 +38,7 @@ export class Uint {
   }
 }
 
-/** The number, if it fits into an `int`. */
+/** Returns the value if it fits into a 64-bit `int`, and throws an overflow error otherwise. */
 export function checkedInt(value: bigint): bigint {
   return value === BigInt.asIntN(64, value) ? value : fail("integer overflow");
 }
@@ -53,7 +55,7 @@ export class Duration {
 
 /** A time in the years 1 to 9999. */
 export class Timestamp {
-  /** Since 1970. */
+  /** Nanoseconds since 1970. */
   readonly ns: bigint;
   /** The offset from UTC with which it was written. It changes only how the time is printed. */
   readonly offsetSeconds: number;
@@ -79,7 +81,7 @@ export const NONE: Optional = new Optional(undefined);
 export class Opaque<T = unknown> {
   readonly typeName: string;
   readonly content: T;
-  /** Two values of one type are equal if they have the same text. */
+  /** The value's canonical text. Two values of the same type are equal if their texts are equal. */
   readonly text: string;
 
   constructor(typeName: string, content: T, text: string) {
@@ -147,7 +149,7 @@ export class BuiltMap extends MapValue {
 
 export type JsonObject = { readonly [key: string]: Json };
 
-/** An object of JSON. Its fields become values when they are first read. */
+/** A JSON object as a CEL map. Its fields are converted to CEL values lazily, when they are first read. */
 export class JsonMap extends MapValue {
   readonly json: JsonObject;
   readonly #values = new Map<string, Value | undefined>();
@@ -158,7 +160,7 @@ export class JsonMap extends MapValue {
     this.json = json;
   }
 
-  /** Sorted, so that no result depends on the order in which a client wrote the fields. */
+  /** The field names, sorted so that no result depends on the order in which a client wrote the fields. */
   protected get names(): readonly string[] {
     this.#names ??= Object.keys(this.json).sort();
     return this.#names;
@@ -184,7 +186,9 @@ export class JsonMap extends MapValue {
   }
 }
 
-/** Data without a schema. Whole numbers are integers, as in unstructured objects of the API. */
+/**
+ * Converts JSON without a schema to a CEL value. Whole numbers become integers, as in the API's unstructured objects.
+ */
 export function fromJson(json: Json): Value {
   if (typeof json === "number") {
     // JavaScript reads the largest integer as 2^63.
@@ -195,7 +199,7 @@ export function fromJson(json: Json): Value {
   return typeof json === "object" && json !== null ? new JsonMap(json as JsonObject) : json;
 }
 
-/** For lists whose order means nothing: what identifies an element. */
+/** For each unordered list, the function that returns the identity of an element. */
 const IDENTITIES = new WeakMap<List, (element: Value) => string>();
 
 /** Marks a list as a set, or as a list with keys. That changes the meaning of `==` and `+` when it is on their left. */
@@ -204,15 +208,20 @@ export function unordered(list: List, identity: (element: Value) => string): Lis
   return list;
 }
 
-/** More than a request can hold. Joining costs so little that the limit of cost does not stop a value that doubles. */
+/**
+ * The maximum size of a list or string that an expression may build, which is more than a request can hold.
+ * Concatenation is so cheap that the cost limit alone would not stop a value that keeps doubling.
+ */
 const SIZE_MAX = 2 ** 22;
 
-/** Fails before a list or a text of this size is built, if it is too large. */
+/** Throws if a list or string of this size would be too large. Call it before building the value. */
 export function checkSize(size: number): void {
   if (size > SIZE_MAX) fail(`seatrial builds no list or string with more than ${SIZE_MAX} elements`);
 }
 
-/** `+` of lists. In an unordered list, an element takes the place of one with the same identity. */
+/**
+ * Implements `+` for lists. If the left list is unordered, an element replaces an earlier one with the same identity.
+ */
 export function concatenated(one: List, other: List): List {
   checkSize(one.length + other.length);
   const identity = IDENTITIES.get(one);
@@ -224,7 +233,9 @@ export function isList(value: Value | undefined): value is List {
   return Array.isArray(value);
 }
 
-/** A text that equal values share, and no others. Numbers of different types can be equal. */
+/**
+ * Returns a string that is the same for two values exactly if they are equal. Numbers of different types can be equal.
+ */
 export function identityOf(value: Value): string {
   if (typeof value === "string") return JSON.stringify(value);
   const number = numberOf(value);

@@ -13,7 +13,7 @@ interface Decision {
   readonly reason: string;
 }
 
-/** A question that is being put together. */
+/** An authorization check that an expression is building through chained calls. */
 interface Question {
   readonly decide: (user: UserInfo, access: Access) => Decision;
   readonly user: UserInfo;

@@ -32,7 +32,7 @@ export function parseDouble(text: string): number {
   return isNumber ? Number(text) : unreadable("double");
 }
 
-/** The result of `string()` for a value without parts. */
+/** The result of `string()` for a scalar value. */
 export function textOf(value: Value): string {
   if (typeof value === "number") return goFloat(value);
   if (value instanceof Uint) return String(value.value);

@@ -3,9 +3,9 @@ import { type Cost, reading, type Size, scaled, UNBOUNDED } from "../language/fu
 import { sizeOf } from "../language/values.ts";
 
 /**
- * A cost that follows from the sizes of the arguments, in the estimate as in a run.
+ * Builds a cost that depends only on the sizes of the arguments, both in the estimate and at run time.
  *
- * @param size the size of the result
+ * @param size computes the size of the result
  */
 export function bySizes(cost: (...sizes: number[]) => number, size?: (...sizes: Size[]) => Size): Cost {
   return {
@@ -18,7 +18,10 @@ export function bySizes(cost: (...sizes: number[]) => number, size?: (...sizes: 
   };
 }
 
-/** cel-go finds the costs of its own functions by their overload, and Kubernetes by their name. */
+/**
+ * Marks a cost as applying only if the type checker has resolved the call's overload. cel-go looks up the costs of its
+ * own functions by overload, whereas Kubernetes looks up its costs by function name.
+ */
 export function ofOverload(cost: Cost): Cost {
   return { ...cost, needsStaticTypes: true };
 }
@@ -31,10 +34,10 @@ export function productOf(one: Size, other: Size): Size {
   return { min: one.min * other.min, max: Math.min(UNBOUNDED, one.max * other.max) };
 }
 
-/** Reads the first argument once. */
+/** The cost of a function that reads its first argument once. */
 export const PARSING: Cost = bySizes(reading);
 
-/** Reads the first argument once, and gives a text of at most its size. */
+/** The cost of a function that reads its first argument once, and returns a string that is no longer than it. */
 export const COPYING: Cost = bySizes(reading, (size) => size);
 
 /** The cost of a search for a pattern in a text. */

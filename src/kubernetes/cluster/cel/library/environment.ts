@@ -41,10 +41,16 @@ const TYPES: ReadonlyMap<string, Type> = new Map(
   ].map((type) => [type.name, type]),
 );
 
-/** Filled on first use: most clusters have no expressions. */
+/**
+ * The overloads of all library functions, by name. The map is filled on first use, because most clusters have no
+ * expressions.
+ */
 const FUNCTIONS = new Map<string, readonly Overload[]>();
 
-/** Kubernetes' functions and types, with these variables. `more` has what only some expressions may use. */
+/**
+ * Returns an environment with Kubernetes' functions and types, and the given variables. `more` adds functions and types
+ * that only some kinds of expression may use.
+ */
 export function environmentWith(
   variables: Iterable<readonly [string, Type]>,
   more?: { readonly functions: readonly Overload[]; readonly typeNamed: Environment["typeNamed"] },

@@ -15,7 +15,7 @@ import { matchingCost } from "./costs.ts";
 
 type Check = (text: string) => readonly string[];
 
-/** `patternSize` is the size of a pattern that would cost as much as the check. */
+/** A named format: its validation function, and the length of a regular expression that would cost as much to match. */
 type Format = readonly [check: Check, patternSize: number];
 
 const TYPE = "kubernetes.NamedFormat";

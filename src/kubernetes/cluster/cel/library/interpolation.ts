@@ -48,7 +48,10 @@ function fixed(value: number, precision: number): string {
   return value.toFixed(precision).replace(/\d+/, (whole) => whole.replace(/\B(?=(?:\d{3})+$)/g, ","));
 }
 
-/** cel-go passes the precision as a width, so there are always six decimals. */
+/**
+ * Formats a number in scientific notation. There are always six decimals, because cel-go passes the precision as the
+ * width.
+ */
 function scientific(value: number, width: number): string {
   const [mantissa, exponent] = value.toExponential(6).split("e") as [string, string];
   const raised = exponent
@@ -66,7 +69,7 @@ function plain(value: Value): string {
   return `{${sorted.map((entry) => entry.join(":")).join(", ")}}`;
 }
 
-/** An element of a list or map is written as a literal. */
+/** Formats an element of a list or map, which is written as a CEL literal. */
 function nested(value: Value): string {
   if (typeof value === "string") return quote(value);
   if (typeof value === "number") return Number.isFinite(value) ? value.toFixed(6) : quote(textOf(value));
@@ -107,7 +110,10 @@ const CLAUSES: Readonly<Record<string, Clause>> = {
   X: { ...HEX, format: (value) => hex(value).toUpperCase() },
 };
 
-/** Replaces each clause of a text. `types` has the type of each argument. */
+/**
+ * Replaces each formatting clause in `text`, such as `%s`, with the result of `format`. `types` holds the type of each
+ * argument.
+ */
 function interpolate(
   text: string,
   types: readonly string[],

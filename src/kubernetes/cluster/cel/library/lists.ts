@@ -39,7 +39,7 @@ function traversalCost(value: Value): number {
   return isList(parts) ? parts.reduce<number>((sum, part) => sum + traversalCost(part), 0) : 1;
 }
 
-/** Reads a list with all its elements, or a text. */
+/** The cost of a function that traverses a string, or a list with all its elements. */
 export const SEARCHING: Cost = {
   estimate([target]) {
     const { type, size, elementSize } = target!;
@@ -80,7 +80,9 @@ function ofKubernetes(): Overload[] {
   ];
 }
 
-/** Stops a function before it does work that no evaluation can pay for. */
+/**
+ * Throws a CostLimitError if `cost` alone exceeds the per-call limit, so that a function fails before it does the work.
+ */
 function afford(cost: number): void {
   if (cost > CALL_COST_MAX) throw new CostLimitError();
 }
@@ -103,7 +105,7 @@ function literalOr(operand: Operand | undefined, otherwise: number): number {
   return operand?.expr.kind === "literal" ? Math.max(0, Number(operand.expr.value)) : otherwise;
 }
 
-/** Compares each element of the last argument with each other one. */
+/** The cost of a function that compares every element of its last argument with every other element. */
 function pairwise(type: string): Cost {
   const factorOf = (name: string) => (isText(name) ? 2.1 : 2);
   return allocating(

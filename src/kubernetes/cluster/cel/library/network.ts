@@ -49,7 +49,10 @@ function isIn(...blocks: string[]): (ip: Ip) => boolean {
   return ({ content }) => cidrs.some((cidr) => cidrContains(cidr, content));
 }
 
-/** Compares the bytes of a prefix. `passes` counts how often, and a text is parsed first. */
+/**
+ * The cost of `containsIP` (2 passes) or `containsCIDR` (3 passes), where a pass reads the bytes of the prefix once. A
+ * string argument adds the cost of parsing it.
+ */
 function containing(passes: 2 | 3): Cost {
   const cost = (bytes: number) => reading(2 * bytes) + (passes === 3 ? reading(bytes) + 1 : 0);
   return {
@@ -127,7 +130,10 @@ function escapedPath({ path }: Url): string {
   );
 }
 
-/** Go drops a parameter that has a semicolon or a broken escape. */
+/**
+ * Returns the query parameters of a URL. As in Go, a parameter that contains a semicolon or an invalid escape is
+ * dropped.
+ */
 function queryOf({ query }: Url): BuiltMap {
   const valid = query.split("&").filter((part) => !/;|%(?![\da-f]{2})/i.test(part));
   const parameters = new URLSearchParams(`?${valid.join("&")}`);

@@ -1,4 +1,7 @@
-/** The operators of CEL, and `size` (cel-go common/stdlib). The interpreter itself runs those that may skip an argument. */
+/**
+ * The operators of CEL, and `size` (cel-go common/stdlib). Short-circuiting operators are evaluated by the interpreter
+ * itself.
+ */
 import { type Cost, type Overload, overload, reading } from "../language/functions.ts";
 import { isSameType } from "../language/types.ts";
 import {
@@ -111,7 +114,10 @@ export function contains(list: List, wanted: Value): boolean {
   return list.some((element) => equals(element, wanted));
 }
 
-/** Adds to the accumulator of a macro, which nothing else can see yet. */
+/**
+ * Inserts an entry into a macro's accumulator map, and fails if the key exists. Mutating the map is safe because
+ * nothing else can see it yet.
+ */
 function insert(map: BuiltMap, key: Value, value: Value): BuiltMap {
   if (map.get(key) !== undefined) fail(`insert failed: key ${shown(key)} already exists`);
   map.set(key, value);

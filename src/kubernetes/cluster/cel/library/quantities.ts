@@ -6,9 +6,12 @@ import { PARSING } from "./costs.ts";
 import { comparisons } from "./semver.ts";
 
 interface Amount {
-  /** In billionths. */
+  /** The amount, in billionths of a unit. */
   readonly nanos: bigint;
-  /** Whether Go holds it as a 64-bit integer without a fraction. `1000m` is not held so. */
+  /**
+   * Whether Go represents the quantity as a 64-bit integer without a fraction. That is not the case for `1000m`, for
+   * example.
+   */
   readonly isInteger: boolean;
 }
 
@@ -17,7 +20,7 @@ type Quantity = Opaque<Amount>;
 const TYPE = "kubernetes.Quantity";
 const BILLION = 1_000_000_000n;
 const INT_MAX = 2n ** 63n - 1n;
-/** Larger powers of ten would take too long to compute. */
+/** The largest decimal exponent that is supported. Larger powers of ten would take too long to compute. */
 const EXPONENT_MAX = 10_000;
 
 function quantityOf(nanos: bigint, isInteger: boolean): Quantity {
@@ -25,7 +28,10 @@ function quantityOf(nanos: bigint, isInteger: boolean): Quantity {
   return new Opaque(TYPE, { nanos, isInteger: isInteger && whole === BigInt.asIntN(64, whole) }, String(nanos));
 }
 
-/** Unlike the API's decoder, this allows no spaces around the text. */
+/**
+ * Returns the validation error for the text of a quantity, or null if it is valid. Unlike the API's decoder, this check
+ * allows no surrounding whitespace.
+ */
 function flawOf(text: string): string | null {
   return quantityError(text === text.trim() ? text : "");
 }

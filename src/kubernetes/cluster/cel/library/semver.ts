@@ -17,7 +17,7 @@ function normalized(text: string): string {
   return [major!, minor ?? "0", patch ?? "0"].map((part) => part.replace(/^0+(?=\d)/, "")).join(".");
 }
 
-/** The version, or why the text is none. */
+/** Parses a semantic version. Returns an error message if the text is not valid. */
 function parseVersion(written: string, normalizes = false): Opaque<Version> | string {
   const text = normalizes ? normalized(written) : written;
   if (text === "") return "Version string empty";

@@ -1,4 +1,7 @@
-/** Functions of texts, which count in code points (cel-go common/stdlib, ext/strings.go version 2; apiserver cel/library/regex.go). */
+/**
+ * String functions, which count in code points (cel-go common/stdlib, ext/strings.go version 2; apiserver
+ * cel/library/regex.go).
+ */
 import type { RE2JS } from "re2js";
 import { compileRe2 } from "../../re2.ts";
 import { type Cost, exactly, type Overload, overload, reading, type Size, scaled } from "../language/functions.ts";
@@ -26,7 +29,10 @@ function search(direction: "indexOf" | "lastIndexOf") {
   };
 }
 
-/** At most `most` parts, of which the last has the rest; negative: all (Go's strings.SplitN). */
+/**
+ * Splits a string into at most `most` parts, the last of which holds the remainder. A negative `most` means no limit
+ * (Go's strings.SplitN).
+ */
 function split(text: string, separator: string, most = -1n): string[] {
   const parts = separator === "" ? [...text] : text.split(separator);
   if (most === 0n) return [];
@@ -67,7 +73,10 @@ function patternOf(pattern: string, prefix: string): RE2JS {
   return typeof compiled === "string" ? fail(prefix + compiled) : compiled;
 }
 
-/** As in Go, an empty match right after another match does not count. */
+/**
+ * Returns up to `most` matches of a regular expression, or all if `most` is negative. As in Go, an empty match directly
+ * after another match does not count.
+ */
 function findAll(text: string, pattern: string, most = -1n): string[] {
   const matcher = patternOf(pattern, "Illegal regex: ").matcher(text);
   const found: string[] = [];
@@ -76,7 +85,7 @@ function findAll(text: string, pattern: string, most = -1n): string[] {
   return found;
 }
 
-/** Checks the argument at a position, if it is a literal. */
+/** Returns a compile-time check that the argument at `position`, if it is a literal, is a valid regular expression. */
 function literalPattern(position: number): Overload["check"] {
   return ({ name, args }) => {
     const argument = args[position]!;
@@ -117,10 +126,16 @@ const JOINING: Cost = {
   actual: (_, result) => rewriting(sizeOf(result)),
 };
 
-/** cel-go estimates by the prefix, and counts by the text. */
+/**
+ * The cost of `startsWith` and `endsWith`. cel-go bases the estimate on the size of the prefix or suffix, but the
+ * actual cost on the size of the whole string.
+ */
 const AFFIX = ofOverload({ ...bySizes((_, affix) => reading(affix)), actual: ([text]) => reading(sizeOf(text!)) });
 
-/** cel-go compiles the literal pattern of `find` with the program. */
+/**
+ * A compile-time check that fails if the pattern of `find` is an invalid literal, because cel-go compiles a literal
+ * pattern together with the program.
+ */
 const compilesEarly: Overload["check"] = ({ args: [, pattern] }) => {
   if (pattern?.kind === "literal") patternOf(pattern.value as string, "");
   return null;

@@ -5,12 +5,12 @@ import { BOOL, optionalOf, STRING } from "../language/types.ts";
 import { environmentWith } from "../library/environment.ts";
 import { type Declared, declare } from "../schema/declarations.ts";
 
-/** An element of `x-kubernetes-validations`, which may not have been checked yet. */
+/** An element of `x-kubernetes-validations`. Its fields are optional because it may not have been validated yet. */
 export type Rule = Partial<ValidationRule>;
 
 export interface CompiledRule {
   readonly rule: Rule;
-  /** A text says why there is no program. */
+  /** The rule's compiled program, or the compilation error as a string. */
   readonly program: Program | string;
   readonly message: Program | string | null;
 }
@@ -25,10 +25,13 @@ export function rulesOf(schema: Schema): readonly Rule[] {
   return schema["x-kubernetes-validations"] ?? [];
 }
 
-/** A definition is checked and then used with the same objects. */
+/**
+ * A cache of compiled rules by schema. A definition is first validated and then used with the same schema objects, so
+ * its rules are compiled only once.
+ */
 const COMPILED = new WeakMap<Schema, CompiledRules | null>();
 
-/** Null: the schema has no type that rules can use. */
+/** Returns the compiled validation rules of a schema. Returns null if the schema has no type that rules can use. */
 export function compiledRulesOf(schema: Schema): CompiledRules | null {
   let compiled = COMPILED.get(schema);
   if (compiled === undefined) {

@@ -10,7 +10,7 @@ const EXPRESSION_COST_MAX = 10_000_000;
 const SCHEMA_COST_MAX = 100_000_000;
 const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 
-/** The mistakes in the rules of a structural schema. */
+/** Returns the validation errors in the CEL rules of a structural schema. */
 export function checkRules(schema: Schema, path: string): FieldError[] {
   const check = new RuleCheck();
   check.visit({ schema, path, count: 1, uncorrelated: null }, true);
@@ -37,14 +37,23 @@ function tooCostly(subject: string, factor: number): string {
 interface Place {
   readonly schema: Schema;
   readonly path: string;
-  /** How often an object can have this value; null: a list or map around it has no limit. */
+  /**
+   * The maximum number of times that this value can occur in one object. Null if an enclosing list or map has no size
+   * limit.
+   */
   readonly count: number | null;
-  /** The path of the outermost list around it that has no keys. Its elements have no earlier state. */
+  /**
+   * The path of the outermost enclosing list that has no keys, or null. The elements of such a list cannot be matched
+   * with their old values in an update.
+   */
   readonly uncorrelated: string | null;
 }
 
 class RuleCheck {
-  /** Mistakes outside the expressions. Rules above them are not compiled. */
+  /**
+   * Errors in the parts of rules other than their expressions. If a schema or anything nested in it has such an error,
+   * that schema's rules are not compiled.
+   */
   readonly malformed: FieldError[] = [];
   readonly errors: FieldError[] = [];
   readonly costs: { readonly field: string; readonly cost: number }[] = [];
@@ -107,7 +116,7 @@ class RuleCheck {
   }
 }
 
-/** Errors show a rule with the fields of Go's internal type. */
+/** Converts a rule to the fields of Go's internal type, which is how error messages show it. */
 function asInGo({
   rule = "",
   message = "",

@@ -4,7 +4,10 @@ import { unquoted } from "../language/lexer.ts";
 
 const STEP = /\.([^.[\]]+)|\[('(?:[^'\\]|\\[abfnrtv'\\])*')\]/gy;
 
-/** The path as errors show it: `.a['b.c']` is `a[b.c]` if `a` is a map. Null: the schema has no such field. */
+/**
+ * Returns a rule's field path in the notation of error messages: `.a['b.c']` becomes `a[b.c]` if `a` is a map. Returns
+ * null if the schema has no such field.
+ */
 export function normalizedFieldPath(fieldPath: string, root: Schema): string | null {
   const steps = [...fieldPath.matchAll(STEP)];
   if (steps.map(([text]) => text).join("") !== fieldPath) return null;

@@ -19,7 +19,7 @@ import { typed } from "../schema/values.ts";
 import { type CompiledRule, compiledRulesOf, type Rule, rulesOf } from "./compile.ts";
 import { childPath, normalizedFieldPath } from "./field-path.ts";
 
-/** What all rules together may cost for one object (apiserver apis/cel/config.go). */
+/** The total cost budget of all rules for one object (apiserver apis/cel/config.go). */
 const BUDGET = 10_000_000;
 const MESSAGE_BYTES_MAX = 5 * 1024;
 const NO_FURTHER = "no further validation rules will be run";
@@ -33,7 +33,10 @@ interface RuleOptions {
   readonly ratchets?: boolean;
 }
 
-/** A rule that cannot be evaluated is an error. `old` is the stored object of an update. */
+/**
+ * Validates a value against the CEL rules of its schema. A rule that cannot be evaluated counts as an error. In an
+ * update, `old` is the stored value.
+ */
 export function validateByRules(
   schema: Schema,
   value: Json,
@@ -62,7 +65,10 @@ function fieldOf(object: Json | undefined, name: string): Json | undefined {
   return isObject(object) ? ownField(object, name) : undefined;
 }
 
-/** Finds the earlier state of an element. Only lists with keys have one. */
+/**
+ * Returns a function that finds the old value of a list element in `old`. Only the elements of lists with keys have an
+ * old value.
+ */
 function predecessors(schema: Schema, old: Json | undefined): (item: Json) => Json | undefined {
   if (schema["x-kubernetes-list-type"] !== "map" || !Array.isArray(old)) return () => undefined;
   const keys = schema["x-kubernetes-list-map-keys"] ?? [];
@@ -92,7 +98,10 @@ interface Place {
   readonly value: Json;
   readonly old: Json | undefined;
   readonly path: string;
-  /** Whether the update leaves it as it is; for a value without a counterpart, whether it leaves its parent so. */
+  /**
+   * Whether the update leaves the value unchanged. For a value that cannot be matched with an old one, whether the
+   * update leaves its parent unchanged.
+   */
   readonly isUnchanged: () => boolean;
 }
 
@@ -101,7 +110,7 @@ type Variables = (name: string) => Value | undefined;
 class Validation {
   readonly errors: FieldError[] = [];
   readonly warnings: string[] = [];
-  /** Negative: no further rule runs. */
+  /** The remaining cost budget. Once it is negative, no further rule runs. */
   #budget = BUDGET;
   readonly #ratchets: boolean;
   readonly #top: string;
@@ -132,7 +141,7 @@ class Validation {
       }
   }
 
-  /** Runs the rules of one value. `seen` is its schema as they see it. */
+  /** Runs the rules of one value. `seen` is the value's schema as the rules see it. */
   #check(place: Place, seen: Schema): void {
     const compiled = compiledRulesOf(seen);
     if (compiled === null) {
@@ -152,7 +161,10 @@ class Validation {
     }
   }
 
-  /** Runs one rule. Returns why it has no result, or null if it has one or does not apply. */
+  /**
+   * Runs one rule. Returns an error message if the rule could not be evaluated, or null if it was evaluated or does not
+   * apply.
+   */
   #run(compiled: CompiledRule, place: Place, variable: Variables): string | null {
     const { rule, program } = compiled;
     if (typeof program === "string") return `rule compile error: ${program}`;
@@ -181,7 +193,10 @@ class Validation {
     return errorOf(rule, field, place, text ?? `${rule.message ? "" : "failed rule: "}${nameOf(rule)}`);
   }
 
-  /** The message, or why no further rule runs. Null: the expression gives no usable message. */
+  /**
+   * Evaluates a rule's `messageExpression`. Returns the message, or an error text if a cost limit was exceeded and no
+   * further rule may run. Returns null if the expression yields no usable message.
+   */
   #messageOf(message: Program, rule: Rule, variable: Variables): string | null {
     const result = message.run(variable);
     this.#budget -= result.cost;

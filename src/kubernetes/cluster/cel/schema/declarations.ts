@@ -18,7 +18,7 @@ import {
 import { escapedName } from "./names.ts";
 
 export const REQUEST_BYTES_MAX = 3 * 1024 * 1024;
-/** Without the brackets or quotes around it. */
+/** The maximum size of a value in a request, excluding its surrounding brackets or quotes. */
 const CONTENT_BYTES_MAX = REQUEST_BYTES_MAX - 2;
 
 export interface Declared extends Type {
@@ -29,7 +29,10 @@ export interface Declared extends Type {
 const TEXT: Schema = { type: "string" };
 const RESOURCES = new WeakMap<Schema, Schema>();
 
-/** Rules see the kind and the name of a resource, whatever its schema says (WithTypeAndObjectMeta). */
+/**
+ * Adds `kind`, `apiVersion`, `metadata.name` and `metadata.generateName` to a resource's schema, because rules can read
+ * them whatever the schema declares (WithTypeAndObjectMeta).
+ */
 export function asResource(schema: Schema): Schema {
   let resource = RESOURCES.get(schema);
   if (resource === undefined) {
@@ -50,9 +53,10 @@ export function visible(schema: Schema): Schema {
 }
 
 /**
- * Undefined: the schema names no type, so rules cannot see its values.
+ * Returns the CEL type of a schema. Returns undefined if the schema declares no type, in which case rules cannot see
+ * its values.
  *
- * @param name the name of the type, if it is an object. Those of its fields follow from it
+ * @param name the name of the type, if it is an object. The type names of its fields are derived from it
  */
 export function declare(written: Schema, name: string): Declared | undefined {
   const schema = visible(written);

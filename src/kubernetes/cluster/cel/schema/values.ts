@@ -20,7 +20,7 @@ import { durationOf, parseTimestamp } from "../library/time.ts";
 import { visible } from "./declarations.ts";
 import { escapedName, propertyNamed } from "./names.ts";
 
-/** Fails for data that does not fit the schema. */
+/** Converts JSON to a CEL value of the schema's type. Throws if the data does not match the schema. */
 export function typed(json: Json, schema: Schema): Value {
   if (json === null)
     return schema.nullable === true ? null : fail("invalid data, got null for schema with nullable=false");
@@ -86,7 +86,10 @@ function typedList(json: readonly Json[], schema: Schema): List {
   );
 }
 
-/** An object with properties, whose names are escaped and which lacks those that are null; or a map. */
+/**
+ * A JSON object with a schema, as a CEL value. If the schema declares properties, their names are escaped and null
+ * properties count as absent; otherwise the object is a map.
+ */
 class TypedMap extends JsonMap {
   readonly #schema: Schema;
 
@@ -117,7 +120,7 @@ class TypedMap extends JsonMap {
     return this.names.filter((name) => this.#schemaOf(name) !== undefined).map((name) => this.#keyOf(name));
   }
 
-  /** Fields that rules cannot see count too. */
+  /** Compares two objects, including the fields that rules cannot see. */
   override equals(other: MapValue): boolean {
     if (this.size !== other.size) return false;
     return this.names.every((name) => {

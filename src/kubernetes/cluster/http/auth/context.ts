@@ -4,16 +4,16 @@ import type { Status, UserName } from "../../../../../models/machinery/api.ts";
 import { hashKey, type TokenKey } from "../../../../../models/machinery/tokens.ts";
 import { MASTERS_GROUP, type UserInfo, userNamed } from "../../../../../models/machinery/users.ts";
 
-/** What a server needs in order to authenticate and authorise a request. */
+/** The data that a server needs to authenticate and authorise a request. */
 export interface AuthContext {
   /** Accounts, roles and bindings, and the objects to which tokens are bound. */
   readonly objects: ObjectReader;
-  /** The calendar time by which tokens expire. */
+  /** The current wall-clock time, against which the expiry of tokens is checked. */
   readonly wallUs: Micros;
   readonly key: TokenKey;
   /** The user of a token that the server was started with, as in --token-auth-file. */
   staticUser(token: string): UserInfo | null;
-  /** Hears of each request that the roles of its user do not allow. */
+  /** Called for each request that the user's roles do not allow. */
   onForbidden?(user: UserInfo, status: Status): void;
 }
 
@@ -29,7 +29,10 @@ export function administrator(name: UserName): UserInfo {
   return { username: name, groups: groups.includes(MASTERS_GROUP) ? groups : [MASTERS_GROUP, ...groups] };
 }
 
-/** The caller at a server that checks nobody, and knows no accounts or roles. */
+/**
+ * Returns a caller with administrator rights, for a server that does no authentication or authorisation and has no
+ * service accounts or roles.
+ */
 export function uncheckedCaller(name: UserName, wallUs: Micros = 0): Caller {
   const objects: ObjectReader = { get: () => null, list: () => [] };
   return { user: administrator(name), auth: { objects, wallUs, key: hashKey(""), staticUser: () => null } };

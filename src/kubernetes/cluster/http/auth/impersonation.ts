@@ -20,7 +20,10 @@ const GROUP = "authentication.k8s.io";
 const EXTRA = "impersonate-extra-";
 const NODE = "system:node:";
 
-/** A way to be allowed to impersonate: all permissions that it needs, and the groups that the user gets by it. */
+/**
+ * A mode of impersonation: the permissions that the sender needs for it, and the groups that the impersonated user
+ * gets.
+ */
 interface Mode {
   readonly needs: readonly Access[];
   readonly groups: readonly string[];
@@ -68,14 +71,20 @@ function unescaped(key: string): string {
   }
 }
 
-/** The verb `impersonate` allows all that the other user may do. */
+/**
+ * Returns the impersonation mode that uses the verb `impersonate`, which allows everything that the impersonated user
+ * may do.
+ */
 function unconstrainedMode(wanted: UserInfo): Mode {
   const account = accountOf(wanted.username);
   const groups = account !== null && wanted.groups.length === 0 ? accountGroups(account.namespace) : wanted.groups;
   return { needs: partsOf(wanted, "impersonate", ""), groups };
 }
 
-/** These need one permission for the user, and another one for what is done as that user. */
+/**
+ * Returns the constrained impersonation modes. Each needs one permission to impersonate the user, and another for the
+ * action performed as that user.
+ */
 function constrainedModes(sender: UserInfo, wanted: UserInfo, access: Access): readonly Mode[] {
   const mode = (name: string, parts: (verb: string) => readonly Access[], groups: readonly string[]): Mode => ({
     needs: [{ ...access, verb: `impersonate-on:${name}:${access.verb}` }, ...parts(`impersonate:${name}`)],
@@ -94,7 +103,10 @@ function constrainedModes(sender: UserInfo, wanted: UserInfo, access: Access): r
   return [...(isOnNode ? [nodeMode("associated-node", "*")] : []), nodeMode("arbitrary-node", node)];
 }
 
-/** One permission for each part of a user. `group` is the API group of users, accounts and groups. */
+/**
+ * Returns the permissions needed to impersonate a user: one for each part of the identity (name, uid, groups and
+ * extras). `group` is the API group of users, service accounts and groups.
+ */
 function partsOf({ username, uid, groups, extra = {} }: UserInfo, verb: string, group: string): readonly Access[] {
   const account = accountOf(username);
   return [

@@ -1,4 +1,4 @@
-/** The objects by which requests are authenticated and authorised. */
+/** Readers for the objects that are needed to authenticate and authorise requests. */
 import type { ObjectReader } from "../../../../../models/apiserver/authorization/authorizer.ts";
 import { builtInPolicy } from "../../../../../models/apiserver/authorization/policy.ts";
 import { storeKey } from "../../../../../models/apiserver/storage/keys.ts";
@@ -12,7 +12,7 @@ import type { KeyValue, StoreState } from "../../../../../models/store/types.ts"
 import { STORED_OBJECTS } from "../../../../../properties/cluster/stored-objects.ts";
 import type { ProcessView } from "../../../../engine/simulator/system.ts";
 
-/** What the caches of one API server have. */
+/** Returns a reader for the objects in one API server's caches. */
 export function cachedObjects({ caches }: ApiServerState): ObjectReader {
   const objectsOf = (resource: ResourceName) =>
     caches.find((cache) => cache.resource === resource)?.objects ?? emptyOrderedMap<KubeObject>();
@@ -22,7 +22,10 @@ export function cachedObjects({ caches }: ApiServerState): ObjectReader {
   };
 }
 
-/** What the store has now. A client can thus use a role as soon as it has created it. */
+/**
+ * Returns a reader for the objects that are currently in the store. With it, a client can use a role as soon as it has
+ * created it.
+ */
 export function storedObjects(processes: () => readonly ProcessView<ClusterTypes>[]): ObjectReader {
   let latest: StoreState | undefined;
   // While no member runs, the last state that was seen counts.
@@ -45,7 +48,7 @@ export function storedObjects(processes: () => readonly ProcessView<ClusterTypes
 
 let policy: ReturnType<typeof builtInPolicy> | undefined;
 
-/** The objects of a cluster that does not store the built-in roles and bindings, with those. */
+/** Wraps a reader so that it also returns the built-in roles and bindings, for a cluster that does not store them. */
 export function withBuiltInPolicy(stored: ObjectReader): ObjectReader {
   const builtIn = (resource: ResourceName, namespace: string) => {
     policy ??= builtInPolicy();

@@ -11,10 +11,10 @@ const VERBS: Readonly<Record<string, string>> = {
 };
 
 /**
- * What a request needs the permission for, whether or not the server has such a resource (apiserver
- * pkg/endpoints/request/requestinfo.go).
+ * Returns the verb and the resource or path for which a request needs permission, whether or not the server has such a
+ * resource (apiserver pkg/endpoints/request/requestinfo.go).
  *
- * @param parts the parts of its path, decoded
+ * @param parts the decoded segments of the request's path
  */
 export function accessOf(method: string, parts: readonly string[], query: URLSearchParams, isWatch: boolean): Access {
   const start = parts[0] === "api" ? 2 : parts[0] === "apis" ? 3 : parts.length;
@@ -32,7 +32,10 @@ export function accessOf(method: string, parts: readonly string[], query: URLSea
   return { verb: verb === "delete" ? "deletecollection" : verb, ...at, name };
 }
 
-/** A rule with `resourceNames` allows a list or a watch that selects one of them. */
+/**
+ * Returns the object name that the query's field selector selects, or an empty string. An RBAC rule with
+ * `resourceNames` allows a list or a watch that selects one of those names.
+ */
 function selectedName(query: URLSearchParams): string {
   const selector = parseFieldSelector(query.get("fieldSelector") ?? "") ?? [];
   return selector.find(({ field, equal }) => field === "metadata.name" && equal)?.value ?? "";

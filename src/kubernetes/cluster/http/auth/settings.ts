@@ -1,16 +1,17 @@
 import type { SystemSchema } from "../../scenario/schema.ts";
 
-/** What the API servers and the controllers of a cluster tell their clients. */
+/** The certificate and key from which a cluster's API servers and controllers create credentials for their clients. */
 interface ClusterSecrets {
   /** The certificate of the cluster's authority, in PEM. */
   readonly authority: string;
-  /** Makes the tokens in Secrets hard to guess. */
+  /** A key that makes the tokens in Secrets hard to guess. */
   readonly key: string;
 }
 
 /**
- * Turns on all that belongs to service accounts and their roles: the default admission plugins, the built-in roles and
- * the other default objects, and the controllers of accounts, tokens and roles. Settings that the system has are kept.
+ * Enables everything related to service accounts and their roles: the default admission plugins, the built-in roles and
+ * other default objects, and the controllers for accounts, tokens and roles. Settings that `system` already has are
+ * kept.
  */
 export function withServiceAccounts<Options extends typeof SystemSchema.Encoded>(
   system: Options,

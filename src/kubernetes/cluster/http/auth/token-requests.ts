@@ -33,9 +33,9 @@ const SECONDS_MIN = 600;
 const SECONDS_MAX = 2 ** 32;
 
 /**
- * The request with its defaults and its token.
+ * Issues a token for a service account. Returns the TokenRequest with its defaults and the token filled in.
  *
- * @throws StatusError if the request is refused
+ * @throws StatusError if the request is rejected
  */
 export function issueToken(auth: AuthContext, account: KubeObject, request: TokenRequest): TokenRequest {
   const { namespace = "", name, uid = "" } = account.metadata;

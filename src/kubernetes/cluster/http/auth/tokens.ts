@@ -21,18 +21,21 @@ const INVALIDATED = "service account token has been invalidated";
 
 export interface ObjectRef {
   readonly name: string;
-  /** Left out: whichever object has the name. */
+  /** The object's UID. If omitted, the reference matches any object with this name. */
   readonly uid?: string;
 }
 
-/** The objects with which a token becomes invalid. The node of a pod is only for information. */
+/**
+ * The objects to which a token is bound: the token becomes invalid when they are deleted. For a token bound to a pod,
+ * the node is only informational.
+ */
 export interface BoundObjects {
   readonly pod?: ObjectRef;
   readonly secret?: ObjectRef;
   readonly node?: ObjectRef;
 }
 
-/** Times are seconds since 1970. */
+/** The claims of a service account's JWT. Times are in seconds since 1970. */
 export interface Claims {
   readonly aud: readonly string[];
   readonly exp?: number;
@@ -46,14 +49,17 @@ export interface Claims {
 
 export type Authentication =
   | { readonly kind: "accepted"; readonly user: UserInfo; readonly audiences: readonly string[] }
-  /** `error` is empty for a token that is not one of this cluster. */
+  /** The token was rejected. `error` is empty if the token was not issued by this cluster. */
   | { readonly kind: "rejected"; readonly error: string };
 
 export function unixSeconds(wallUs: Micros): number {
   return Math.floor((wallUs - UNIX_EPOCH_US) / 1e6);
 }
 
-/** A token that never expires, and is valid whenever an account has this name. It can be made before the account. */
+/**
+ * Creates a token that never expires, and is valid whenever a service account with this name exists. The token can be
+ * created before the account.
+ */
 export function lastingToken(account: AccountName, key: TokenKey): string {
   const own = { namespace: account.namespace, serviceaccount: { name: account.name } };
   const claims: Claims = {
@@ -65,12 +71,16 @@ export function lastingToken(account: AccountName, key: TokenKey): string {
   return signedToken(claims, key);
 }
 
-/** Whether a token has the form of those of service accounts. */
+/** Whether a token has the form of a JWT, as service account tokens do. */
 export function isWebToken(token: string): boolean {
   return /^[\w-]+\.[\w-]+\.[\w-]*$/.test(token);
 }
 
-/** @param audiences the token has to be for one of them */
+/**
+ * Authenticates a bearer token, and returns its user or a rejection.
+ *
+ * @param audiences the token must be valid for at least one of these
+ */
 export function authenticateToken(
   auth: AuthContext,
   token: string,
@@ -147,7 +157,10 @@ function isDeletedBefore({ metadata: { deletionTimestamp } }: KubeObject, second
   return deletionTimestamp !== undefined && unixSeconds(wallOf(deletionTimestamp)) < seconds;
 }
 
-/** apiserver pkg/authentication/serviceaccount/util.go, UserInfo. */
+/**
+ * Returns the `extra` attributes of a service account's user, taken from the token's claims (apiserver
+ * pkg/authentication/serviceaccount/util.go, UserInfo).
+ */
 function extraOf({ jti, "kubernetes.io": { pod, node } }: Claims): NonNullable<UserInfo["extra"]> {
   const all = {
     [`${EXTRA}credential-id`]: jti && `JTI=${jti}`,
@@ -159,7 +172,10 @@ function extraOf({ jti, "kubernetes.io": { pod, node } }: Claims): NonNullable<U
   return Object.fromEntries(Object.entries(all).flatMap(([key, value]) => (value ? [[key, [value]]] : [])));
 }
 
-/** The token of a Secret is valid while that Secret has it. Whoever can write the Secret can get one anyway. */
+/**
+ * Returns why a Secret-based token is invalid, or null if it is valid. The token is valid while its Secret contains it.
+ * That is safe because anyone who can write the Secret could get a token anyway.
+ */
 function secretTokenError({ objects }: AuthContext, token: string, claims: SecretToken): string | null {
   const { namespace, name, uid } = claims;
   const secret: (KubeObject & { readonly data?: StringMap }) | null = objects.get("secrets", namespace, claims.secret);

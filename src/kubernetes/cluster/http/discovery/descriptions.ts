@@ -1,4 +1,7 @@
-/** What `kubectl explain` says of the fields that all objects have. Other built-in fields have no descriptions. */
+/**
+ * The descriptions that `kubectl explain` shows for the fields that all objects have. Other built-in fields have no
+ * descriptions.
+ */
 
 export const COMMON_FIELDS = {
   apiVersion: "APIVersion defines the group and the version of the schema in which this object is written.",

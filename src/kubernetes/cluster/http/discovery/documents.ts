@@ -23,9 +23,10 @@ const VERSION = {
 const HEALTH = ["healthz", "livez", "readyz"];
 
 /**
- * The documents of an API server about itself: health, version, groups, resources, OpenAPI. Null: the path names none.
+ * Returns the response for a path at which an API server describes itself: health, version, groups, resources or
+ * OpenAPI. Returns null for any other path.
  *
- * @param parts the parts of the path, decoded
+ * @param parts the decoded segments of the path
  * @param custom the custom resources that are defined
  */
 export function discoveryDocumentAt(
@@ -92,7 +93,7 @@ function groupsOf(resources: readonly ServedResource[]): readonly Group[] {
   return names.map((name) => ({ name, resources: resources.filter(({ group }) => group === name) }));
 }
 
-/** Its versions, the preferred one first. */
+/** Returns the versions of an API group, the preferred one first. */
 function versionsOf({ resources }: Group): readonly string[] {
   const names = [...new Set(resources.map(({ version }) => version))];
   return names.sort((one, two) => compareVersions({ name: one }, { name: two }));
@@ -105,7 +106,7 @@ function groupObject(group: Group): object {
 
 // ---- All resources at once (apidiscovery.k8s.io/v2)
 
-/** The aggregated form, or null if the client does not ask for it. */
+/** Returns the aggregated discovery document, or null if the client does not ask for that format. */
 function aggregated(http: HttpRequest, groups: readonly Group[]): HttpResponse | null {
   if (!/g=apidiscovery\.k8s\.io;v=v2;as=APIGroupDiscoveryList/.test(headerOf(http, "accept").replaceAll(" ", "")))
     return null;

@@ -29,7 +29,7 @@ function published(schemas: SchemaCollector, given: Schema): Schema {
   return { ...result, properties: all, required: [...new Set([...required, "kind", "apiVersion"])] };
 }
 
-/** Says in plain OpenAPI what `x-kubernetes-int-or-string` means (apiserver/schema/unfold.go). */
+/** Expresses `x-kubernetes-int-or-string` in plain OpenAPI, by adding an `anyOf` (apiserver/schema/unfold.go). */
 function unfolded(schema: Schema): Schema {
   const { anyOf, allOf = [] } = schema;
   const isSaid = deepEqual(anyOf, INT_OR_STRING) || deepEqual(allOf[0]?.anyOf, INT_OR_STRING);
@@ -39,7 +39,10 @@ function unfolded(schema: Schema): Schema {
     : { ...schema, allOf: [{ anyOf: INT_OR_STRING }, ...allOf] };
 }
 
-/** Leaves out what version 2 cannot say, and whatever would then refuse a valid object (openapi/v2/conversion.go). */
+/**
+ * Converts a schema to OpenAPI 2. Drops the keywords that version 2 cannot express, and any constraints that would then
+ * reject a valid object (openapi/v2/conversion.go).
+ */
 function forVersion2(schema: Schema): Schema {
   const { allOf: _, anyOf: __, oneOf: ___, not: ____, default: _____, nullable, required = [], ...rest } = schema;
   const { type, items, properties, ...bare } = rest;

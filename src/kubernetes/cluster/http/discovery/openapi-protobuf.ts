@@ -1,4 +1,7 @@
-/** OpenAPI 2 as client-go asks for it: the message `Document` of gnostic's OpenAPIv2.proto. One character is one byte. */
+/**
+ * Encodes OpenAPI 2 as protobuf, as client-go requests it: the message `Document` of gnostic's OpenAPIv2.proto. Bytes
+ * are held in strings, one character per byte.
+ */
 import { bytesField, doubleField, integerField, textField } from "../protobuf-writer.ts";
 import type { JsonSchema } from "./openapi-schemas.ts";
 
@@ -6,7 +9,10 @@ export const OPENAPI_PROTOBUF = "application/com.github.proto-openapi.spec.v2.v1
 
 type Write = (value: never) => string;
 
-/** The fields of a message, by their names in JSON. `extensions` is the number of those that begin with `x-`. */
+/**
+ * Returns an encoder for a protobuf message. `fields` holds the encoder of each field by its JSON name; `extensions` is
+ * the field number for names that begin with `x-`.
+ */
 function message(fields: Readonly<Record<string, Write>>, extensions = 0): (object: JsonSchema) => string {
   return (object) =>
     Object.entries(object)
@@ -20,11 +26,14 @@ function message(fields: Readonly<Record<string, Write>>, extensions = 0): (obje
 const text = (number: number) => (value: string) => textField(number, value);
 const integer = (number: number) => (value: number) => integerField(number, value);
 const double = (number: number) => (value: number) => doubleField(number, value);
-/** Any value is written as YAML, of which JSON is a part. */
+/** Returns an encoder for a field with an arbitrary value. The format expects YAML, of which JSON is a subset. */
 const any = (number: number) => (value: unknown) => bytesField(number, textField(2, JSON.stringify(value)));
 const each = (write: Write) => (values: readonly never[]) => values.map(write).join("");
 
-/** A message with a list of names and values, which is its field `entries`. */
+/**
+ * Returns an encoder that writes a map as field `number`: a message whose repeated field `entries` holds the name-value
+ * pairs.
+ */
 function named(number: number, entries: number, write: (value: JsonSchema) => string): Write {
   return (map: Readonly<Record<string, JsonSchema>>) => {
     const all = Object.entries(map).map(([name, one]) =>
@@ -54,7 +63,10 @@ const schema: (object: JsonSchema) => string = message(
 
 const query = message({ in: text(2), name: text(4), type: text(6) });
 
-/** All parameters are in the query: ParametersItem, Parameter, NonBodyParameter, QueryParameterSubSchema. */
+/**
+ * Encodes the parameters of an operation, which are all query parameters. The nested messages are ParametersItem,
+ * Parameter, NonBodyParameter and QueryParameterSubSchema.
+ */
 const parameters = each((one: JsonSchema) => bytesField(8, bytesField(1, bytesField(2, bytesField(3, query(one))))));
 
 const operation = (number: number) => (value: JsonSchema) => bytesField(number, message({ parameters }, 13)(value));

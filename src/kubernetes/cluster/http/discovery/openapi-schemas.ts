@@ -4,7 +4,7 @@ import { COMMON_FIELDS, METADATA_FIELDS } from "./descriptions.ts";
 /** A JSON schema, as OpenAPI has it. */
 export type JsonSchema = { readonly [key: string]: unknown };
 
-/** The types of Go, as their OpenAPI describes them. */
+/** The OpenAPI schemas of Go's basic types. */
 const BASIC: Readonly<Record<string, JsonSchema>> = {
   string: { type: "string" },
   bool: { type: "boolean" },
@@ -16,7 +16,7 @@ const BASIC: Readonly<Record<string, JsonSchema>> = {
   any: { type: "object" },
 };
 
-/** Types without fields that have a schema of their own. */
+/** Types without fields that are nevertheless published as named schemas, each with its model name and schema. */
 const OWN: Readonly<Record<string, readonly [model: string, schema: JsonSchema]>> = {
   Time: ["io.k8s.apimachinery.pkg.apis.meta.v1.Time", { type: "string", format: "date-time" }],
   MicroTime: ["io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime", { type: "string", format: "date-time" }],
@@ -27,10 +27,13 @@ const OWN: Readonly<Record<string, readonly [model: string, schema: JsonSchema]>
   ],
 };
 
-/** The schemas of structs, with those of all structs in their fields. */
+/** Collects the OpenAPI schemas of structs, and of all structs that their fields refer to. */
 export class SchemaCollector {
   readonly all: Record<string, JsonSchema> = {};
-  /** Version 2 of OpenAPI has no `allOf` and `oneOf`, and allows keywords beside a reference. */
+  /**
+   * Whether the schemas are for OpenAPI 2, which has no `allOf` and `oneOf`, and allows other keywords next to a
+   * `$ref`.
+   */
   readonly isVersion2: boolean;
   readonly #prefix: string;
 

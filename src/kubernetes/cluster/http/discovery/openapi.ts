@@ -7,11 +7,11 @@ import { type JsonSchema, SchemaCollector } from "./openapi-schemas.ts";
 import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
 
 /**
- * The documents below `/openapi`: version 3 has one for each version of a group, version 2 one for everything. Of
- * built-in fields, only metadata has descriptions. Null: the path names none.
+ * Returns the document at a path below `/openapi`, or null if there is none. OpenAPI 3 has one document per group
+ * version; OpenAPI 2 has a single document. Among built-in fields, only metadata has descriptions.
  *
- * @param parts the parts of the path after `openapi`
- * @param accept the header of that name
+ * @param parts the segments of the path after `openapi`
+ * @param accept the request's `Accept` header
  */
 export function openapiDocument(
   parts: readonly string[],
@@ -28,7 +28,10 @@ export function openapiDocument(
   return own.length === 0 ? null : jsonResponse(200, version3(own));
 }
 
-/** Clients keep a document as long as its address stays the same. */
+/**
+ * Returns the index of the OpenAPI 3 documents. Each URL includes a hash that changes with the definitions, because
+ * clients cache a document as long as its URL stays the same.
+ */
 function pathsOf(all: readonly ServedResource[]): object {
   const paths: Record<string, object> = {};
   for (const apiVersion of new Set(all.map((resource) => resource.apiVersion))) {
@@ -48,7 +51,7 @@ function version3(resources: readonly ServedResource[]): object {
   return { openapi: "3.0.0", info: INFO, paths: operationsOf(resources, false), components: { schemas } };
 }
 
-/** The document is large, and clients ask for it again and again. */
+/** A cache of OpenAPI 2 responses, because the document is large and clients request it repeatedly. */
 const VERSION_2 = new WeakMap<readonly ServedResource[], Map<boolean, HttpResponse>>();
 
 function version2(custom: readonly ServedResource[], isProtobuf: boolean): HttpResponse {

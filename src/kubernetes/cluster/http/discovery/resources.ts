@@ -20,7 +20,7 @@ export interface KindName {
 /** A resource as clients find it: one version of a group, with everything that discovery tells about it. */
 export interface ServedResource extends ResourceInfo {
   readonly version: string;
-  /** Without its group. */
+  /** The resource's plural name, without its group. */
   readonly plural: string;
   readonly singular: string;
   readonly verbs: readonly string[];
@@ -42,7 +42,7 @@ export interface CustomDefinition {
   readonly listKind: string;
   /** The version in which the API server has the objects. */
   readonly storedVersion: string;
-  /** Changes with the definition. */
+  /** A string that changes whenever the CustomResourceDefinition changes. */
   readonly revision: string;
   readonly schema: JsonSchema | undefined;
   /** The definition is not established: requests are served, but discovery does not list the resource. */
@@ -101,7 +101,10 @@ function builtIn(table: string): readonly ServedResource[] {
   return found;
 }
 
-/** `Pod` has the version of its resource; `policy/v1/Eviction` and `/v1/Pod` their own. */
+/**
+ * Parses a kind name. A bare name such as `Pod` gets the given group and version; `policy/v1/Eviction` and `/v1/Pod`
+ * specify their own.
+ */
 function kindNamed(text: string, group: string, version: string): KindName {
   const [first = "", second = "", third] = text.split("/");
   return third === undefined ? { group, version, kind: text } : { group: first, version: second, kind: third };
@@ -113,7 +116,10 @@ function listOf(text: string): readonly string[] {
 
 // ---- Custom resources
 
-/** Definitions never change; a new version is another object. */
+/**
+ * A cache of the resources that each CustomResourceDefinition defines. It never goes stale, because objects are
+ * immutable: a changed definition is a new object.
+ */
 const remembered = new WeakMap<KubeObject, readonly ServedResource[]>();
 
 /** The resources that CustomResourceDefinitions define, one for each version that is served. */
@@ -125,7 +131,7 @@ export function customResources(definitions: readonly KubeObject[]): readonly Se
   });
 }
 
-/** The same, in the order in which a server tells those of custom resources. */
+/** The verbs of a custom resource, in the order in which a real API server lists them. */
 const CUSTOM_VERBS = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
 
 function definedBy(definition: Definition): readonly ServedResource[] {
@@ -176,7 +182,7 @@ function definedBy(definition: Definition): readonly ServedResource[] {
     });
 }
 
-/** A custom resource that nobody has defined, by one of its objects. */
+/** Describes a custom resource that has no CustomResourceDefinition, based on one of its objects. */
 export function undefinedResource(name: string, { apiVersion, kind, metadata }: KubeObject): ServedResource {
   const info = resourceNamed(name);
   const version = apiVersion.slice(info.group.length + 1);

@@ -2,7 +2,7 @@ import type { Micros } from "../../../../../models/kernel/index.ts";
 import { wallOf } from "../../../../../models/machinery/time.ts";
 import type { Age } from "./table.ts";
 
-/** Ages at a calendar time, in microseconds since 2026 began. */
+/** Returns a function that formats the age of a timestamp as of `wallUs`, which is in microseconds since 2026 began. */
 export function agesAt(wallUs: Micros): Age {
   return (time) => (time === undefined || time === "" ? "<unknown>" : humanDuration(wallUs - wallOf(time)));
 }

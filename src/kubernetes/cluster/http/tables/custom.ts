@@ -47,7 +47,10 @@ export function customTable(definition: KubeObject | undefined, version: string)
   };
 }
 
-/** A function for the values at a path, such as `.status.phase`. There are none at a path with a mistake. */
+/**
+ * Compiles a JSONPath, such as `.status.phase`, into a function that returns the matching values. An invalid path
+ * matches nothing.
+ */
 export function compileJsonPath(path: string): (object: KubeObject) => readonly Cell[] {
   try {
     const query = jsonpath.compile(standardPath(path));
@@ -58,8 +61,8 @@ export function compileJsonPath(path: string): (object: KubeObject) => readonly 
 }
 
 /**
- * A path as RFC 9535 writes it. Kubernetes begins without `$`, escapes dots with a backslash, and allows names such as
- * `.last-seen`.
+ * Converts a Kubernetes JSONPath to the syntax of RFC 9535. Kubernetes' syntax omits the leading `$`, escapes dots with
+ * a backslash, and allows names such as `.last-seen`.
  */
 function standardPath(path: string): string {
   const parts = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|(\.\.?)((?:\\.|[\w/-])+)/g;

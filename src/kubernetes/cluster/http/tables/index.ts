@@ -83,9 +83,9 @@ const SCALE = {
 export interface TableRequest {
   readonly apiVersion: string;
   readonly kind: string;
-  /** The calendar time at the server, in microseconds since 2026 began: all ages end there. */
+  /** The wall-clock time at the server, in microseconds since 2026 began. All ages are computed relative to it. */
   readonly wallUs: Micros;
-  /** The part of its object that a row has [Metadata]. */
+  /** How much of its object each row includes. Defaults to `Metadata`. */
   readonly includeObject?: "None" | "Metadata" | "Object";
   /** Whether to leave out the columns: the request says so, or an earlier event of the same watch had them. */
   readonly noHeaders?: boolean;
@@ -132,12 +132,12 @@ function printerOf({ apiVersion, kind, definition }: TableRequest): {
   return customTable(definition, version);
 }
 
-/** The cells of a built-in kind are computed from the version in which it is stored. */
+/** Converts an object of a built-in kind to its stored version, from which its table cells are computed. */
 function inStoredVersion({ apiVersion, kind, definition }: TableRequest, object: KubeObject): KubeObject {
   return definition === undefined ? toStoredVersion(resourceOfKind(apiVersion, kind), object) : object;
 }
 
-/** A bookmark of a watch has the kind of its objects, but nothing else of them. */
+/** Whether the object comes from a watch bookmark, which has the watched kind but no name or other content. */
 function isBookmark({ metadata }: KubeObject): boolean {
   return metadata.name === undefined;
 }

@@ -7,7 +7,7 @@ interface Amount {
   readonly value?: Quantity;
 }
 
-/** The part of a metric that its type names. */
+/** The source of an autoscaler's metric: the field of the metric that its `type` selects. */
 interface Source {
   readonly name?: string;
   readonly target?: Amount;

@@ -138,7 +138,9 @@ interface IpAddress extends KubeObject {
   };
 }
 
-/** One cell more than there are columns, as in Kubernetes. */
+/**
+ * Returns the table cells of an IPAddress. As in Kubernetes, there is one more cell (the age) than there are columns.
+ */
 export function ipAddressCells({ metadata, spec }: IpAddress, age: Age): readonly Cell[] {
   const { group, resource = "", namespace, name } = spec?.parentRef ?? {};
   const parts = [`${resource}${group ? `.${group}` : ""}`.toLowerCase(), ...(namespace ? [namespace] : []), name];

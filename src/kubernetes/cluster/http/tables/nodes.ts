@@ -121,7 +121,7 @@ export function leaseCells({ metadata, spec }: Lease, age: Age): readonly Cell[]
   return [metadata.name, spec?.holderIdentity ?? "", age(metadata.creationTimestamp)];
 }
 
-/** The fields of events that controllers of other makers write. */
+/** An Event with the additional fields that third-party controllers write. */
 interface NewEvent extends Event {
   readonly eventTime?: string | null;
   readonly series?: { readonly count: number; readonly lastObservedTime?: string };

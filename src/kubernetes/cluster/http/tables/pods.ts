@@ -30,7 +30,10 @@ export function podCells(pod: Pod, age: Age): readonly Cell[] {
 
 const COMPLETED = { type: "Completed", status: "True" };
 
-/** kubectl leaves out completed pods if it is asked to. */
+/**
+ * Returns the table row's `Completed` condition for a pod that has succeeded or failed. kubectl uses it to hide
+ * completed pods on request.
+ */
 export function podConditions({ status }: Pod): TableRow["conditions"] {
   if (status?.phase === "Succeeded")
     return [{ ...COMPLETED, reason: "Succeeded", message: "The pod has completed successfully." }];
@@ -40,7 +43,7 @@ export function podConditions({ status }: Pod): TableRow["conditions"] {
 
 interface Restarts {
   readonly count: number;
-  /** Empty: there was none, or nobody knows when. */
+  /** The time of the last restart. Empty if there was no restart, or its time is unknown. */
   readonly last: Time;
 }
 
@@ -77,7 +80,10 @@ function summaryOf(pod: Pod): Summary {
   };
 }
 
-/** The init containers up to the first that is not done. `reason` null: all are done. */
+/**
+ * Summarizes a pod's init containers, up to the first one that has not finished. The returned `reason` is null if all
+ * have finished.
+ */
 function initialization({ spec, status = {} }: Pod) {
   const sidecars = new Set((spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name));
   let restarts = NO_RESTARTS;
@@ -104,7 +110,9 @@ function initialization({ spec, status = {} }: Pod) {
   return { restarts, ofSidecars, ready, reason: null };
 }
 
-/** The summary of a pod's containers. The first container has the last word. */
+/**
+ * Summarizes a pod's regular containers. If several give a reason for the status, the first container's reason wins.
+ */
 function running({ status = {} }: Pod, phase: string, ofSidecars: Restarts): Omit<Summary, "total"> {
   let reason = phase;
   let failure = "";

@@ -198,7 +198,7 @@ export function admissionPolicyBindingCells(
   ];
 }
 
-/** A selector as Go writes a structure, which is what the API server shows. */
+/** Formats a label selector the way Go prints the struct, which is what the API server shows. */
 function goText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const labels = Object.entries(matchLabels)
     .toSorted()
@@ -216,7 +216,7 @@ interface ApiService extends KubeObject {
   readonly status?: { readonly conditions?: readonly Condition[] };
 }
 
-/** kube-aggregator pkg/registry/apiservice/etcd/etcd.go, ConvertToTable. */
+/** Returns the table cells of an APIService (kube-aggregator pkg/registry/apiservice/etcd/etcd.go, ConvertToTable). */
 export function apiServiceCells({ metadata, spec, status }: ApiService, age: Age): readonly Cell[] {
   const available = findCondition(status?.conditions, "Available");
   const state = available?.status ?? "Unknown";

@@ -5,7 +5,10 @@ export interface Table {
   readonly kind: "Table";
   readonly apiVersion: "meta.k8s.io/v1";
   readonly metadata: TableMeta;
-  /** Null: the request asked for none, or an earlier event of the same watch had them. */
+  /**
+   * The table's columns. Null if the request asked for no headers, or an earlier event of the same watch already
+   * included them.
+   */
   readonly columnDefinitions: readonly TableColumn[] | null;
   readonly rows: readonly TableRow[];
 }

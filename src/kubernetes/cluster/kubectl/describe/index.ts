@@ -18,7 +18,10 @@ import * as workloads from "./workloads.ts";
 
 export const DESCRIBE_FLAGS = flagsNamed("allNamespaces", "namespace", "selector");
 
-/** kubectl describe (kubectl pkg/describe/describe.go). A name may also be the beginning of one. */
+/**
+ * Implements `kubectl describe` (kubectl pkg/describe/describe.go). A name that is given may also be a prefix of object
+ * names.
+ */
 export function kubectlDescribe(given: ParsedCommand): CommandResult {
   const { words, view } = given;
   if (words.length === 0) throw new CommandError("error: You must specify the type of resource to describe");
@@ -118,7 +121,7 @@ function describeService({ metadata, spec }: Service, view: KubectlContext): Des
   return sheet;
 }
 
-/** All fields of an object, for kinds without words of their own (describe.go, genericDescriber). */
+/** Describes all fields of an object, for kinds that have no describer of their own (describe.go, genericDescriber). */
 function describeFields(object: KubeObject): DescribeWriter {
   const { metadata, ...others } = object;
   const { name, namespace, labels, annotations, ...rest } = metadata;
@@ -141,7 +144,10 @@ function describeContent(sheet: DescribeWriter, content: object, level: number):
   }
 }
 
-/** `creationTimestamp` is `Creation Timestamp`, `apiVersion` is `API Version`. */
+/**
+ * Turns a field name into a title: `creationTimestamp` becomes `Creation Timestamp`, and `apiVersion` becomes `API
+ * Version`.
+ */
 function titleOf(field: string): string {
   if (!/^[A-Za-z-]+$/.test(field)) return field;
   const words = field.split(/(?<=[a-z])(?=[A-Z])/);

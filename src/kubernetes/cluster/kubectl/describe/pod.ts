@@ -63,7 +63,11 @@ export function describeTemplate(sheet: DescribeWriter, { metadata, spec }: PodT
   sheet.list("Tolerations", tolerationsText(spec.tolerations), 1);
 }
 
-/** @param statuses null: the containers are those of a template */
+/**
+ * Writes the section of `kubectl describe` about a list of containers.
+ *
+ * @param statuses the containers' statuses, or null if the containers belong to a pod template
+ */
 function describeContainers(
   sheet: DescribeWriter,
   title: string,

@@ -17,12 +17,12 @@ export class DescribeWriter {
     this.line(`${name}:\t${value ?? ""}`, level);
   }
 
-  /** A field, unless it has no value. */
+  /** Writes a field, unless its value is undefined or empty. */
   some(name: string, value: unknown, level = 0): void {
     if (value !== undefined && value !== "") this.field(name, value, level);
   }
 
-  /** Values below each other. */
+  /** Writes a field with several values, one per line. */
   list(name: string, values: readonly string[], level = 0): void {
     this.field(name, values[0] ?? "<none>", level);
     for (const value of values.slice(1)) this.line(`\t${value}`, level);
@@ -44,7 +44,9 @@ export class DescribeWriter {
     this.table("Conditions:", ["Type", "Status", "Reason"], rows);
   }
 
-  /** A title, and below it a table with an underlined head. Each rule has at least `ruleMin` dashes. */
+  /**
+   * Writes a title, followed by a table with underlined column headers. Each underline has at least `ruleMin` dashes.
+   */
   table(title: string, head: readonly string[], rows: readonly (readonly unknown[])[], ruleMin = 0): void {
     this.line(title);
     const rules = head.map((name) => "-".repeat(Math.max(ruleMin, name.length)));
@@ -64,7 +66,7 @@ export class DescribeWriter {
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** `Thu, 01 Jan 2026 00:00:00 +0000` */
+/** Formats a time like `Thu, 01 Jan 2026 00:00:00 +0000`. */
 export function dateText(time: Time | undefined): string {
   const wallUs = wallOf(time ?? "");
   if (Number.isNaN(wallUs)) return "<unset>";

@@ -12,7 +12,7 @@ export function isChart(path: string): boolean {
   return existsSync(path.endsWith(".tgz") ? path : join(path, CHART_FILE));
 }
 
-/** A library chart only has templates for other charts. */
+/** Whether the folder holds a library chart, which only provides templates for other charts. */
 export function isLibraryChart(folder: string): boolean {
   return fieldsIn(join(folder, CHART_FILE))["type"] === "library";
 }
@@ -22,7 +22,10 @@ export function nameOfChart(path: string): string {
   return String(fieldsIn(join(path, CHART_FILE))["name"] ?? "");
 }
 
-/** Helm reports the mistakes of such a file. */
+/**
+ * Returns the top-level fields of a chart's YAML file, or no fields if the file is missing or invalid. Reporting errors
+ * in such a file is left to Helm.
+ */
 function fieldsIn(file: string): Readonly<Record<string, unknown>> {
   const value = existsSync(file) ? parseDocuments(readFileSync(file, "utf8")).documents[0]?.value : null;
   return isObject(value) ? value : {};
@@ -41,7 +44,10 @@ function dependenciesOf(chart: string): readonly Dependency[] {
     .filter((one): one is Dependency => isObject(one) && /^\w[\w.-]*$/.test(String(one["name"] ?? "")));
 }
 
-/** The folder of a subchart with this name or alias: in `charts`, or where `file://` says. Null: there is none. */
+/**
+ * Returns the folder of the subchart with this name or alias: either in `charts`, or at its `file://` repository.
+ * Returns null if there is none.
+ */
 export function folderOfSubchart(chart: string, called: string): string | null {
   const { name = called, repository } =
     dependenciesOf(chart).find(({ name, alias }) => (alias ?? name) === called) ?? {};
@@ -65,10 +71,11 @@ function localFolderOf(chart: string, repository: unknown): string | null {
 }
 
 /**
- * Copies a chart, and adds the dependencies that it lacks without any download. Those with `file://` are copied too.
- * In place of any other stands a chart that fails, so the copy renders only if the values turn that one off.
+ * Copies a chart, and adds its missing dependencies without downloading anything. Dependencies with a `file://`
+ * repository are copied too. Any other dependency is replaced by a stub chart that fails, so the copy renders only if
+ * the values disable that dependency.
  *
- * @param above the real paths of the charts that depend on it
+ * @param above the real paths of the charts that depend on this chart
  */
 export function copyWithDependencies(chart: string, copy: string, above: readonly string[] = []): void {
   cpSync(chart, copy, { recursive: true, dereference: true, filter: (path) => basename(path) !== ".git" });
@@ -91,5 +98,5 @@ export function copyWithDependencies(chart: string, copy: string, above: readonl
   }
 }
 
-/** Helm's words for it. */
+/** The text in Helm's error message that indicates a missing dependency. */
 export const MISSING_DEPENDENCY = "missing in charts/ directory";

@@ -14,9 +14,9 @@ import { runTool, type ToolResult } from "./tool.ts";
 export interface ChartOptions {
   /** Files with values. Later ones win. */
   readonly values?: readonly string[] | undefined;
-  /** `key=value` */
+  /** Individual values, each as `key=value`. */
   readonly set?: readonly string[] | undefined;
-  /** Left out: the name of the chart. */
+  /** The name of the release. Defaults to the name of the chart. */
   readonly release?: string | undefined;
   readonly namespace?: string | undefined;
 }
@@ -24,7 +24,7 @@ export interface ChartOptions {
 const RELEASE_LENGTH_MAX = 53;
 
 /**
- * What `helm install` would create, from the user's `helm template`.
+ * Renders a chart with the user's `helm template`, and returns the manifests that `helm install` would create.
  *
  * @throws Error if helm is missing or fails
  */
@@ -49,7 +49,10 @@ export function renderChart(path: string, options: ChartOptions): ManifestFile {
   return { path: shown, text: result.text, sourceOf: templateFinder(path, result.text), redraw };
 }
 
-/** Without a cluster, `lookup` finds nothing. So two renderings also differ for a chart that keeps its values. */
+/**
+ * Whether a template generates new random values on every upgrade. Comparing two renderings cannot tell: without a
+ * cluster `lookup` finds nothing, so they also differ for a chart that preserves its values.
+ */
 function drawsAtEachUpgrade(template: string): boolean {
   const [folder] = /^(.*[\\/])?templates(?=[\\/])/.exec(template) ?? [];
   if (folder === undefined || !existsSync(template)) return false;
@@ -75,9 +78,10 @@ function runHelm(path: string, options: ChartOptions & { readonly isUpgrade?: bo
 }
 
 /**
- * `helm dependency build` would write into the user's folder, and download charts that the values may turn off.
+ * Renders a temporary copy of a chart whose dependencies are missing. `helm dependency build` is avoided because it
+ * would write into the user's folder, and download charts that the values may disable.
  *
- * @param failure the result if a dependency is needed after all
+ * @param failure the result to return if a missing dependency turns out to be needed
  */
 function runHelmOnCopy(path: string, options: ChartOptions, failure: ToolResult): ToolResult {
   const folder = mkdtempSync(join(tmpdir(), "seatrial-chart-"));
@@ -95,7 +99,10 @@ function runHelmOnCopy(path: string, options: ChartOptions, failure: ToolResult)
   }
 }
 
-/** Most charts name their objects after the chart alone if the release has its name. */
+/**
+ * Returns the default release name, which is derived from the chart's name. With that release name, most charts name
+ * their objects after the chart alone.
+ */
 function releaseNameOf(path: string): string {
   const name = nameOfChart(path)
     .toLowerCase()
@@ -103,7 +110,10 @@ function releaseNameOf(path: string): string {
   return name.slice(0, RELEASE_LENGTH_MAX).replace(/^-|-$/g, "") || "release";
 }
 
-/** Helm writes `# Source: shop/templates/web.yaml` before each document. */
+/**
+ * Returns a function that maps a place in Helm's output to its template. It relies on the comment that Helm writes
+ * before each document, such as `# Source: shop/templates/web.yaml`.
+ */
 function templateFinder(chart: string, rendered: string): SourceOf {
   const sources = rendered.split("\n").flatMap((text, index) => {
     const [, name] = /^# Source: [^/]+\/(.+?)\s*$/.exec(text) ?? [];
@@ -113,7 +123,11 @@ function templateFinder(chart: string, rendered: string): SourceOf {
     sourceIn(chart, sources.findLast((source) => source.line <= line)?.name ?? CHART_FILE, object, path);
 }
 
-/** @param name `templates/web.yaml`, or `charts/db/templates/db.yaml` */
+/**
+ * Returns the file and line of the template that produced a field of a rendered object.
+ *
+ * @param name the template's path in the chart: `templates/web.yaml`, or `charts/db/templates/db.yaml`
+ */
 function sourceIn(chart: string, name: string, object: unknown, path: FieldPath): SourceLine {
   if (chart.endsWith(".tgz")) return { file: displayPath(chart), line: 1 };
   const [, subchart, rest] = /^charts\/([^/]+)\/(.+)$/.exec(name) ?? [];

@@ -7,19 +7,23 @@ import { KUSTOMIZATION_FILES, kustomizationIn } from "./kustomize.ts";
 export interface KubebuilderConfig {
   /** The kustomizations that may install the operator, the most likely first. */
   readonly installations: readonly string[];
-  /** Null: the project has no such folder. */
+  /** The path of the `crd` folder. Null if the project has no such folder. */
   readonly definitions: string | null;
-  /** A kustomization, or else each file. */
+  /** The paths of the sample resources: the folder of their kustomization if there is one, or else each sample file. */
   readonly samples: readonly string[];
 }
 
-/** In some projects, `default` is only the base of the others. */
+/**
+ * The folders below `config` that may install the operator, most likely first. There are several because in some
+ * projects `default` is only a base for the others.
+ */
 const INSTALLATIONS = ["default", "deployments/default", "overlays/default", "installation", "install", "default/base"];
 
 /**
- * The project that a path belongs to, or null.
+ * Returns the parts of the kubebuilder project that a path belongs to, or null if it belongs to none.
  *
- * @param name the `config` folder, which stands for `config/default`, or a kustomization with the operator below it
+ * @param name the `config` folder, which stands for `config/default`, or a kustomization below it that installs the
+ *   operator
  */
 export function kubebuilderConfigAt(name: string | URL): KubebuilderConfig | null {
   const path = resolve(typeof name === "string" ? name : fileURLToPath(name));

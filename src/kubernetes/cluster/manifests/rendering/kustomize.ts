@@ -13,7 +13,10 @@ export interface KustomizeOptions {
 
 export const KUSTOMIZATION_FILES: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
-/** The file that makes a folder a kustomization, or null. A component cannot be built by itself. */
+/**
+ * Returns the kustomization file in a folder. Returns null if there is none, or if it is a Component, which cannot be
+ * built by itself.
+ */
 export function kustomizationIn(folder: string): string | null {
   const file = fileOfKustomize(folder);
   return file === null || fieldsOf(file)["kind"] === "Component" ? null : file;
@@ -33,7 +36,7 @@ function fieldsOf(file: string): Readonly<Record<string, unknown>> {
 }
 
 /**
- * Builds a kustomization with the user's `kustomize`, or else with `kubectl`. Null: neither is installed.
+ * Builds a kustomization with the user's `kustomize`, or else with `kubectl`. Returns null if neither is installed.
  *
  * @throws Error if the build fails
  */
@@ -58,7 +61,10 @@ export interface KustomizeInput {
   readonly role: "resource" | "patch" | "kustomization";
 }
 
-/** The local files of a kustomization. What is applied later comes first, so the patches of an overlay lead. */
+/**
+ * Returns the local files that a kustomization reads, in reverse order of application, so that an overlay's patches
+ * come first.
+ */
 export function inputsOf(file: string, seen = new Set<string>()): readonly KustomizeInput[] {
   if (seen.has(realpathSync(file))) return [];
   seen.add(realpathSync(file));
@@ -85,7 +91,10 @@ interface Source extends KustomizeInput {
   readonly document: ManifestDocument;
 }
 
-/** Finds the patch that sets a field, or else the resource. Generated and remote objects lead to the kustomization. */
+/**
+ * Returns a function that maps a field of a rendered object to the patch that sets it, or else to the resource file.
+ * Generated and remote objects map to the kustomization itself.
+ */
 function sourceFinder(kustomization: string): SourceOf {
   let all: readonly Source[] | undefined;
   return (object, path) => {
@@ -111,7 +120,10 @@ function valueAt(value: unknown, ...path: FieldPath): unknown {
   );
 }
 
-/** The documents about an object. Its name may have got a prefix and a suffix, so the longest name within it counts. */
+/**
+ * Returns the source documents that describe a rendered object. Kustomize may have added a prefix and a suffix to its
+ * name, so the documents with the longest name contained in it are chosen.
+ */
 function sourcesOf(object: unknown, all: readonly Source[]): readonly Source[] {
   const nameOf = (value: unknown) => String(valueAt(value, "metadata", "name"));
   const similar = all.filter(
@@ -125,7 +137,10 @@ function sourcesOf(object: unknown, all: readonly Source[]): readonly Source[] {
   return named.toSorted((a, b) => Number(isElsewhere(a)) - Number(isElsewhere(b)));
 }
 
-/** As much of a path in the rendered object as a source has. Items of lists are matched by name. */
+/**
+ * Returns the longest prefix of a path in the rendered object that also exists in a source document. List items are
+ * matched by name.
+ */
 function pathIn(source: unknown, rendered: unknown, [step, ...rest]: FieldPath): FieldPath {
   if (step === undefined) return [];
   const name = typeof step === "number" ? valueAt(rendered, step, "name") : undefined;

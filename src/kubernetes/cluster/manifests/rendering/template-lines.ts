@@ -11,8 +11,9 @@ interface KeyLine {
 }
 
 /**
- * The line of a Helm template that writes a field. A template is no YAML, so this follows the keys by their
- * indentation, and ends at the last one that the template spells out: `resources:` for a block from `toYaml`.
+ * Returns the line of a Helm template that writes a field. A template is not valid YAML, so the search follows the keys
+ * by their indentation. It stops at the last key that the template spells out, such as `resources:` for a block from
+ * `toYaml`.
  *
  * @param object the rendered object
  */
@@ -56,7 +57,7 @@ function isTop({ indent }: KeyLine, block: readonly KeyLine[]): boolean {
 
 interface Found {
   readonly line: number;
-  /** The lines of its value. */
+  /** The template lines that make up the value of the key or item found. */
   readonly block: readonly KeyLine[];
 }
 
@@ -68,7 +69,10 @@ function fieldIn(block: readonly KeyLine[], key: string): Found | null {
   return { line, block: block.slice(at + 1, end < 0 ? undefined : end) };
 }
 
-/** Conditions and loops shift the positions of items, so an item is found by its name first. */
+/**
+ * Finds the template lines of a list item. Conditions and loops shift the positions of items, so the item is looked up
+ * by its name first.
+ */
 function itemIn(block: readonly KeyLine[], index: number, rendered: unknown): Found | null {
   const starts = block.flatMap((one, i) => (one.startsItem && isTop(one, block) ? [i] : []));
   const items = starts.map((start, i) => block.slice(start, starts[i + 1]));

@@ -8,7 +8,7 @@ export type ToolResult =
   | { readonly kind: "failed"; readonly message: string }
   | { readonly kind: "missing" };
 
-/** A kustomization may clone a repository. */
+/** The time limit for a rendering tool. It is generous because a kustomization may clone a repository. */
 const TIMEOUT_MS = 5 * 60_000;
 
 /** Runs a program from the PATH that writes manifests. It gets no kubeconfig, so no cluster can affect the result. */

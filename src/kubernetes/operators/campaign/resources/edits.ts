@@ -1,35 +1,38 @@
-/** The edits that a user might make to the spec of a custom resource, found from its values and its schema. */
+/** Derives the edits that a user might make to the spec of a custom resource from its values and its schema. */
 import { isObject, type Schema, schemaOfField } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import type { Json } from "../../../../../models/machinery/kinds/index.ts";
 
 type Path = readonly (string | number)[];
 
-/** The kinds of edit. Those that make an operator create and delete most come first. */
+/** The kinds of edit, starting with those that make an operator create and delete the most objects. */
 export const EDIT_KINDS = ["scale", "grow", "upgrade", "toggle", "choose", "remove", "add", "tune"] as const;
 
 export interface Edit {
   readonly kind: (typeof EDIT_KINDS)[number];
   readonly path: Path;
-  /** The values that the field takes, one after the other. Undefined removes it. */
+  /** The successive values of the field. Undefined removes the field. */
   readonly values: readonly (Json | undefined)[];
 }
 
 const COUNT = /replicas$|^(size|nodes|instances|members|shards|workers|servers|count)$|[a-z]Count$|^clusterSize$/i;
-/** Numbers that name something. */
+/** Matches the names of numeric fields that are identifiers rather than amounts, such as ports and user ids. */
 const IDENTIFIER = /(^p|P)ort$|(^id|Id|ID|User|Group|[mM]ode|[vV]ersion|[gG]eneration)$/;
 const SWITCH = /^(enabled?|disabled?)$/i;
 const QUANTITY = /^(\d+)(m|[kKMGT]i?)$/;
 const IMAGE = /(^i|I)mage(Name)?$/;
 const VERSION = /^(tag|imageTag|version)$/;
-/** Parts that operators hand on to pods. Values from the schema alone would make pods that cannot run. */
+/**
+ * Matches the names of fields that operators pass on to pods. Values derived from the schema alone would create pods
+ * that cannot run.
+ */
 const HANDED_ON =
   /affinity|securityContext|toleration|nodeSelector|topologySpread|^(env|envFrom|ports|volumes|volumeMounts|selector|accessModes|volumeMode|metadata|override)$|probe$|(?<!claim)template$|ontainers$|(^host|^share)[A-Z]|Ref$/i;
-/** Parts that an operator usually needs, even if its schema does not say so. */
+/** Matches the names of fields that an operator usually needs, even if its schema does not require them. */
 const NEEDED = /^(spec|image|requests|resources)$|storage|claim/i;
-/** How deep to look into objects that the resource does not have. */
+/** The maximum depth to which edits descend into schema objects that the resource does not set. */
 const ABSENT_DEPTH_MAX = 2;
 
-/** All edits of a spec, by the order of their kinds. They still have to be checked against the whole schema. */
+/** Returns all edits of a spec, ordered by kind. They still have to be validated against the whole schema. */
 export function editsOf(spec: Json | undefined, schema: Schema): readonly Edit[] {
   const edits = [...editsBelow(spec ?? {}, schema, [], 0), ...upgradesBelow(spec, [])];
   return EDIT_KINDS.flatMap((kind) => edits.filter((edit) => edit.kind === kind));
@@ -48,17 +51,21 @@ function* editsBelow(value: Json | undefined, schema: Schema, path: Path, absent
     const [given, inner, at] = [fields[name] ?? undefined, schemaOfField(schema, name) ?? {}, [...path, name]];
     yield* editsOfField(given, inner, at, absent > 0);
     const isOptional = schema.properties?.[name] !== undefined && !schema.required?.includes(name);
-    // A part with a name refers to another object.
+    // Do not remove a field that contains a `name`, because it refers to another object.
     const isPart = typeof given === "object" && !NEEDED.test(name) && !(isObject(given) && "name" in given);
     if (isOptional && isPart) yield { kind: "remove", path: at, values: [undefined, given] };
     const current = given ?? inner.default;
-    // An edit inside a list replaces the list, so the resource has to have it.
+    // An edit inside a list replaces the whole list, so skip lists that come only from the schema's default.
     if (given !== undefined || !Array.isArray(current))
       yield* editsBelow(current, inner, at, current === undefined ? absent + 1 : absent);
   }
 }
 
-/** @param isInAbsent whether the resource lacks the object that has the field */
+/**
+ * Yields the edits of a single field.
+ *
+ * @param isInAbsent whether the object that contains the field is absent from the resource
+ */
 function* editsOfField(given: Json | undefined, schema: Schema, path: Path, isInAbsent: boolean): Generator<Edit> {
   const name = String(path.at(-1));
   const value = given ?? schema.default;
@@ -81,7 +88,10 @@ function* editsOfField(given: Json | undefined, schema: Schema, path: Path, isIn
   else if (value === undefined && schema.type === "object" && schema.properties !== undefined) yield andBack("add", {});
 }
 
-/** The next release of each image and version, also in pod templates. Many operators refuse the way back. */
+/**
+ * Yields edits that upgrade each image and version to its next release, including in pod templates. They are not
+ * reverted, because many operators refuse a downgrade.
+ */
 function* upgradesBelow(value: Json | undefined, path: Path): Generator<Edit> {
   if (Array.isArray(value)) for (const [i, item] of value.entries()) yield* upgradesBelow(item, [...path, i]);
   else if (isObject(value)) {
@@ -103,17 +113,23 @@ function* upgradesBelow(value: Json | undefined, path: Path): Generator<Edit> {
   }
 }
 
-/** Volumes cannot shrink, so a quantity stays large. A request may not exceed its limit, so only storage grows there. */
+/**
+ * Yields an edit that doubles a quantity. It is not reverted, because volumes cannot shrink. Among `requests`, only
+ * storage grows, because a request may not exceed its limit.
+ */
 function* growthOf(value: string, path: Path): Generator<Edit> {
   const [, digits, unit] = QUANTITY.exec(value) ?? [];
   const isOfContainer = /^(cpu|memory|ephemeral-storage)$/.test(String(path.at(-1)));
-  // `5m` is more often a duration.
+  // Outside container resources, `5m` is more often a duration than a quantity.
   if (digits === undefined || (isOfContainer ? path.at(-2) === "requests" : unit === "m")) return;
   const isVolume = !isOfContainer && /storage|volume|disk|persist/i.test(path.join("."));
   yield { kind: isVolume ? "grow" : "tune", path, values: [`${2 * Number(digits)}${unit}`] };
 }
 
-/** A copy with another value at a path. Missing objects get their defaults, as the API server would give them. */
+/**
+ * Returns a copy of `holder` with the value at `path` replaced. Missing objects along the path get their schema
+ * defaults, as they would from the API server.
+ */
 export function withValueAt(holder: Json | undefined, schema: Schema, path: Path, value?: Json): Json | undefined {
   const [key, ...rest] = path;
   if (key === undefined) return value;
@@ -128,7 +144,7 @@ export function withValueAt(holder: Json | undefined, schema: Schema, path: Path
   return fields;
 }
 
-/** `set spec.replicas to 1, then to 2`. */
+/** Describes an edit in words, such as `set spec.replicas to 1 and back`. */
 export function describeEdit({ path, values }: Edit): string {
   const field = `spec${path.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("")}`;
   const [first] = values;

@@ -1,4 +1,4 @@
-/** The workloads that the user lists. */
+/** Converts the workloads that the user lists in the option `resources` into cluster operations. */
 import type { Json, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { mergePatch } from "../../../../../models/machinery/patch.ts";
 import { joinNames, printable } from "../../../../engine/narration/text.ts";
@@ -7,16 +7,20 @@ import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { creation, deletion, statusUpdate, update } from "./steps.ts";
 import { identityOf, labelOf, refusalOf, type Subject, subjectOf } from "./subjects.ts";
 
-/** What the steps of a workload start from. */
+/** The initial state that the steps of a workload are resolved against. */
 export interface Start {
-  /** The cluster's first objects. */
+  /** The cluster's initial objects. */
   readonly objects: readonly KubeObject[];
   readonly samples: readonly Subject[];
-  /** That of objects that name none. */
+  /** The namespace for objects that do not specify one. */
   readonly namespace: string;
 }
 
-/** @throws Error that names the step, if it names nothing, or if the API server would refuse it */
+/**
+ * Converts the steps of a user's workload into cluster operations.
+ *
+ * @throws Error that names the step, if the step refers to an unknown object, or if the API server would refuse it
+ */
 export function operationsOf(workload: string, steps: readonly ResourceStep[], start: Start): ClusterOperation[] {
   const byIdentity = (all: readonly Subject[]) => new Map(all.map((one) => [identityOf(one), one]));
   const existing = byIdentity(start.objects.flatMap((object) => subjectOf(object, start.objects) ?? []));

@@ -1,4 +1,4 @@
-/** What users do with custom resources: they create, edit, delete and re-create them. */
+/** Workloads on custom resources, in which a user creates, edits, deletes and re-creates them. */
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
@@ -18,33 +18,36 @@ import {
   subjectOf,
 } from "./subjects.ts";
 
-/** Commands of one user, in order. They have no times yet. */
+/** A named sequence of one user's commands, which have no times assigned yet. */
 export interface ResourceWorkload {
   readonly name: string;
   readonly steps: readonly ClusterOperation[];
 }
 
 export interface ResourceWorkloads {
-  /** Those of the user. Otherwise a few short ones for each custom resource, the most promising first. */
+  /**
+   * The workloads that the user has listed. If there are none, a few short ones for each custom resource, the most
+   * promising first.
+   */
   readonly listed: readonly ResourceWorkload[];
-  /** Null if the user lists workloads, or no sample is valid. */
+  /** Generates further workloads. Null if the user lists workloads, or no sample is valid. */
   readonly generated: Arbitrary<ResourceWorkload> | null;
-  /** What the workloads leave out. */
+  /** Remarks about what the workloads do not cover. */
   readonly remarks: readonly string[];
 }
 
-/** How many edits of one resource get a listed workload. */
+/** The maximum number of edits of one resource that each get a workload in `listed`. */
 const LISTED_EDITS_MAX = 5;
 const GENERATED_ACTIONS_MAX = 3;
 
 /**
- * The workloads of a simulation. Null: it has no custom resources.
+ * Returns the workloads of a simulation, or null if it has no custom resources.
  *
  * @param given the option `resources`
- * @param first the objects with which the cluster begins, with the definitions
+ * @param first the cluster's initial objects, including the CustomResourceDefinitions
  * @param samples custom resources that only workloads create
- * @param namespace that of samples and of the user's objects that name none
- * @throws Error for a mistake in `given`
+ * @param namespace the namespace for samples and user objects that do not specify one
+ * @throws Error if `given` is invalid
  */
 export function resourceWorkloads(
   given: Readonly<Record<string, readonly ResourceStep[]>> | undefined,
@@ -78,7 +81,10 @@ export function resourceWorkloads(
   return { listed: listedWorkloads(subjects), generated, remarks };
 }
 
-/** kubebuilder writes a sample for each version of a kind, all with one name. The stored version counts. */
+/**
+ * Keeps one version of each object, preferring the storage version. kubebuilder writes a sample for each version of a
+ * kind, all with the same name.
+ */
 function withoutOtherVersions(subjects: readonly Subject[]): readonly Subject[] {
   return subjects.filter((subject) => {
     const same = subjects.filter((other) => identityOf(other) === identityOf(subject));
@@ -86,16 +92,17 @@ function withoutOtherVersions(subjects: readonly Subject[]): readonly Subject[] 
   });
 }
 
-/** A part of a workload. */
+/** A part of a workload, such as an edit or a re-creation, with its description and steps. */
 interface Action {
   readonly text: string;
   readonly steps: readonly ClusterOperation[];
-  /** The resource afterwards. */
+  /** The custom resource after the action. */
   readonly after: Subject;
 }
 
 function workloadOf(subject: Subject, all: readonly Subject[], actions: readonly Action[]): ResourceWorkload {
-  // Applying an object again would undo the defaults that a webhook has put into its lists.
+  // Create only the objects that do not exist yet. Applying one again would undo the defaults that a webhook has put
+  // into its lists.
   const missing = [...referencesOf(subject, all), subject].filter(({ existsAtStart }) => !existsAtStart);
   return {
     name: `${labelOf(subject)}: ${["create", ...actions.map(({ text }) => text)].join(", ")}`,
@@ -107,7 +114,10 @@ function recreation(subject: Subject): Action {
   return { text: "delete, re-create", steps: [deletion(subject), creation(subject)], after: subject };
 }
 
-/** Objects that exist from the start never reach the operator one after the other, unless all are created again. */
+/**
+ * Returns an action that deletes and re-creates a resource together with those it refers to, if any of those exists
+ * from the start. Otherwise the operator would never see these objects arrive one after the other.
+ */
 function recreationWithReferences(subject: Subject, all: readonly Subject[]): readonly Action[] {
   const named = referencesOf(subject, all);
   if (!named.some(({ existsAtStart }) => existsAtStart)) return [];
@@ -116,7 +126,7 @@ function recreationWithReferences(subject: Subject, all: readonly Subject[]): re
   return [{ text: `delete and re-create with ${joinNames(named.map(labelOf))}`, steps, after: subject }];
 }
 
-/** The first of these edits that the API server would accept. */
+/** Returns the action for the first of these edits that the API server would accept, or null. */
 function firstValid(subject: Subject, edits: readonly Edit[]): Action | null {
   for (const edit of edits) {
     const { steps, after } = stepsOfEdit(subject, edit);
@@ -126,7 +136,7 @@ function firstValid(subject: Subject, edits: readonly Edit[]): Action | null {
   return null;
 }
 
-/** The edits of a resource, in one list for each kind of edit that it has. */
+/** Returns the edits of a resource, grouped by kind of edit, without empty groups. */
 function editsByKind(subject: Subject): readonly (readonly Edit[])[] {
   const edits = editsOf(specOf(subject), schemaOfSpec(subject));
   return EDIT_KINDS.map((kind) => edits.filter((edit) => edit.kind === kind)).filter(({ length }) => length > 0);
@@ -137,7 +147,7 @@ function listedWorkloads(subjects: readonly Subject[]): readonly ResourceWorkloa
     const edits = editsByKind(subject).flatMap((ofKind) => firstValid(subject, ofKind) ?? []);
     const recreations = [recreation(subject), ...recreationWithReferences(subject, subjects)];
     const actions = [...recreations, ...edits.slice(0, LISTED_EDITS_MAX)];
-    // Otherwise, a project with dozens of samples of one kind would never get to an edit.
+    // Rank further samples of the same kind lower. Otherwise a project with dozens of them would never get to an edit.
     const alike = subjects.filter(({ definition }) => definition === subject.definition).indexOf(subject);
     return actions.map((action, i) => ({ rank: i + 2 * alike, workload: workloadOf(subject, subjects, [action]) }));
   });

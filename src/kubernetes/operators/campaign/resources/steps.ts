@@ -19,13 +19,19 @@ export function deletion(subject: Subject): ClusterOperation {
   return { kind: "delete", ...target(subject), wait: true };
 }
 
-/** A patch names no version, so an object in a version that is not stored is applied. */
+/**
+ * Returns the operation that changes `old` into `object`. This is a merge patch, or an apply if the object is not in
+ * its storage version, because a patch names no version.
+ */
 export function update(old: Subject, object: KubeObject, patch = mergePatchBetween(old.object, object)) {
   const patched: ClusterOperation = { kind: "patch", ...target(old), type: "merge", patch: patch as ManifestSpec };
   return isInStoredVersion(old) ? patched : creation({ object });
 }
 
-/** The write of another controller, such as a router that admits a route. None if `status` is an ordinary field. */
+/**
+ * Returns the patch with which another controller would set the status, such as a router that admits a route. Returns
+ * no operation if the resource has no status subresource.
+ */
 export function statusUpdate(subject: Subject, status: Json | undefined): readonly ClusterOperation[] {
   if (status === undefined || !hasStatusSubresource(subject)) return [];
   return [
@@ -37,12 +43,15 @@ export function specOf({ object }: Subject): Json | undefined {
   return (object as UnstructuredObject).spec as Json | undefined;
 }
 
-/** The steps of an edit up to the first that the API server would refuse, and the resource after them. */
+/**
+ * Returns the steps of an edit, stopping before the first one that the API server would refuse, and the resource after
+ * those steps.
+ */
 export function stepsOfEdit(subject: Subject, { path, values }: Edit) {
   const steps: ClusterOperation[] = [];
   let current = subject;
   for (const value of values) {
-    // Going back also removes the objects that the first step has added.
+    // Reverting an edit also removes the parent objects that its first step has added.
     const spec = withValueAt(specOf(subject), schemaOfSpec(subject), path, value);
     const isBack = steps.length > 0 && value === undefined;
     const next = isBack ? subject : { ...subject, object: { ...subject.object, spec } as KubeObject };

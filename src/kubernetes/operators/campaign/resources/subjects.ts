@@ -13,11 +13,14 @@ import { strategyWithRules } from "../../../cluster/http/validation-rules.ts";
 export interface Subject {
   readonly object: KubeObject;
   readonly definition: Definition;
-  /** Whether the cluster begins with it. */
+  /** Whether the resource is among the cluster's initial objects. */
   readonly existsAtStart?: boolean;
 }
 
-/** The object with its definition and in its scope, or null if `objects` do not define its kind. */
+/**
+ * Pairs a custom resource with its definition, and sets its namespace to match the definition's scope. Returns null if
+ * `objects` do not define its kind.
+ */
 export function subjectOf(object: KubeObject, objects: readonly KubeObject[], namespace = "default"): Subject | null {
   const { group } = parseApiVersion(object.apiVersion);
   const definition = (objects as readonly Definition[]).find(
@@ -34,12 +37,12 @@ export function subjectOf(object: KubeObject, objects: readonly KubeObject[], na
   return { object: placed, definition };
 }
 
-/** `Vault sample`. */
+/** Returns the kind and name of a custom resource, such as `Vault sample`. */
 export function labelOf({ object }: Subject): string {
   return `${object.kind} ${object.metadata.name}`;
 }
 
-/** The same for all versions of one object. */
+/** Returns a key for a custom resource that is the same for all API versions of the object. */
 export function identityOf({ object: { metadata }, definition }: Subject): string {
   return `${definition.metadata.name}/${metadata.namespace ?? ""}/${metadata.name}`;
 }
@@ -57,9 +60,9 @@ export function schemaOfSpec({ object, definition }: Subject): Schema {
 }
 
 /**
- * Why the schema or a CEL rule refuses the object, or null if it is valid.
+ * Returns the reason why the schema or a CEL rule refuses the object, or null if it is valid.
  *
- * @param old left out: the object is created
+ * @param old the previous object, for an update; omit it to validate a creation
  */
 export function refusalOf({ object, definition }: Subject, old?: KubeObject): string | null {
   const strategy = strategyWithRules(resourceNamed(definition.metadata.name), object, definition);
@@ -69,7 +72,10 @@ export function refusalOf({ object, definition }: Subject, old?: KubeObject): st
   return error === undefined ? null : `${error.field}: ${error.message}`;
 }
 
-/** The other subjects whose names appear in this one, directly or not, in the order in which to create them. */
+/**
+ * Returns the other custom resources that this one refers to by name, directly or indirectly, in the order in which to
+ * create them.
+ */
 export function referencesOf(subject: Subject, all: readonly Subject[]): readonly Subject[] {
   const found = [subject];
   for (const { object } of found) {

@@ -1,4 +1,4 @@
-/** Does what cert-manager would do for the operator. */
+/** Issues and injects the certificates that cert-manager would provide for the operator. */
 
 import type { ClientConfig } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import type { KubeObject, StringMap } from "../../../../../models/machinery/kinds/index.ts";
@@ -7,7 +7,10 @@ import { TLS_SECRET_TYPE } from "../../../../../models/machinery/well-known.ts";
 import { simulatedCertificate } from "../../../../programs/sandbox/certificates.ts";
 import { withoutSecrets } from "../../../cluster/scenario/secrets.ts";
 
-/** Where controller-runtime looks for certificates. Without one for metrics, it spends seconds on an RSA key. */
+/**
+ * The folders in which controller-runtime looks for certificates. Without a certificate for metrics, it spends seconds
+ * generating an RSA key.
+ */
 export const DEFAULT_CERTIFICATE_FOLDERS = ["webhook", "metrics"].map(
   (server) => `/tmp/k8s-${server}-server/serving-certs`,
 );
@@ -23,10 +26,13 @@ export function certificateFiles(objects: readonly KubeObject[]): StringMap {
   return { "tls.key": key, "tls.crt": certificate, "ca.crt": authority };
 }
 
-/** More names would not fit into a certificate. */
+/** The maximum number of Services that a certificate covers. More names would not fit into it. */
 const SERVICES_MAX = 100;
 
-/** The Secrets that the Certificates among the objects ask for. Like all Secrets of a scenario, they have no values. */
+/**
+ * Returns the Secrets that the cert-manager Certificates among the objects ask for. As in all Secrets of a scenario,
+ * the secret values are removed.
+ */
 export function issuedSecrets(objects: readonly KubeObject[], files: StringMap): readonly KubeObject[] {
   return objects
     .filter(({ apiVersion, kind }) => kind === "Certificate" && apiVersion.startsWith("cert-manager.io/"))
@@ -37,7 +43,7 @@ export function issuedSecrets(objects: readonly KubeObject[], files: StringMap):
     });
 }
 
-/** The object with the authority in each of its webhooks that is behind a Service. */
+/** Returns the object with `caBundle` set to `authority` in each webhook that is served through a Service. */
 export function withAuthority(object: KubeObject, authority: string): KubeObject {
   type Webhook = { readonly clientConfig?: ClientConfig };
   const injected = (webhook: Webhook): Webhook =>

@@ -7,10 +7,10 @@ import { mainContainerOf } from "./deployment.ts";
 export interface ContainerSettings {
   readonly args: readonly string[];
   readonly env: StringMap;
-  /** Texts by their paths. */
+  /** The contents of the files, by path. */
   readonly files: StringMap;
   readonly mountPaths: readonly string[];
-  /** What the container asks for, and does not get. */
+  /** Remarks about settings that the container asks for but does not get. */
   readonly remarks: readonly string[];
 }
 
@@ -41,8 +41,10 @@ interface VolumeSource {
 }
 
 /**
- * @param objects those of the manifests
- * @param secretFiles the content of a Secret that something else would write; null: nothing does
+ * Computes the arguments, environment variables and files of a pod's main container.
+ *
+ * @param objects the objects of the manifests
+ * @param secretFiles returns the content of a Secret that another component would write, or null if none would
  */
 export function containerSettings(
   pod: Pod,
@@ -89,7 +91,7 @@ export function containerSettings(
   return { args: args ?? [], env, files: Object.fromEntries(files), mountPaths, remarks };
 }
 
-/** The command line after the program. Undefined: a shell starts it. */
+/** Returns the container's arguments after the program name, or undefined if a shell starts the program. */
 function argumentsOf({ command = [], args = [] }: Container): readonly string[] | undefined {
   const [program = "", ...rest] = command;
   const all = [...rest, ...args];
@@ -118,14 +120,20 @@ function environmentOf(pod: Pod, container: Container, dataOf: (kind: string, re
   return env;
 }
 
-/** `$(NAME)` is the value of a variable, if there is one. `$$` is one dollar sign. */
+/**
+ * Expands references as the kubelet does: `$(NAME)` becomes the value of the variable, if it exists, and `$$` becomes
+ * one dollar sign.
+ */
 function expanded(text: string, env: StringMap): string {
   return text.replace(/\$\$|\$\(([^)]*)\)/g, (all, name?: string) =>
     name === undefined ? "$" : Object.hasOwn(env, name) ? env[name]! : all,
   );
 }
 
-/** Fields that the pod would get when it is stored and started. The address is where the program reaches itself. */
+/**
+ * Downward API values for the fields that a pod gets only when it is stored and started. The IP address is the one at
+ * which the program reaches itself.
+ */
 const LATER_FIELDS: StringMap = {
   "metadata.uid": "00000000-0000-4000-8000-000000000000",
   "spec.nodeName": "node-1",
@@ -139,7 +147,7 @@ const LATER_FIELDS: StringMap = {
 function downward({ fieldRef, resourceFieldRef }: Downward, pod: Pod, container: Container): string {
   if (resourceFieldRef !== undefined) {
     const { resource, divisor } = resourceFieldRef;
-    // Without a limit, the kubelet gives what the node has.
+    // Without a limit, the kubelet reports the node's capacity.
     const ofNode = resource.startsWith("requests.") ? "0" : resource.endsWith(".cpu") ? "4" : "8Gi";
     const quantity = (valueAt(container, `.resources.${resource}`) ?? ofNode) as string;
     return String(Math.ceil(milliValue(quantity) / (milliValue(divisor) || 1000)));

@@ -9,11 +9,12 @@ import { DEFAULT_CONTAINER_ANNOTATION } from "../../../../../models/machinery/we
 import { printable } from "../../../../engine/narration/text.ts";
 
 /**
- * The operator's Deployment: the one that the option names, or else the one with kubebuilder's label `control-plane`
- * or with roles. Of several, it is the only one that is named like an operator. Null: there is none.
+ * Finds the operator's Deployment: the one that `wanted` names, or else the one with kubebuilder's label
+ * `control-plane` or with roles. If several qualify, picks the only one that is named like an operator. Returns null if
+ * there is none.
  *
  * @param wanted `name` or `namespace/name`
- * @throws Error if there is no Deployment of that name, or several fit
+ * @throws Error if there is no Deployment of that name, or several match
  */
 export function findDeployment(objects: readonly KubeObject[], wanted?: string): Deployment | null {
   const all = deploymentsIn(objects);
@@ -32,7 +33,9 @@ export function findDeployment(objects: readonly KubeObject[], wanted?: string):
   throw new Error(printable(`deployment: ${problem}`));
 }
 
-/** Says which Deployments a choice by the name alone has passed over. */
+/**
+ * Returns a remark that lists the other candidates, if the operator's Deployment was chosen only because of its name.
+ */
 export function remarksOfChoice(objects: readonly KubeObject[], chosen: Deployment): readonly string[] {
   const others = candidatesIn(objects).filter((one) => one !== chosen);
   if (others.length === 0) return [];
@@ -65,8 +68,8 @@ function hasRoles({ namespace, name }: AccountName, objects: readonly KubeObject
 }
 
 /**
- * The pod of a host that runs the program. Operators read their own pod, and Services select it. It names a scheduler
- * that does not exist, so no node runs it, and no fault of a node affects it.
+ * Creates the Pod object for a host that runs the program, because operators read their own pod and Services select it.
+ * The pod names a scheduler that does not exist, so no node runs it and no node fault affects it.
  */
 export function podOf({ metadata, spec: { template } }: Deployment, id: ProcessId): Pod {
   const { nodeName: _node, priorityClassName: _priority, ...spec } = template.spec;
@@ -80,7 +83,7 @@ export function podOf({ metadata, spec: { template } }: Deployment, id: ProcessI
   };
 }
 
-/** The container of the program, as opposed to a proxy beside it. */
+/** Returns the container that runs the program, as opposed to a sidecar proxy. */
 export function mainContainerOf(pod: Pod): Container {
   const { containers } = pod.spec;
   const wanted = annotationOf(pod, DEFAULT_CONTAINER_ANNOTATION) ?? "manager";

@@ -1,4 +1,7 @@
-/** What an operator finds when it starts: the objects of its manifests, its account, arguments, variables and files. */
+/**
+ * Installs an operator: prepares the objects of its manifests, and its service account, arguments, environment
+ * variables and files.
+ */
 import type { Definition } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import type { ProcessId } from "../../../../../models/kernel/index.ts";
 import type { Deployment, KubeObject, Pod, StringMap } from "../../../../../models/machinery/kinds/index.ts";
@@ -19,30 +22,31 @@ export { RULES } from "./manifests.ts";
 /** The options of a simulation that say how its program is installed. */
 export interface InstallationOptions {
   /**
-   * The service account of the program, as `name` or `namespace/name`. It has to be among the cluster's objects, and the
-   * program may do only what its roles allow. Left out: that of `deployment`, or else the program is an administrator.
+   * The service account of the program, as `name` or `namespace/name`. It must be among the cluster's objects, and the
+   * program may do only what its roles allow. Defaults to the account of `deployment`; without one, the program is an
+   * administrator.
    */
   readonly serviceAccount?: string;
   /**
    * The operator's own Deployment among the manifests, as `name` or `namespace/name`. The program runs in place of its
-   * pods, with their arguments, variables, files and service account. False: there is none. Left out: it is looked for
-   * if the program is in Go, or the manifests are a kubebuilder project's.
+   * pods, with their arguments, variables, files and service account. Use `false` if there is none. By default, the
+   * Deployment is detected if the program is written in Go or the manifests belong to a kubebuilder project.
    */
   readonly deployment?: string | false;
 }
 
 export interface Installation {
-  /** Those with which the cluster begins. Undefined: the simulation names none. */
+  /** The cluster's initial objects, or undefined if the simulation specifies none. */
   readonly objects: readonly KubeObject[] | undefined;
   /** Custom resources that workloads create. They are not among `objects`. */
   readonly samples: readonly KubeObject[];
   /** The namespace for custom resources that name none: one that the operator watches. */
   readonly namespace: string;
-  /** Null: the program is an administrator. */
+  /** The program's service account, or null if the program is an administrator. */
   readonly account: AccountName | null;
-  /** Null: the program stands for no Deployment. */
+  /** Returns the Pod object for a host. Null if the program does not replace a Deployment. */
   readonly podOf: ((id: ProcessId) => Pod) | null;
-  /** What a host gets beside the options of the simulation. Null: nothing. */
+  /** Returns the settings that a host gets in addition to the simulation's options. Null if there are none. */
   readonly settingsOf: ((id: ProcessId) => Pick<ContainerSettings, "args" | "env" | "files"> & Authority) | null;
   readonly remarks: readonly string[];
 }
@@ -52,13 +56,15 @@ interface Authority {
   readonly authority: string;
 }
 
-/** The objects of these groups need controllers that the cluster lacks. */
+/** The API groups whose objects need controllers that the simulated cluster lacks. */
 const ADD_ONS = ["cert-manager.io", "monitoring.coreos.com"];
 
 /**
- * @param name that of the simulation
- * @param language that of the program; null: there is none
- * @throws Error for a mistake in the manifests or the options
+ * Reads an operator's manifests and works out how it is installed.
+ *
+ * @param name the name of the simulation
+ * @param language the language of the program, or null if there is no program
+ * @throws Error if the manifests or the options are invalid
  */
 export function installOperator(
   name: string,
@@ -123,7 +129,10 @@ function fitted(read: ReadManifests, deployment: Deployment | null): Omit<Instal
 
 const NO_SETTINGS: ContainerSettings = { args: [], env: {}, files: {}, mountPaths: [], remarks: [] };
 
-/** A Secret of certificates is filled by cert-manager, by a job, or by the operator itself. */
+/**
+ * Computes a pod's container settings, and fills each Secret that is meant for certificates with `certificate`. In a
+ * real cluster, cert-manager, a job or the operator itself would fill it.
+ */
 function settingsIn(pod: Pod, objects: readonly KubeObject[], issued: readonly KubeObject[], certificate: StringMap) {
   return containerSettings(pod, objects, (name, mountPath) =>
     issued.some(({ metadata }) => metadata.name === name) || /cert|tls|webhook/i.test(`${name} ${mountPath}`)
@@ -132,7 +141,10 @@ function settingsIn(pod: Pod, objects: readonly KubeObject[], issued: readonly K
   );
 }
 
-/** A program that has a volume at such a folder is meant to find or write its certificates there. */
+/**
+ * Returns certificate files for controller-runtime's default folders. Skips a folder where a volume is mounted, because
+ * the program is meant to find or write its own certificates there.
+ */
 function defaultFiles({ mountPaths }: ContainerSettings, certificate: StringMap): StringMap {
   const folders = DEFAULT_CERTIFICATE_FOLDERS.filter((folder) => !mountPaths.includes(folder));
   return Object.fromEntries(
@@ -140,7 +152,10 @@ function defaultFiles({ mountPaths }: ContainerSettings, certificate: StringMap)
   );
 }
 
-/** An operator without a ClusterRole for its own resources can only watch its own namespace. */
+/**
+ * Returns a namespace that the operator watches. An operator without a ClusterRole for its custom resources can watch
+ * only its own namespace.
+ */
 function watchedNamespace({ metadata }: Deployment, env: StringMap, objects: readonly KubeObject[]): string {
   const named = (env["WATCH_NAMESPACE"] ?? env["WATCH_NAMESPACES"] ?? "").split(",")[0]!.trim();
   if (/^[a-z0-9-]+$/.test(named)) return named;
@@ -173,7 +188,10 @@ function isDefined(object: KubeObject, objects: readonly KubeObject[]): boolean 
   return definitionsIn(objects).some(({ spec }) => spec.group === groupOf(object) && spec.names.kind === object.kind);
 }
 
-/** Of two objects with one name, the first counts: the user's comes before ours. */
+/**
+ * Removes objects with the same group, kind and key. The first one wins, so the user's object overrides a generated
+ * one.
+ */
 function withoutDuplicates(objects: readonly KubeObject[]): readonly KubeObject[] {
   const identities = objects.map((object) => `${groupOf(object)} ${object.kind} ${keyOf(object)}`);
   return objects.filter((_, i) => identities.indexOf(identities[i]!) === i);

@@ -16,15 +16,19 @@ export const RULES = rulesWithCel(true);
 
 /** The manifests of a simulation. */
 export interface ReadManifests {
-  /** Undefined: the simulation names none. */
+  /** The objects of the manifests, or undefined if the simulation specifies none. */
   readonly objects: readonly KubeObject[] | undefined;
-  /** What the folders `samples` of kubebuilder projects have. */
+  /** The objects in the `samples` folders of kubebuilder projects. */
   readonly samples: readonly KubeObject[];
   readonly isKubebuilder: boolean;
   readonly remarks: readonly string[];
 }
 
-/** @throws Error that names the mistakes in them, as the API server would. A sample with a mistake is only left out */
+/**
+ * Reads and validates the manifests of a simulation.
+ *
+ * @throws Error that lists their validation errors, as the API server would. An invalid sample is only skipped
+ */
 export function readSimulationManifests(
   name: string,
   inCode: readonly unknown[],
@@ -47,10 +51,14 @@ export function readSimulationManifests(
 
 const BYTES_MAX = JSON_CHARACTERS_MAX * 2;
 
-/** Few projects ever build the kustomization of their samples. If it is broken, each file counts by itself. */
+/**
+ * Reads the sample objects at a path. If their kustomization is broken, reads each file separately, because few
+ * projects ever build it.
+ */
 function samplesAt(path: string, remarks: string[]): readonly KubeObject[] {
   try {
-    // A sample that was copied from a cluster has owners that do not exist here, and would be collected at once.
+    // A sample that was copied from a cluster has owners that do not exist here, and would be garbage-collected at
+    // once.
     return objectsIn(filesAt(path), "").map((sample) => withoutMeta(sample, "ownerReferences"));
   } catch (error) {
     const files = kustomizationIn(path) === null ? [] : sampleFilesIn(path);
@@ -61,7 +69,10 @@ function samplesAt(path: string, remarks: string[]): readonly KubeObject[] {
   }
 }
 
-/** The first installation that the API server would accept. If there is none, the first, so that its mistakes are named. */
+/**
+ * Returns the manifest files of a kubebuilder project's first installation that the API server would accept. If none is
+ * valid, uses the first one, so that its errors are reported.
+ */
 function filesOfProject({ installations, definitions }: KubebuilderConfig, remarks: string[]): readonly ManifestFile[] {
   const isValid = (path: string) => {
     try {
@@ -77,12 +88,15 @@ function filesOfProject({ installations, definitions }: KubebuilderConfig, remar
       `the operator is installed from ${displayPath(chosen)}, because ${displayPath(first)} cannot be applied`,
     );
   const files = filesAt(chosen);
-  // Some projects install their definitions in a step of their own.
+  // Some projects install their CustomResourceDefinitions in a separate step.
   const hasDefinitions = files.some(({ text }) => /^kind: CustomResourceDefinition$/m.test(text));
   return hasDefinitions || definitions === null ? files : [...filesAt(definitions), ...files];
 }
 
-/** The Makefiles of operators often let kustomize read files outside a kustomization's folder. */
+/**
+ * Reads the manifests at a path. Lets kustomize read files outside a kustomization's folder, as the Makefiles of
+ * operators often do.
+ */
 function filesAt(path: string): readonly ManifestFile[] {
   return readManifestPaths([path], BYTES_MAX, { readsOutside: true });
 }

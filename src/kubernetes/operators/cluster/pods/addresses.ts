@@ -1,4 +1,4 @@
-/** Where a connection from a pod to an address of the cluster leads. */
+/** Resolves addresses inside the cluster to the pods that a connection would reach. */
 import type { Pod, Service } from "../../../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../../../models/machinery/meta.ts";
 import { matchesLabels, selectorOfLabels } from "../../../../../models/machinery/selectors.ts";
@@ -11,7 +11,7 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** The pods that a Service selects, ready or not, each with the port behind that of the Service. */
+/** Returns the pods that a Service selects, ready or not, each with the target port for the given Service port. */
 export function selectedEndpoints(objects: Objects, { metadata, spec }: Service, port: number): readonly Endpoint[] {
   // The name of a headless Service stands for the addresses of its pods.
   const served = spec.clusterIP === "None" ? { port } : spec.ports?.find((one) => one.port === port);
@@ -26,9 +26,9 @@ export function selectedEndpoints(objects: Objects, { metadata, spec }: Service,
 }
 
 /**
- * The running pods behind an address. Null: the address is outside the cluster.
+ * Returns the running pods behind an address, or null if the address is outside the cluster.
  *
- * @param host an IP address, or a name as the cluster's DNS has it
+ * @param host an IP address, or a name in the cluster's DNS
  * @param from the namespace of the client
  */
 export function endpointsAt(objects: Objects, host: string, port: number, from: string): readonly Endpoint[] | null {
@@ -45,7 +45,10 @@ function endpointsOf(objects: Objects, address: string, port: number): readonly 
   return pods.length > 0 || address.startsWith("10.") ? pods.map((pod) => ({ pod, port })) : null;
 }
 
-/** `service`, `service.namespace` or `host.service.namespace`, with or without `.svc`; or `host.service`. */
+/**
+ * Resolves a DNS name to endpoints, or returns null if it is outside the cluster. The name is `service`,
+ * `service.namespace` or `host.service.namespace`, with or without `.svc`; or `host.service`.
+ */
 function endpointsNamed(objects: Objects, name: string, port: number, from: string): readonly Endpoint[] | null {
   const labels = name.replace(/\.svc$/, "").split(".");
   const hasNamespace = labels.length > 1 && objects.get("namespaces", "", labels.at(-1)!) !== null;

@@ -1,7 +1,7 @@
 /** Containers run no code, so the user says what they log, and what they answer to `exec` and on their ports. */
 import type { KubeObject, Pod } from "../../../../../models/machinery/kinds/index.ts";
 
-/** What every answer may depend on. */
+/** The context that is passed to each of the user's functions in `exec`, `logs` and `ports`. */
 export interface PodCall {
   /** The objects as an API server has them in its cache. */
   readonly cluster: {
@@ -11,7 +11,7 @@ export interface PodCall {
     // biome-ignore lint/suspicious/noExplicitAny: see above
     get<O = any>(resource: string, name: string, namespace?: string): O | undefined;
   };
-  /** For what the answers have to remember. All share it, and each run begins with an empty one. */
+  /** Mutable state that all of the user's answer functions share. It is empty at the start of each run. */
   // biome-ignore lint/suspicious/noExplicitAny: its content is the user's
   readonly state: Record<string, any>;
 }
@@ -30,49 +30,49 @@ export interface LogCall extends PodCall {
   readonly container: string;
 }
 
-/** The standard output of a command that succeeds, or all that it gives. */
+/** The result of a command: the standard output of a successful one, or an object with its output and exit code. */
 export type ExecAnswer = string | { readonly stdout?: string; readonly stderr?: string; readonly exitCode?: number };
 
 /** An HTTP request of the operator. */
 export interface PortRequest extends PodCall {
-  /** Null for a host outside the cluster. */
+  /** The pod that gets the request, or null for a host outside the cluster. */
   readonly pod: Pod | null;
   readonly method: string;
-  /** With the query. */
+  /** The path, including the query string. */
   readonly path: string;
-  /** By their names in lower case. */
+  /** The request headers, by lower-case name. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly body: string;
 }
 
 export interface PortResponse {
-  /** [200] */
+  /** The HTTP status code [200]. */
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   /** Text, or plain data that is sent as JSON. */
   readonly body?: unknown;
 }
 
-/** A TCP connection of the operator has opened, or has brought data. */
+/** An event on one of the operator's TCP connections: it has opened, or data has arrived. */
 export interface PortData extends PodCall {
-  /** Null for a host outside the cluster. */
+  /** The pod that gets the request, or null for a host outside the cluster. */
   readonly pod: Pod | null;
-  /** The same for all calls of one connection. */
+  /** The id of the connection, which is the same in all calls for it. */
   readonly connection: string;
-  /** Empty when the connection has just opened. */
+  /** The received bytes. Empty when the connection has just opened. */
   readonly data: Buffer;
   write(data: string | Uint8Array): void;
   close(): void;
 }
 
-/** A server of HTTP, a server of another protocol, or null for a port that refuses connections. */
+/** The handler for a port: an HTTP handler, a TCP handler for another protocol, or null to refuse connections. */
 export type PortAnswer = ((request: PortRequest) => PortResponse | undefined) | { tcp(call: PortData): void } | null;
 
 /** The options of a simulation that stand in for the programs in pods. */
 export interface PodAnswers {
-  /** Answers the commands that the program runs in containers. Undefined: this command has no answer. */
+  /** Answers the commands that the program runs in containers. Return undefined if there is no answer for a command. */
   readonly exec?: (call: ExecCall) => ExecAnswer | undefined;
-  /** Gives the logs of containers that the program reads. Undefined: this request has no answer. */
+  /** Returns the container logs that the program reads. Return undefined if there is no answer for a request. */
   readonly logs?: (call: LogCall) => string | undefined;
   /**
    * Answers the program's connections to pods and Services, by the port of the pod. A host outside the cluster has
@@ -81,31 +81,36 @@ export interface PodAnswers {
   readonly ports?: Readonly<Record<number | string, PortAnswer>>;
 }
 
-/** The answers of one run, with what they remember, and the calls that had none. */
+/** The user's answer functions for one run, with their shared state and the calls that they did not answer. */
 export interface RunAnswers extends PodAnswers {
   readonly state: PodCall["state"];
-  /** Sentences, each with the option that would help. */
+  /** A sentence for each unanswered call, naming the option that could answer it. */
   readonly unanswered: Set<string>;
 }
 
-/** What the code of one connection may do in a step of the API server that carries it. */
+/**
+ * The interface through which a connection's handler acts during a step of the API server that forwards the connection.
+ */
 export interface Line {
   readonly answers: RunAnswers;
   readonly objects: {
     get(resource: string, namespace: string, name: string): KubeObject | null;
     list(resource: string, namespace: string): readonly KubeObject[];
   };
-  /** One character stands for one byte. */
+  /** Sends bytes to the client, as a string with one character per byte. */
   write(bytes: string): void;
 }
 
-/** A connection to a container. It returns itself for the next bytes, or null if it closes. */
+/**
+ * The handler of a connection to a container. Returns the handler for the next bytes, or null to close the connection.
+ */
 export type Stream = (bytes: string, line: Line) => Stream | null;
 
 /**
- * The answer of one of the user's functions. Undefined: it has none, and that is recorded.
+ * Calls one of the user's answer functions and returns its result. If that is undefined, records the call as
+ * unanswered.
  *
- * @param what the call: `GET / on port 80`
+ * @param what a description of the call: `GET / on port 80`
  */
 export function askUser<Answer>(
   { answers, objects }: Line,

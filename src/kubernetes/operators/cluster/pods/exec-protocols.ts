@@ -10,15 +10,18 @@ export type Channel = (typeof CHANNELS)[number];
 
 /** A command that waits for its input. */
 export interface Command {
-  /** Those that the request asks for. */
+  /** The channels that the request asks for. */
   readonly channels: readonly Channel[];
-  /** The output of each channel. That of `error` is a Status. */
+  /** Runs the command and returns the output for each channel. The output for `error` is a Status. */
   run(stdin: string, line: Line): Partial<Record<Channel, string>>;
 }
 
 const [V4, V5] = ["v4.channel.k8s.io", "v5.channel.k8s.io"];
 
-/** Switches a connection to the protocol that its request asks for. Null: it asks for none that is known. */
+/**
+ * Upgrades a connection to the protocol that its request asks for, WebSocket or SPDY. Returns null if the request asks
+ * for no known protocol.
+ */
 export function upgrade(http: HttpRequest, command: Command, line: Line): Stream | null {
   const switched = (...headers: readonly string[]) =>
     line.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\n${headers.join("\r\n")}\r\n\r\n`);
@@ -31,12 +34,15 @@ export function upgrade(http: HttpRequest, command: Command, line: Line): Stream
   if (protocol !== "websocket" || version === undefined) return null;
   const acceptance = acceptanceOf(headerOf(http, "sec-websocket-key"));
   switched("Upgrade: websocket", `Sec-WebSocket-Accept: ${acceptance}`, `Sec-WebSocket-Protocol: ${version}`);
-  // Only version 5 can end the input.
+  // Only version 5 of the protocol can signal the end of stdin.
   const waits = version === V5 && command.channels.includes("stdin");
   return waits ? webSocket(command, { text: "", stdin: "", channel: 0 }) : finishWebSocket(command, "", line);
 }
 
-/** The client closes the connection when it has read everything. */
+/**
+ * The handler of a finished connection, which ignores further bytes. The client closes the connection when it has read
+ * everything.
+ */
 const finished: Stream = () => finished;
 
 const END_OF_CHANNEL = 255;
@@ -72,13 +78,16 @@ function finishWebSocket(command: Command, stdin: string, line: Line): Stream {
   return () => null;
 }
 
-/** client-go opens its streams in this order (tools/remotecommand, createStreams), so their headers need no reading. */
+/**
+ * The order in which client-go opens its streams (tools/remotecommand, createStreams). Relying on it saves parsing
+ * their headers.
+ */
 const SPDY_ORDER: readonly Channel[] = ["error", "stdin", "stdout", "stderr", "resize"];
-/** The first word of control frames in SPDY 3. That of a data frame is its stream. */
+/** The first 32-bit word of each kind of control frame in SPDY 3. In a data frame, that word is the stream id. */
 const [SYN_STREAM, SYN_REPLY, PING] = [0x8003_0001, 0x8003_0002, 0x8003_0006];
 const FIN = 1;
 const ZLIB_HEADER = "\x78\x01";
-/** No headers, in a stored block of deflate, and then the empty block that flushes it. */
+/** An empty SPDY header list, encoded as a stored deflate block, followed by the empty block that flushes it. */
 const NO_HEADERS = "\x00\x04\x00\xfb\xff\0\0\0\0\x00\x00\x00\xff\xff";
 const DATA_BYTES_MAX = 0xff_ffff;
 

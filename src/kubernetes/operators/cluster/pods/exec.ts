@@ -12,8 +12,8 @@ const TO_CONTAINER =
 const COMMAND_LENGTH_MAX = 100;
 
 /**
- * Begins an authorised request that needs a program in a container. Returns the rest of its connection, or why it is
- * refused. Null: it cannot be simulated, and that is recorded.
+ * Starts an authorised request that needs a program in a container, such as `exec`. Returns the handler for the rest of
+ * the connection, or a Status if the request is refused. Returns null if it cannot be simulated, and records that.
  */
 export function startInContainer(http: HttpRequest, line: Line): Stream | Status | null {
   const [, namespace = "", resource, name = "", subresource, search] = TO_CONTAINER.exec(http.url) ?? [];
@@ -33,7 +33,7 @@ export function startInContainer(http: HttpRequest, line: Line): Stream | Status
   const refusal = refusalOf(pod, container, query.has("container"));
   if (refusal !== null) return refusal;
   const asks = (option: string) => isTrue(query.get(option));
-  // A terminal has one output.
+  // A terminal merges stderr into stdout.
   const wanted = { stdin: asks("stdin"), stdout: asks("stdout"), stderr: asks("stderr") && !asks("tty") };
   const channels = Object.entries({ ...wanted, error: true, resize: asks("tty") }).flatMap(([one, is]) =>
     is ? one : [],
@@ -46,7 +46,10 @@ export function startInContainer(http: HttpRequest, line: Line): Stream | Status
   return upgrade(http, { channels: channels as Channel[], run }, line) ?? badRequest("Upgrade request required");
 }
 
-/** registry/core/pod/strategy.go, streamLocation; and the kubelet's getExec. */
+/**
+ * Returns the error Status with which an `exec` into this container is refused, or null if it is allowed
+ * (registry/core/pod/strategy.go, streamLocation; and the kubelet's getExec).
+ */
 function refusalOf({ metadata, spec, status }: Pod, container: string, isNamed: boolean): Status | null {
   const names = [...(spec.initContainers ?? []), ...spec.containers].map(({ name }) => name);
   if (!isNamed && spec.containers.length > 1)

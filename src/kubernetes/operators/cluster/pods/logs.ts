@@ -2,9 +2,10 @@ import type { Pod } from "../../../../../models/machinery/kinds/index.ts";
 import { askUser, type Line } from "./answers.ts";
 
 /**
- * The log of a container that has started. Without an answer it is empty, and that is recorded.
+ * Returns the log of a started container, from the option `logs`. If that gives no answer, returns an empty log and
+ * records the call as unanswered.
  *
- * @param name empty for the only container
+ * @param name the container's name; empty if the pod has only one container
  */
 export function logOf(pod: Pod, name: string, line: Line): string {
   const container = name || pod.spec.containers[0]!.name;

@@ -11,17 +11,20 @@ export interface Dial {
   readonly connection: string;
   readonly host: string;
   readonly port: number;
-  /** That of the program. */
+  /** The namespace of the program. */
   readonly namespace: string;
 }
 
 interface Server {
-  /** `port 80 of a pod`. */
+  /** A description for messages, such as `port 80 of a pod`. */
   readonly label: string;
   readonly pod: Pod | null;
 }
 
-/** The server of a connection, which first gets no bytes. Null: the connection is refused. */
+/**
+ * Opens a connection to a port and returns its handler, which is first called with no bytes. Returns null if the
+ * connection is refused.
+ */
 export function openPort({ connection, host, port, namespace }: Dial, line: Line): Stream | null {
   const endpoints = endpointsAt(line.objects, host, port, namespace);
   if (endpoints?.length === 0) return null;
@@ -34,7 +37,10 @@ export function openPort({ connection, host, port, namespace }: Dial, line: Line
   return typeof answer === "function" ? httpStream(server, answer, "") : tcpStream(server, answer, connection);
 }
 
-/** The pod as it is now. Undefined: it is gone, and its connections with it. */
+/**
+ * Returns the current version of the server's pod. Returns null for a host outside the cluster, and undefined if the
+ * pod is gone, which also ends its connections.
+ */
 function podNow({ pod }: Server, { objects }: Line): Pod | null | undefined {
   if (pod === null) return null;
   const now = objects.get("pods", pod.metadata.namespace ?? "", pod.metadata.name);

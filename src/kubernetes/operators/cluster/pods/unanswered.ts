@@ -4,11 +4,14 @@ import { combineMonitors } from "../../../../engine/checkers/shared-monitor.ts";
 import { printable } from "../../../../engine/narration/text.ts";
 import type { PodAnswers, RunAnswers } from "./answers.ts";
 
-/** By the config of a run's program. Each run has configs of its own. */
+/** The answers of each run, keyed by the config of one of its programs. Each run has its own config objects. */
 const RUNS = new WeakMap<object, RunAnswers>();
 const REMARKS_MAX = 5;
 
-/** The answers of a new run, which {@link unansweredIn} then finds by its programs. */
+/**
+ * Creates the answer state for a new run, and registers it so that {@link unansweredIn} can find it through the run's
+ * programs.
+ */
 export function answersFor(programs: readonly object[], { exec, logs, ports }: PodAnswers): RunAnswers {
   const answers = {
     ...(exec && { exec }),
@@ -21,15 +24,15 @@ export function answersFor(programs: readonly object[], { exec, logs, ports }: P
   return answers;
 }
 
-/** The calls of a run's programs to containers that have had no answer so far, as sentences. */
+/** Describes the calls that a run's programs have made to containers without getting an answer, one sentence each. */
 export function unansweredIn(processes: readonly { readonly config: unknown }[]): readonly string[] {
   const answers = RUNS.get(processes.at(-1)?.config as object);
   return [...(answers?.unanswered ?? [])].slice(0, REMARKS_MAX).map(printable);
 }
 
 /**
- * After a call without an answer, the program has met an error that a real cluster would not give. The property is
- * then undecided if it fails, and has a remark if it holds.
+ * Wraps a property to allow for unanswered calls to containers. After such a call, the program has seen an error that a
+ * real cluster would not give. The property is then undecided if it fails, and gets a remark if it holds.
  */
 export function guardUnanswered<T extends MachineTypes>(property: Property<T>): Property<T> {
   return {

@@ -10,10 +10,13 @@ import { kubectl, objectRef } from "../../shared/episode.ts";
 
 export const LEADER = "schedulerLeader";
 
-/** The start of a scheduling attempt. */
+/** The fault point at the start of a scheduling attempt. */
 export const AT_ATTEMPT = { process: LEADER, effect: "setTimer", detail: "attempt", nth: 1, edge: "after" } as const;
 
-/** The start of one of the next attempts, or one of the next requests about pods. */
+/**
+ * Generates a fault point at the start of one of the scheduler's next attempts, or at one of its next requests about
+ * pods.
+ */
 export const schedulerPoint = fc
   .tuple(
     fc.constantFrom(
@@ -42,7 +45,10 @@ export function podDeleted(name: string, atMs: number, more: object = {}): Clust
   return { ...kubectl.delete(atMs, 3, objectRef("pods", "default", name)), ...more };
 }
 
-/** Delays messages from API servers to the active scheduler. Link faults would miss the server on its own host. */
+/**
+ * Delays messages from API servers to the active scheduler. Link faults are not used, because they would not affect the
+ * API server on the scheduler's own host.
+ */
 function delayMessages(
   { apiServers }: Topology,
   messages: readonly string[],
@@ -90,7 +96,10 @@ export function delayedResponses(topology: Topology, when: object, durationMs: n
 export const SCHEDULER_FAULTS = ["none", "kill", "pause", "partition", "lag", "loss"] as const;
 export type SchedulerFault = (typeof SCHEDULER_FAULTS)[number];
 
-/** Mostly none: after an outage, no pod is scheduled until the lease has expired, and a run has several episodes. */
+/**
+ * The relative frequency of each kind of scheduler fault. Most episodes have none, because after an outage no pod is
+ * scheduled until the lease has expired, and a run has several episodes.
+ */
 const WEIGHTS: Partial<Record<SchedulerFault, number>> = { none: 14, lag: 4, loss: 4, kill: 2 };
 export const schedulerFault = weighted(...SCHEDULER_FAULTS.map((kind) => [WEIGHTS[kind] ?? 1, kind] as const));
 

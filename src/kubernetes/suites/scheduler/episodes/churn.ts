@@ -19,17 +19,17 @@ import { bareNode, created, inPool, taintsReplaced } from "../bare-nodes.ts";
 import { placedPodPlan, pod } from "../workloads.ts";
 import { podDeleted, schedulerFault, schedulerFaults, schedulerPoint } from "./actions.ts";
 
-/** Where pods come and go. */
+/** The parameters of a churn episode, in which pods are created and deleted. */
 interface Site {
   readonly context: ClusterEpisodeContext;
   readonly atMs: number;
   readonly apps: readonly string[];
-  /** They come before the placements of each pod. */
+  /** Patches that are applied to every pod before its own placements. */
   readonly patches: readonly WorkloadPatch[];
   readonly nodeChange: Arbitrary<ClusterOperation>;
 }
 
-/** Pods of one app, which arrive together. A few name their node, or another scheduler. */
+/** Generates a group of pods of one app, which are created together. A few specify their node, or another scheduler. */
 function group({ context, apps, patches }: Site, app: string) {
   return fc.record({
     plan: placedPodPlan(context, app, apps).map((plan) => ({ ...plan, patches: [...patches, ...plan.patches!] })),
@@ -43,7 +43,7 @@ function group({ context, apps, patches }: Site, app: string) {
   });
 }
 
-/** A change of one of the pods, or of a node. Its time is set later. */
+/** Generates a change of one of the pods, or of a node. The caller sets the operation's time. */
 function change({ apps, nodeChange }: Site, pods: readonly ManifestSpec[]): Arbitrary<ClusterOperation> {
   const ofPod = fc.constantFrom(...pods).chain((manifest) => {
     const { name } = manifest["metadata"] as { readonly name: string };
@@ -91,8 +91,8 @@ function churn(site: Site): Arbitrary<ClusterEpisode> {
 }
 
 /**
- * Groups of pods with any placements and priorities refer to each other. Pods and nodes then change in every way that
- * a queueing hint looks at, some of them in the middle of an attempt, a request or a fault.
+ * Creates groups of pods with arbitrary placements and priorities that refer to each other. Pods and nodes then change
+ * in every way that a queueing hint examines, sometimes in the middle of a scheduling attempt, a request or a fault.
  */
 export const podChurn: EpisodeGenerator = (context) =>
   episodeStart(context, 10_000).chain((atMs) =>
@@ -102,7 +102,10 @@ export const podChurn: EpisodeGenerator = (context) =>
 const POOL = "churn";
 const BARE_APPS = ["amber", "coral", "jade", "onyx", "pearl", "ruby"];
 
-/** Images of different sizes. The score of an image has a lower and an upper bound. */
+/**
+ * Generates the images that a node has, with their sizes in bytes. The sizes vary widely, because the image locality
+ * score has a lower and an upper bound.
+ */
 const images = fc.record(
   Object.fromEntries([IMAGES.v1, IMAGES.slow, "init:v1"].map((name) => [name, fc.constantFrom(1e7, 8e8, 9e9)])),
   { requiredKeys: [] },

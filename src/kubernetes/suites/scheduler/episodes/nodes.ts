@@ -51,7 +51,10 @@ export const nodeReplaced: EpisodeGenerator = (context) => {
   });
 };
 
-/** No node accepts the pods for a while. Then the nodes open one by one, while the scheduler tries the pods. */
+/**
+ * No node accepts the pods for a while. The nodes then become available one by one, while the scheduler retries the
+ * pods.
+ */
 export const allNodesUnschedulable: EpisodeGenerator = (context) => {
   const { cast } = context;
   return drawEpisode({

@@ -134,7 +134,7 @@ function fillerBudget(maxUnavailable: number | null): readonly ManifestSpec[] {
   return [{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec }];
 }
 
-/** The deletion of a preempted pod. */
+/** The fault point at which the scheduler sends the deletion of a preempted pod. */
 const atDeletion = onSend(LEADER, "apiCall delete pods");
 
 /** Pods with scheduling gates, which are removed one by one. The first pod may be deleted before that. */

@@ -95,7 +95,10 @@ export const lateBindingClaims: EpisodeGenerator = (context) => {
   });
 };
 
-/** Two pods with different claims compete for the last volume. Its binder may not see its own writes. */
+/**
+ * Two pods with different claims compete for the last volume. The component that binds the volume may not see its own
+ * writes in time.
+ */
 export const oneVolumeForTwo: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context, 8000),

@@ -1,6 +1,7 @@
 /**
- * The pods of a workload are alike, so it seldom matters which of them a scheduler preempts. Here full nodes have pods
- * that differ in all that decides on victims: size, priority, start time, namespace and disruption budget.
+ * Generates a preemption contest: full nodes hold pods that differ in everything that determines the choice of victims,
+ * namely size, priority, start time, namespace and disruption budget. Ordinary workloads do not test that choice,
+ * because their pods are all alike.
  */
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
@@ -17,7 +18,7 @@ const POOL = "full";
 const SESSION = 0;
 const GUARDED = "guarded";
 
-/** No pod of a node without a kubelet is ready, so this allows no disruption. */
+/** A disruption budget that allows no disruption, because pods on nodes without a kubelet are never ready. */
 const BUDGET = {
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
@@ -35,7 +36,10 @@ const resident = fc.record({
 /** The sizes of the pods that fill a node of one CPU. */
 const sizes = fc.constantFrom(["1"], ["500m", "500m"], ["500m", "500m"], ["250m", "250m", "500m"]);
 
-/** The pods of each node. Nodes mostly have the same sizes, so that the later criteria decide between them. */
+/**
+ * Generates the pods that fill each of three nodes. The nodes mostly get pods of the same sizes, so that the
+ * scheduler's later preemption criteria decide between them.
+ */
 const residents = sizes.chain((usual) => {
   const ofNode = fc
     .oneof({ weight: 2, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: sizes })
@@ -61,8 +65,8 @@ export function podOfPool(
 }
 
 /**
- * The operations of a contest, with times from 0 to `durationMs`. Victims with a grace period stay, so their preemptors
- * remain nominated and meet each other, until they are deleted at the end.
+ * Generates the operations of a preemption contest, with times from 0 to `durationMs`. Victims with a grace period are
+ * not removed until the end, so their preemptors stay nominated and interact with each other.
  */
 export function contestOf(durationMs: number): Arbitrary<readonly ClusterOperation[]> {
   return fc

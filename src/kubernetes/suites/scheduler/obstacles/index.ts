@@ -1,6 +1,6 @@
 /**
- * Random placements seldom reach a queueing hint: a pod must be rejected by its plugin, and then see the right event.
- * Here each pod meets one obstacle, and then one of the events that remove it.
+ * Tests the scheduler's queueing hints with obstacles: each pod is rejected by one plugin, and then sees one of the
+ * events that remove the reason. Random placements seldom reach a hint, because that takes exactly this sequence.
  */
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
@@ -20,7 +20,9 @@ import { PLACEMENT_OBSTACLES } from "./placement.ts";
 import { RESIZE_OBSTACLES } from "./resizes.ts";
 import { MIGRATION_OBSTACLES, STORAGE_OBSTACLES } from "./storage.ts";
 
-/** Each kind of obstacle with each of its remedies, so that all hints are reached equally often. */
+/**
+ * Returns every pair of an obstacle kind and one of its remedies, so that all queueing hints are reached equally often.
+ */
 function casesOf(table: ObstacleTable) {
   return Object.entries(table).flatMap(([kind, { draw, remedies }]) =>
     remedies.map((remedy, i) => ({ name: `${kind}-${i + 1}`, draw, remedy })),
@@ -29,7 +31,10 @@ function casesOf(table: ObstacleTable) {
 
 const CASES = casesOf({ ...PLACEMENT_OBSTACLES, ...STORAGE_OBSTACLES });
 
-/** Half of the runs have one of these too. They are drawn apart, so that they make no other case rarer. */
+/**
+ * Generates one additional resize or volume migration obstacle in half of the runs. These are drawn separately, so that
+ * they make no other case rarer.
+ */
 const rareTrials = weighted<ObstacleTable | null>([5, null], [3, RESIZE_OBSTACLES], [2, MIGRATION_OBSTACLES]).chain(
   (table): Arbitrary<readonly Trial[]> =>
     table === null ? fc.constant([]) : fc.tuple(fc.constantFrom(...casesOf(table)).chain(trialOf)),
@@ -40,18 +45,25 @@ export const OBSTACLES_MS = 6000;
 
 const COUNT = { minLength: 9, maxLength: 15, size: "max" } as const;
 
-/** The pods arrive one by one, so that a remedy can wait for the attempt of its own pod. */
+/**
+ * The time between the creations of two obstacle pods. They arrive one by one, so that a remedy can be triggered by the
+ * scheduling attempt of its own pod.
+ */
 const APART_MS = 120;
 
 /**
- * - `plain`: the remedy comes when all pods wait, and after a new node.
- * - `prompt`: it comes soon after the first attempt. Some hints take every event, and their pods are seldom at rest later.
- * - `racing`: the remedy comes during the first attempt of the pod.
+ * The variants of an obstacle test. The remedy is the operation that removes the obstacle, and the occupant is the pod
+ * that causes it.
+ *
+ * - `plain`: the remedy comes when all pods are waiting, and after a new node has joined.
+ * - `prompt`: the remedy comes soon after the first attempt. Some hints accept every event, so their pods are seldom
+ *   still waiting in the unschedulable queue later.
+ * - `racing`: the remedy comes during the pod's first attempt.
  * - `preempting`: the pod has a higher priority than the occupant, and needs no remedy.
- * - `withdrawn`: it has that priority too, and is deleted during its first attempt.
+ * - `withdrawn`: the pod has that priority too, and is deleted during its first attempt.
  * - `terminating`: the occupant is being deleted when the pod arrives. Only spread constraints then ignore it.
  * - `gated`: the pod arrives with a scheduling gate, which is soon removed.
- * - `held`: the pod is deleted before a prompt remedy, but a finalizer holds it.
+ * - `held`: the pod is deleted before a prompt remedy, but a finalizer keeps it.
  */
 type Variant = "plain" | "prompt" | "racing" | "preempting" | "withdrawn" | "terminating" | "gated" | "held";
 const withOccupant = weighted<Variant>(
@@ -93,14 +105,17 @@ function variantsOf(name: string, { objects = [] }: Obstacle): Arbitrary<Variant
 }
 
 /**
- * A node that joins while the pods wait. One hint is enough to try a pod again, and would hide the lack of another. So
- * the first plugins mostly refuse the node.
+ * Generates a node that joins while the pods are waiting. In most cases the first plugins reject it, because a single
+ * queueing hint is enough to retry a pod, and would hide a missing hint of another plugin.
  */
 const newNode = fc.record({
   pool: weighted([1, CONTESTED], [5, "elsewhere"]),
   unschedulable: weighted([2, true], [1, false]),
   taints: weighted([2, [{ key: DEDICATED, effect: "NoSchedule" } as const]], [1, []]),
-  /** The time from the node to its CSINode, if it has one. A kubelet creates the two independently. */
+  /**
+   * The time from the creation of the node to that of its CSINode, or null if it has none. The time can be negative,
+   * because a kubelet creates the two independently.
+   */
   csiNodeAfterMs: weighted([4, null], [1, -200], [1, 500]),
 });
 

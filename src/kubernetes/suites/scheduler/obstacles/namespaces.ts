@@ -9,7 +9,7 @@ import { namespaceManifest } from "../../shared/workloads.ts";
 
 const SECOND = "second-namespace";
 
-/** Unlike `default`, it has a team. */
+/** The manifest of the second namespace. Unlike `default`, it has the team label. */
 export const SECOND_NAMESPACE = overlay(namespaceManifest(SECOND), { metadata: { labels: { [TEAM]: "b" } } });
 
 export const anyNamespace = weighted([2, "default"], [1, SECOND]);

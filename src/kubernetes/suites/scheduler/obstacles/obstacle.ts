@@ -8,26 +8,34 @@ import { created, inPool, POOL } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import { pod } from "../workloads.ts";
 
-/** The bare node that the pods of most obstacles want, and the name of its pool. */
+/** The name of the bare node that the pods of most obstacles ask for, which is also the name of its pool. */
 export const CONTESTED = "contested";
 
-/** Something that makes one plugin reject a pod. The pod has the obstacle's name, also as its label `app`. */
+/**
+ * A setup that makes one scheduler plugin reject a pod. The obstacle's name is also the pod's name and its `app` label.
+ */
 export interface Obstacle {
-  /** The fields of the pod. */
+  /** The fields of the pod that is to be rejected. */
   readonly wish: WorkloadPatch;
-  /** They exist before the pod. */
+  /** The objects that are created before the pod. */
   readonly objects?: readonly ManifestSpec[];
-  /** Comes between the objects and the pod. */
+  /** An operation that runs after `objects` are created, and before the pod is. */
   readonly preparation?: ClusterOperation;
   /** Labels of the contested node. */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** An operation that makes the plugin accept a node, for the obstacle of this name. Its time is set later. */
+/**
+ * Returns an operation that removes the obstacle of this name, so that the plugin accepts a node. The caller sets the
+ * operation's time.
+ */
 export type Remedy = (name: string) => ClusterOperation;
 
 interface ObstacleKind {
-  /** Objects and keys of labels begin with the name, so that obstacles do not meet. */
+  /**
+   * Generates an obstacle. The names of its objects and label keys are derived from `name`, so that obstacles do not
+   * interfere with each other.
+   */
   draw(name: string): Arbitrary<Obstacle>;
   readonly remedies: readonly Remedy[];
 }
@@ -40,12 +48,14 @@ export function contender(name: string, app: string, patch: WorkloadPatch = {}, 
   return pod(name, { ...plan, wishes: [], patches: [...inPool(CONTESTED), patch] }, more);
 }
 
-/** Makes a pod want a pool of one node instead, which has the name of the obstacle. */
+/**
+ * Returns a patch that restricts a pod to a pool of one node, named after the obstacle, instead of the contested node.
+ */
 export function onOwnNode(name: string, spec: object = {}): WorkloadPatch {
   return { pod: { nodeSelector: { [POOL]: name }, ...spec } };
 }
 
-/** The other pod of an obstacle, which names its node. */
+/** Returns an obstacle's occupant: the other pod, which is already bound to a node and causes the rejection. */
 export function occupant(name: string, app: string, patch: WorkloadPatch = {}, nodeName = CONTESTED): ManifestSpec {
   return contender(occupantOf(name), app, patch, { nodeName });
 }
@@ -59,7 +69,10 @@ export function ownKey(name: string): string {
   return `example.com/${name}`;
 }
 
-/** The occupant has what the pod needs, or in a quarter of the cases something of the same kind. */
+/**
+ * Returns a kind of obstacle in which the occupant already uses what the pod needs, or in a quarter of the cases
+ * something else of the same kind. The remedy deletes the occupant.
+ */
 export function occupied(need: Arbitrary<WorkloadPatch>): ObstacleKind {
   return {
     draw: (name) =>

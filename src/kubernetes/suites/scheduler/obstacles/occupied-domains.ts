@@ -1,6 +1,7 @@
 /**
- * Rules about topology differ only where domains already hold pods that they select. Here most pods of a pool have the
- * same label, in two namespaces. More pods then arrive that spread among them, join them or avoid them, and may preempt.
+ * Generates topology domains that already hold pods, because affinity and spread rules differ only where domains hold
+ * pods that they select. Most pods of the pool have the same label, in two namespaces. Further pods then arrive that
+ * spread among them, join them or avoid them, and may preempt them.
  */
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
@@ -29,10 +30,13 @@ const existingPod = fc.record({
   priority: weighted<Priority | null>([2, "low"], [1, null], [1, "urgent"]),
 });
 
-/** No incoming pod can preempt it. With one on each node, no domain is empty, so the least count of a domain matters. */
+/**
+ * A pod that no incoming pod can preempt. With one on each node no domain is empty, so the minimum count over all
+ * domains matters.
+ */
 const UNPREEMPTABLE_POD = { app: "common", cpu: "100m", priority: "urgent" } as const;
 
-/** A label that is null is absent. */
+/** Generates a node's labels and existing pods. A label whose value is null is omitted. */
 const node = fc.record({
   labels: fc.record({
     [ZONE_LABEL]: weighted([3, "zone-1"], [2, "zone-2"], [1, null]),
@@ -61,7 +65,10 @@ const term = fc
 const affinityKind = fc.constantFrom("podAffinity", "podAntiAffinity");
 const weightedTerm = fc.record({ weight: termWeight, podAffinityTerm: term });
 
-/** Scores matter for a pod that fits on several nodes. A large pod mostly fits on none, unless it preempts. */
+/**
+ * The CPU request of a pod that fits on several nodes, so that scoring matters. A large pod mostly fits on none unless
+ * it preempts.
+ */
 const small = fc.constant("100m");
 const anySize = fc.constantFrom("100m", "800m", "1200m");
 
@@ -94,7 +101,10 @@ const incomingPod = fc
   })
   .map(({ nodes, demand: [cpu, placement], ...rest }) => ({ ...rest, cpu, patches: [nodes, placement] }));
 
-/** The operations, with times from 0 to `durationMs`. As in a contest, victims may be slow to go. */
+/**
+ * Generates the operations of the occupied domains test, with times from 0 to `durationMs`. As in a preemption contest,
+ * victims may take long to terminate.
+ */
 export function occupiedDomainsOf(durationMs: number): Arbitrary<readonly ClusterOperation[]> {
   return fc
     .record({

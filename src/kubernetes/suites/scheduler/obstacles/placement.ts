@@ -1,4 +1,4 @@
-/** Obstacles that nodes and other pods make. */
+/** The obstacles that are caused by nodes and by other pods. */
 import { UNSCHEDULABLE_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
@@ -25,17 +25,21 @@ import {
 /** The ways in which a term can name the pod's own namespace. */
 const ownNamespace = fc.constantFrom<object[]>({}, {}, { namespaces: ["default"] }, { namespaceSelector: {} });
 
-/** A key that no node has, so that anti-affinity by it keeps no pod away. */
+/** A topology key that no node has, so that anti-affinity with this key excludes no node. */
 const UNUSED_KEY = "example.com/unused";
 
-/** The term that makes the obstacle, and in half of the cases a second one that no remedy concerns. */
+/**
+ * Generates the affinity term that causes the obstacle, and in half of the cases a second term that no remedy affects.
+ */
 function termsAbout(name: string, app: string, secondKey = UNUSED_KEY) {
   return fc
     .tuple(ownNamespace, fc.constantFrom([ownKey(name)], [ownKey(name), secondKey]))
     .map(([more, keys]) => keys.map((topologyKey) => ({ topologyKey, labelSelector: appSelector(app), ...more })));
 }
 
-/** The constraint that makes the obstacle, and a second one that counts no pods. */
+/**
+ * Returns a patch with two spread constraints: the one that causes the obstacle, and a second one that selects no pods.
+ */
 function spreadOver(name: string, more: object = {}) {
   const strict = { maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" };
   return spreadPods([
@@ -73,7 +77,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
     remedies: [relabelContested("a")],
   },
   "same-port": occupied(hostPorts),
-  /** The node has one device. */
+  /** The occupant uses the node's only GPU, which the pod needs. */
   "same-device": occupied(fc.constant(requestingGpus(1))),
   avoiding: {
     draw: (name) =>
@@ -93,7 +97,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
       })),
     remedies: [deleteOccupant, (name) => relabelPod(name, "other")],
   },
-  /** No pod has the label that its affinity wants. */
+  /** No pod has the label that the pod's affinity requires. */
   lonely: {
     draw: (name) =>
       termsAbout(name, friendOf(name), POOL).map((terms) => ({
@@ -106,7 +110,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
       (name) => relabelPod(occupantOf(name), friendOf(name)),
     ],
   },
-  /** The pod is the first of its group, but the node lacks the topology key. */
+  /** The pod's affinity selects its own label and it is the first such pod, but the node lacks the topology key. */
   "keyless-affinity": {
     draw: (name) => termsAbout(name, name, POOL).map((terms) => ({ wish: requiredPods("podAffinity", terms) })),
     remedies: [relabelContested("a")],
@@ -115,7 +119,10 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
     draw: (name) => fc.constant({ wish: spreadOver(name) }),
     remedies: [relabelContested("a")],
   },
-  /** The occupant is on another node of the only domain. The policies decide whether that node counts. */
+  /**
+   * A spread constraint is violated by an occupant on another node of the only domain. The node inclusion policies
+   * decide whether that node counts.
+   */
   "skewed-by-neighbour": {
     draw: (name) =>
       fc.tuple(inclusionPolicies, fc.subarray([TAINT])).map(([policies, taints]) => ({
@@ -128,7 +135,9 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
       })),
     remedies: [deleteOccupant, (name) => relabel("nodes", name, ownKey(name), "b")],
   },
-  /** The second domain is an empty node that the pod does not want. */
+  /**
+   * A spread constraint is violated because the second domain consists of an empty node that the pod does not select.
+   */
   skewed: {
     draw: (name) =>
       fc.constant({

@@ -1,4 +1,7 @@
-/** Obstacles that end with an in-place resize. Their nodes have no kubelet, so a person writes what one would report. */
+/**
+ * Obstacles that are removed by an in-place resize. Their nodes have no kubelet, so the scenario writes the status that
+ * a kubelet would report.
+ */
 
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
@@ -39,13 +42,16 @@ function resizesOf(container: "main" | "sidecar"): ObstacleTable {
     };
   };
   return {
-    /** It requests less, but the node has not yet accepted that, or not yet carried it out. */
+    /** The occupant's request was lowered, but the node has not yet accepted the resize, or has not yet applied it. */
     [`shrinking-${container}`]: {
       draw: (name) =>
         fc.constantFrom(holding(ALL, HALF), holding(HALF, ALL)).map((status) => obstacle(name, HALF, status)),
       remedies: [(name) => reported(name, holding(HALF, HALF))],
     },
-    /** It requests more than it has. That counts until the node gives up. */
+    /**
+     * The occupant requests more than it has been allocated. The higher request counts until the node reports the
+     * resize as infeasible.
+     */
     [`growing-${container}`]: {
       draw: (name) => fc.constant(obstacle(name, ALL, { ...holding(HALF, HALF), ...resizePending("Deferred") })),
       remedies: [(name) => reported(name, resizePending("Infeasible"))],

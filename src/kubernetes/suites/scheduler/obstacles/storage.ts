@@ -1,4 +1,4 @@
-/** Obstacles that claims and volumes make. */
+/** The obstacles that are caused by claims and volumes. */
 import { ATTACHMENTS } from "../../../../../models/machinery/attachments.ts";
 import { REGION_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
@@ -34,7 +34,7 @@ import {
 
 const mounting = (claimName: string) => ({ pod: claimMountFields(claimName) });
 
-/** A volume in the first zone, and its claim. Both name each other. */
+/** Returns a volume in the first zone and its claim, pre-bound to each other. */
 function pair(name: string, more: object = {}, accessMode = "ReadWriteOnce"): readonly ManifestSpec[] {
   const accessModes = [accessMode];
   const volume = zonalVolume(name, "zone-1", IMMEDIATE_CLASS);
@@ -124,7 +124,9 @@ export const STORAGE_OBSTACLES: ObstacleTable = {
       }),
     remedies: [(name) => relabel("persistentvolumes", name, ownKey(name), "a")],
   },
-  /** The only volume that the claim selects does not suit it, or one of them is being deleted. */
+  /**
+   * The only volume that the claim selects does not match it otherwise, or the volume or the claim is being deleted.
+   */
   "unsuitable-volume": {
     draw: (name) => {
       const wish = mounting(name);
@@ -198,7 +200,10 @@ function migratedDisk(user: string, driver: string, disk: string, isInline: bool
 }
 
 export const MIGRATION_OBSTACLES: ObstacleTable = {
-  /** The occupant has the one disk that the driver can attach. It may be the pod's own, or one of another driver. */
+  /**
+   * The CSI driver can attach only one migrated in-tree disk, and the occupant already has one. The occupant's disk may
+   * also be the same as the pod's, or belong to another driver.
+   */
   "migrated-limit": {
     draw: (name) =>
       fc

@@ -17,7 +17,7 @@ import {
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import { staleApiServer, writesUnseen } from "./watch-delays.ts";
 
-/** A client can only hear one of the API servers. */
+/** Returns faults that cut the client `to` off from the messages of all API servers but one. */
 function cutOtherServers(
   topology: Topology,
   server: number,
@@ -85,7 +85,7 @@ const drainedAndRestarted: EpisodeGenerator = (context) => {
   });
 };
 
-/** Requests that succeed while their answers are lost, so that they are repeated. */
+/** Requests whose responses an episode drops, so that they succeed but are retried. */
 const UNANSWERED_REQUESTS = [
   { process: "kubelet", detail: "apiCall delete pods" },
   { process: "kubelet", detail: "apiCall delete pods" },
@@ -200,7 +200,7 @@ const competingOwners: EpisodeGenerator = (context) =>
     return { faults, workload };
   });
 
-/** A person replaces a workload several times, with other replicas, while its controller works on it. */
+/** A user replaces a workload several times with different replica counts, while its controller works on it. */
 const repeatedReplace: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context),
@@ -247,7 +247,7 @@ const drainWithStaleCache: EpisodeGenerator = (context) => {
   });
 };
 
-/** One of several episodes with stale caches. */
+/** Generates one of several episodes with stale caches. */
 export const staleCaches: EpisodeGenerator = (context) =>
   fc.oneof(
     movesToStaleServer(context),
@@ -256,6 +256,6 @@ export const staleCaches: EpisodeGenerator = (context) =>
     writesUnseen(context),
   );
 
-/** One of several episodes in which two parties want different things of the same objects. */
+/** Generates one of several episodes in which two parties make conflicting changes to the same objects. */
 export const conflictingWrites: EpisodeGenerator = (context) =>
   fc.oneof(deletedTwice(context), competingOwners(context), repeatedReplace(context));

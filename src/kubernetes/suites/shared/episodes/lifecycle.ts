@@ -4,7 +4,7 @@ import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { anyNode, anyOf, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
 
-/** The masters hear none of the nodes, for longer than a node may be silent. */
+/** All nodes are cut off from the masters for longer than the node grace period. */
 export const allNodesUnreachable: EpisodeGenerator = (context) => {
   const { cast, graceMs } = context;
   return drawEpisode({
@@ -17,7 +17,10 @@ export const allNodesUnreachable: EpisodeGenerator = (context) => {
   }));
 };
 
-/** A node fails, and the controller manager that notices it dies before or after it has written this down. */
+/**
+ * A node fails, and the controller manager that notices the failure dies just before or after it records that in the
+ * API.
+ */
 export const nodeAndManagerFail: EpisodeGenerator = (context) => {
   const { graceMs, leaseMs } = context;
   return drawEpisode({

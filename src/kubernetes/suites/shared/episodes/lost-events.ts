@@ -16,7 +16,7 @@ import { IMAGES, manifestsOf } from "../workloads.ts";
 import { unseenEvent } from "./owners.ts";
 import { delayedWatchEvents } from "./watch-delays.ts";
 
-/** Resources that controllers write or depend on. */
+/** The resources whose watch events may be lost: those that controllers write or depend on. */
 const LOST_RESOURCES = ["pods", "pods", "endpointslices", "endpointslices", "jobs", "replicasets", "services"] as const;
 
 /** The active controller manager misses events of some resources, and sees their old state for some seconds. */

@@ -15,7 +15,7 @@ import {
 import { IMAGES, manifestsOf, namespaceManifest } from "../workloads.ts";
 import { staleApiServer } from "./watch-delays.ts";
 
-/** Requests of controllers. A crash between two of them leaves work half done. */
+/** Requests of controllers at which a fault is injected. A crash between two of them leaves work half done. */
 const MANAGER_CALLS = [
   "apiCall create pods",
   "apiCall create pods",

@@ -1,4 +1,7 @@
-/** A kubelet writes nothing to disk, so each restart makes it derive the state of all its pods again. */
+/**
+ * Generates restarts of kubelets, runtimes and hosts. A kubelet writes nothing to disk, so after each restart it must
+ * derive the state of all its pods again.
+ */
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../engine/generators/episode.ts";
@@ -7,7 +10,7 @@ import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.
 import type { ClusterEpisodeContext } from "../episode.ts";
 import { laggingServer } from "./watch-delays.ts";
 
-/** Rules of a kubelet after which a pod is between two states. */
+/** The kubelet rules after which a pod is in the middle of a state transition. */
 const RULES = [
   "sync/container-starts",
   "sync/container-starts",
@@ -21,14 +24,17 @@ const RULES = [
   "worker/terminated",
 ];
 
-/** A point at which a kubelet has begun some work on a pod. */
+/** Generates a fault point at which a kubelet has just begun some work on a pod. */
 export function midWork(kubelet: string): Arbitrary<FaultPointSpec> {
   return fc
     .tuple(fc.constantFrom(...RULES), fc.integer({ min: 1, max: 3 }))
     .map(([rule, nth]) => ({ process: kubelet, effect: "note", detail: `kubelet/${rule}`, nth, edge: "after" }));
 }
 
-/** The kubelet, the runtime or the host of a node restarts, at this time or in the kubelet's work after it. */
+/**
+ * Generates a restart of a node's kubelet, runtime or host, either at `atMs` or in the middle of the kubelet's work
+ * after that time.
+ */
 export function nodeRestart({ cast }: ClusterEpisodeContext, index: number, atMs: number): Arbitrary<readonly Fault[]> {
   const kubelet = cast.kubelets[index]!;
   return fc
@@ -52,8 +58,8 @@ export function nodeRestart({ cast }: ClusterEpisodeContext, index: number, atMs
 }
 
 /**
- * Up to three nodes restart in some way while their pods change. Their kubelets restart once more near the end, when
- * they have old containers, and pods that were refused or evicted.
+ * Generates restarts on up to three nodes while their pods change. The kubelets restart once more near the end, when
+ * they have old containers, and pods that were rejected or evicted.
  */
 export function nodeRestarts(context: ClusterEpisodeContext): Arbitrary<readonly Fault[]> {
   const { cast, chaosMs } = context;

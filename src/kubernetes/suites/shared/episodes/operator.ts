@@ -34,18 +34,21 @@ const OPERATOR = {
 
 const PERTURBATIONS = ["restart", "staleInformer", "missedEvents", "staleRestart", "lateAnswers"] as const;
 
-/** A change of a database, and the write with which its operator begins to carry it out. */
+/** A change of a Database's spec, and the first write with which the operator acts on it. */
 interface Change {
   specAt(atMs: number): object;
   readonly write: string;
 }
 
-/** Claims only grow, so their size follows from the time. */
+/** A change that enlarges the database's claims. The size is derived from the time, because claims can only grow. */
 const GROWTH: Change = { specAt: (atMs) => ({ storage: `${1024 + atMs}Mi` }), write: "update persistentvolumeclaims" };
 
 const UPGRADE: Change = { specAt: () => ({ image: IMAGES.v2 }), write: "delete pods" };
 
-/** Two or three kinds of change, in any order. A database that has shrunk may grow again at once. */
+/**
+ * Generates two or three kinds of change to a database, in any order. A database that was scaled down may be scaled up
+ * again immediately.
+ */
 function changesOf(replicas: number): Arbitrary<readonly Change[]> {
   const shrink: Change = { specAt: () => ({ replicas: replicas - 1 }), write: "delete pods" };
   const regrow: Change = { specAt: () => ({ replicas }), write: "create pods" };
@@ -64,7 +67,10 @@ const gapMs = fc.oneof(
   ...[4000, 7000].map((max) => fc.integer({ min: 2000, max })),
 );
 
-/** The operator dies after its first write, or has any other fault, or none. */
+/**
+ * Generates the faults during one change: the operator dies after its first write, suffers some other perturbation, or
+ * is left alone.
+ */
 function faultsIn({ write }: Change, atMs: number, context: ClusterEpisodeContext): Arbitrary<readonly Fault[]> {
   const dies = outage("kill", { atMs, on: onSend(OPERATOR.process, `apiCall ${write}`) }, "self", 100);
   const any = perturbationOf(OPERATOR, atMs, context, PERTURBATIONS);
@@ -97,7 +103,10 @@ export const operatedDatabase: EpisodeGenerator = (context) =>
       return fc.tuple(...faults).map((drawn) => ({ workload, faults: drawn.flat() }));
     });
 
-/** Does nothing to a database that another episode has created, whose claims may have grown. */
+/**
+ * Returns the operation that creates the database. It uses `create`, so it leaves a database from another episode
+ * unchanged, whose claims may have grown.
+ */
 function create(atMs: number, spec: object): ClusterOperation {
   const metadata = { name: DATABASE.name, namespace: DATABASE.namespace };
   const database = { apiVersion: "example.com/v1", kind: "Database", metadata, spec: { ...spec, storage: "1Gi" } };

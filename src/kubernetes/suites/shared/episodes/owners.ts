@@ -78,7 +78,10 @@ export function lostEvent(resource: string, atMs: number, nth: number): Fault {
   return { kind: "link", atMs, on, durationMs: 0, from: "self", to: "managerLeader", loss: 1 };
 }
 
-/** The event is lost, and the following ones are late. Nothing is lost within a host, so there it is only late. */
+/**
+ * Returns faults that drop one watch event for the active controller manager and delay the following ones. Messages
+ * within a host are never lost, so there the event is only delayed.
+ */
 export function unseenEvent(
   { cast }: ClusterEpisodeContext,
   resource: string,

@@ -1,6 +1,7 @@
 /**
- * Most bugs of controllers need a fault while they work on a change (Sieve, OSDI 2022: intermediate, stale and unobserved
- * states). At a random time, a fault nearly always finds them idle. So these faults start together with a change.
+ * Generates faults that start together with a change. Most controller bugs need a fault while the controller works on a
+ * change (Sieve, OSDI 2022: intermediate, stale and unobserved states), but a fault at a random time nearly always
+ * finds it idle.
  */
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
@@ -15,12 +16,12 @@ import { changeArbitrary, type OperationKind } from "../operations.ts";
 import { resourceOf } from "../workloads.ts";
 import { laggingServer } from "./watch-delays.ts";
 
-/** A client of the API that a change keeps busy. */
+/** An API client, such as a controller manager, that has work to do because of a change. */
 interface Component {
   readonly process: string;
-  /** Its kinds of write, as verb and resource. */
+  /** The kinds of write that the component makes, each as verb and resource. */
   readonly writes: readonly string[];
-  /** The resources that it watches. */
+  /** The resources that the component watches. */
   readonly watches: readonly string[];
 }
 
@@ -68,7 +69,10 @@ function componentFor({ kind, service, budget }: WorkloadPlan, { cast }: Cluster
   );
 }
 
-/** Right before or after a write of a component: the n-th of any kind, or one of the first of a certain kind. */
+/**
+ * Generates a fault point just before or after a write of a component: either its n-th write of any kind, or one of its
+ * first writes of a specific kind.
+ */
 function writePoint({ process, writes }: Component): Arbitrary<FaultPointSpec> {
   const write = fc.oneof(
     fc.record({ detail: fc.constant(API_WRITE), nth: fc.integer({ min: 1, max: 10 }) }),
@@ -83,11 +87,11 @@ function writePoint({ process, writes }: Component): Arbitrary<FaultPointSpec> {
 interface Site {
   readonly context: ClusterEpisodeContext;
   readonly component: Component;
-  /** The start of the change. */
+  /** The time at which the change starts. */
   readonly atMs: number;
-  /** A write of the component during the change. */
+  /** A trigger at one of the component's writes during the change. */
   readonly write: Trigger;
-  /** One of the two above. */
+  /** The trigger that starts the fault: either the time `atMs` or the trigger `write`. */
   readonly start: Trigger;
   readonly durationMs: number;
   readonly resource: string;
@@ -95,20 +99,23 @@ interface Site {
 }
 
 const PERTURBATIONS = {
-  /** The work stays half done, and the component forgets all that it had in memory. */
+  /** Kills the component at a write, so that its work stays half done and it loses its in-memory state. */
   restart: ({ component, write }) => [outage("kill", write, component.process, 100)],
   pause: ({ component, write, durationMs }) => [outage("pause", write, component.process, durationMs)],
-  /** Writes take effect after the reason for them has gone. */
+  /** Delays the component's writes, so that they take effect when they are already obsolete. */
   lateWrites: ({ context, component, start, durationMs }) =>
     context.cast.apiServers.map((to) => hold(start, durationMs, component.process, to, API_WRITE)),
-  /** A write succeeds, but its author does not learn that in time. */
+  /** Delays the responses, so that a write succeeds but the component does not learn that in time. */
   lateAnswers: ({ context, component, write, durationMs }) =>
     context.cast.apiServers.map((from) => hold(write, durationMs, from, component.process, "apiAnswer")),
-  /** An API server dies with a write on its way to the store, so that its author cannot know the outcome. */
+  /** Kills an API server while a write is on its way to the store, so that the component cannot know the outcome. */
   serverRestart: ({ atMs, write }) => [outage("kill", { atMs, on: onSend("api", "call", write.on!.nth) }, "self", 100)],
-  /** One informer lags behind the others, and behind the component's own writes. */
+  /** Delays the events of one informer, so that it lags behind the other informers and the component's own writes. */
   staleInformer: (site) => holdEvents(site, site.start),
-  /** The same, and the informer then has to list again, so that it never sees the states in between. */
+  /**
+   * Delays the events of one informer and then restarts the API servers, so that the informer must relist and never
+   * sees the intermediate states.
+   */
   missedEvents: (site) => [
     ...holdEvents(site, { atMs: site.atMs }),
     ...site.context.cast.apiServers.map((api) => outage("kill", { atMs: site.atMs + site.durationMs - 50 }, api, 100)),
@@ -144,14 +151,17 @@ function holdEvents({ context, component, durationMs, resource }: Site, start: T
   return context.cast.apiServers.map((from) => hold(start, durationMs, from, component.process, name));
 }
 
-/** Mostly short, so that the cluster keeps working; sometimes longer than a timeout or a lease. */
+/**
+ * Generates the duration of a perturbation: mostly short, so that the cluster keeps working, but sometimes longer than
+ * a timeout or a lease.
+ */
 const duration = fc.oneof(
   { weight: 2, arbitrary: fc.integer({ min: 100, max: 800 }) },
   { weight: 2, arbitrary: fc.integer({ min: 800, max: 3000 }) },
   { weight: 1, arbitrary: fc.integer({ min: 3000, max: 9000 }) },
 );
 
-/** One perturbation of the work that a change at this time gives a component. */
+/** Generates the faults of one perturbation, aimed at the work that a change at `atMs` causes in a component. */
 export function perturbationOf(
   component: Component,
   atMs: number,
@@ -205,7 +215,10 @@ export interface WorkloadStep {
   readonly atMs: number;
 }
 
-/** A fault in the work that one of these steps causes; an empty list if there are no steps. */
+/**
+ * Returns a list with one episode generator, which injects a fault into the work caused by one of these steps. The list
+ * is empty if there are no steps.
+ */
 export function perturbedSteps(
   steps: readonly WorkloadStep[],
   perturbations: readonly Perturbation[],

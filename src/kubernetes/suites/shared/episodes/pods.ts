@@ -18,10 +18,11 @@ import { IMAGES, manifestsOf } from "../workloads.ts";
 import { midWork, nodeRestart } from "./node-restarts.ts";
 
 /**
- * Pods without a workload run on one node. They are changed and deleted, and some are created again with the same names.
+ * Generates an episode in which pods without a workload run on one node. The pods are changed and deleted, and some are
+ * recreated with the same names.
  *
- * @param moreImages images beside those of `IMAGES` whose behaviours the run has
- * @param prefix of the names of the pods
+ * @param moreImages additional images, besides those of `IMAGES`, whose behaviours the run defines
+ * @param prefix the prefix of the pods' names
  */
 export function barePods(
   context: ClusterEpisodeContext,
@@ -47,10 +48,11 @@ export const memoryPressure: EpisodeGenerator = (context) => {
 export const PRIORITY = "important";
 
 /**
- * Pods request more than their node has. It refuses some, which are created again while or after another one ends. For
- * a critical pod, it preempts others.
+ * Generates an episode in which pods request more than their node has. The kubelet rejects some, which are recreated
+ * while or after another pod terminates. For a critical pod, the kubelet preempts others.
  *
- * @param device an extended resource of which this node has four. The pods then request that, and leave the CPUs to others.
+ * @param device an extended resource of which the given node has four units. The pods then request that resource
+ *   instead of CPU, which leaves the CPUs to other pods.
  */
 export function overcommittedNode(
   context: ClusterEpisodeContext,
@@ -110,7 +112,10 @@ export const statusLost: EpisodeGenerator = (context) =>
     };
   });
 
-/** Each pod is created, changed and deleted. Meanwhile the node may restart. */
+/**
+ * Generates an episode in which pods of the given shapes are created on one node, then changed and deleted. The node
+ * may restart meanwhile.
+ */
 function onOneNode(
   context: ClusterEpisodeContext,
   prefix: string,
@@ -143,7 +148,10 @@ function onOneNode(
     });
 }
 
-/** All commands about these pods share a session, so that the deletions at the end of the run come last. */
+/**
+ * The kubectl session of all commands for these pods. Sharing one ensures that the deletions at the end of the run come
+ * last.
+ */
 const SESSION = 3;
 
 /** The creation of a pod on a node, and its deletion at the end of the run. */
@@ -160,12 +168,13 @@ export function boundPod(
   ];
 }
 
-/** A condition that its kubelet has to correct, whatever the pod does. */
+/** A pod status with a wrong condition, which the kubelet must correct whatever state the pod is in. */
 const OTHER_CONDITION = { conditions: [{ type: "ContainersReady", status: "Unknown" }] };
 
 /**
- * One wrong field, for each way in which a kubelet compares fields. Others would mislead it after a restart, or mislead
- * controllers: it takes the start time and the restart counts from the API, and endpoints have the pod's address.
+ * Generates a pod status with one wrong field, with one choice for each way in which a kubelet compares fields. Other
+ * fields would mislead the kubelet after a restart, or mislead controllers: the kubelet takes the start time and
+ * restart counts from the API, and endpoints use the pod's address.
  */
 const otherField = fc.constantFrom<ManifestSpec[]>(
   { message: "Set by a person." },
@@ -173,7 +182,10 @@ const otherField = fc.constantFrom<ManifestSpec[]>(
   { hostIP: "192.0.2.1" },
 );
 
-/** A pod with at most one change. If its containers keep restarting, it is deleted after a few rounds of that. */
+/**
+ * Generates the operations for one pod, with at most one change. If the pod's containers keep restarting, it is deleted
+ * after a few restarts.
+ */
 function podLife(
   context: ClusterEpisodeContext,
   name: string,

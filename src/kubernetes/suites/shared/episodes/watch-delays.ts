@@ -23,7 +23,10 @@ export function laggingServer({ members }: Topology, to: string, start: Trigger,
   return members.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to, messages: ["watchResponse"] }));
 }
 
-/** One API server lags behind the store: messages to it, or to the member on its host, are late. */
+/**
+ * Returns faults that make one API server lag behind the store, by delaying the messages to it or to the store member
+ * on its host.
+ */
 export function staleApiServer(
   topology: Topology,
   server: number,
@@ -42,8 +45,8 @@ export function staleApiServer(
 const WRITES = ["create pods", "create pods", "delete pods", "patch pods", "create replicasets", "update jobs/status"];
 
 /**
- * After one of its writes, the active controller manager does not see the results of its writes. Or the API servers do
- * not see them, and it restarts.
+ * After one of its writes, the active controller manager stops seeing the results of its writes. Alternatively, the API
+ * servers' caches miss those results, and the controller manager restarts.
  */
 export const writesUnseen: EpisodeGenerator = (context) => {
   const { cast } = context;

@@ -24,7 +24,9 @@ import { rivalWriters } from "./admission/writers.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "./feature.ts";
 import { SECURITY_FEATURES } from "./security.ts";
 
-/** Numbers near that of the pods with which the workloads begin, and one with much room. */
+/**
+ * Returns pod limits for a quota: several close to the initial number of pods of all workloads, and one far above it.
+ */
 function nearAllPods({ plans, cast }: FeatureContext): readonly number[] {
   const pods = plans.reduce(
     (sum, { kind, replicas }) => sum + (kind === "DaemonSet" ? cast.nodes.length : replicas),
@@ -83,7 +85,7 @@ function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
   }));
 }
 
-/** A leader's requests of one kind are held back, from the first one after a time on. */
+/** Returns faults that delay a leader's requests of one kind, starting with the first such request after `atMs`. */
 function late(context: FeatureContext, process: string, request: string, atMs: number, durationMs: number) {
   const name = `apiCall ${request}`;
   const start = { atMs, on: onSend(process, name, 1, "before") };
@@ -99,7 +101,7 @@ function lateBindings(context: FeatureContext): Arbitrary<ClusterPart> {
     .map((atMs) => late(context, "schedulerLeader", "create pods/binding", atMs, durationMs));
 }
 
-/** A leader cannot renew its lease for about as long as it may try, while all its other requests succeed. */
+/** Delays a leader's lease renewals for about as long as its renew deadline, while all its other requests succeed. */
 function lateRenewals(context: FeatureContext): Arbitrary<ClusterPart> {
   const { renewDeadlineMs } = context.system.config.election;
   return fc
@@ -184,7 +186,7 @@ export const ADMISSION_FEATURES: FeatureTable = {
   ...WATCH_FEATURES,
   ...SECURITY_FEATURES,
   rivalWriters: { weight: 1.5, forCluster: rivalWriters },
-  // These three cost few events and disturb no workload, so many runs have them.
+  // The next three features cost few events and disturb no workload, so many runs have them.
   boundaryValues: { weight: 6, forCluster: boundaryValues },
   listsDuringWrites: { weight: 4, forCluster: listsDuringWrites },
   dryRuns: { weight: 10, forCluster: dryRuns },

@@ -10,7 +10,10 @@ import { definitionOf } from "./lifecycle/definitions.ts";
 const SESSION = 2;
 const FIRST = objectRef("customresourcedefinitions.apiextensions.k8s.io", "", "locks.example.com");
 
-/** All of these want the same short name. */
+/**
+ * Returns a CustomResourceDefinition for `kind`. All definitions from this function ask for the same short name, and so
+ * conflict.
+ */
 function rival(kind: string): ManifestSpec {
   const definition = definitionOf(kind);
   const spec = definition["spec"] as { readonly names: object };
@@ -32,7 +35,10 @@ const release: Action = (atMs) => [
   kubectl.patch(atMs, SESSION, objectRef("locks.example.com", "default", "held"), { metadata: { finalizers: null } }),
 ];
 
-/** A definition waits for a name of another, which is renamed, or deleted by the garbage collector while an object is held. */
+/**
+ * A CustomResourceDefinition waits for a name that another one holds. The holder is then renamed, or deleted by the
+ * garbage collector while a finalizer blocks one of its objects.
+ */
 export function competingDefinitions(context: FeatureContext): Arbitrary<ClusterPart> {
   return fc
     .tuple(episodeStart(context, 12_000), fc.constantFrom([abandon, release], [abandon, release], [rename, abandon]))

@@ -3,43 +3,52 @@ import type { ClusterSpec, ManifestSpec } from "../../../cluster/scenario/schema
 import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import type { ClusterEpisode, ClusterEpisodeContext } from "../episode.ts";
 
-/** The run for which a feature is drawn. Its cluster has no objects of workloads yet. */
+/** The run for which a feature is generated. Its cluster does not contain the workloads' objects yet. */
 export interface FeatureContext extends ClusterEpisodeContext {
   readonly system: ClusterSpec;
 }
 
-/** The additions of a feature to its run. */
+/** The objects, settings, operations and faults that a feature adds to its run. */
 export interface ClusterPart extends Partial<ClusterEpisode> {
-  /** Created before the workloads. Objects of the same kind, namespace and name are merged. */
+  /** Objects that are created before the workloads. Objects of the same kind, namespace and name are merged. */
   readonly objects?: readonly ManifestSpec[];
   /** A part of the scenario's `system`, such as `config`, `images` or `nodeOverrides`; see `overlay`. */
   readonly system?: Readonly<Record<string, unknown>>;
 }
 
 interface FeatureOptions {
-  /** How often runs turn it on, relative to others; default 1. Less for one that blocks pods, and so hides the rest. */
+  /**
+   * How often runs enable the feature, relative to other features. Defaults to 1. Use less for a feature that blocks
+   * pods, because that hides the effects of other features.
+   */
   readonly weight?: number;
-  /** Features that share a group contradict each other. A workload, or a cluster, has at most one of each group. */
+  /**
+   * The feature's exclusion groups. Features that share a group conflict, so a workload or a cluster has at most one
+   * feature of each group.
+   */
   readonly groups?: readonly string[];
 }
 
-/** A feature of a workload or of its pods. In a run that has it turned on, most workloads get it. */
+/** A feature of a workload or of its pods. In a run that enables the feature, most workloads get it. */
 export interface WorkloadFeature extends FeatureOptions {
-  /** The kinds of workload that can have it. */
+  /** The kinds of workload that can have the feature. */
   readonly kinds: readonly WorkloadKind[];
-  /** Returns null if this workload cannot have it. */
+  /** Generates the feature's changes for one workload. Returns null if this workload cannot have the feature. */
   forWorkload(plan: WorkloadPlan, context: FeatureContext): Arbitrary<WorkloadPatch & ClusterPart> | null;
 }
 
-/** A feature of a whole cluster: settings, nodes, other objects, or operations. Its context has the finished plans. */
+/**
+ * A feature of a whole cluster: settings, nodes, other objects, or operations. Its context contains the final workload
+ * plans.
+ */
 export interface ClusterFeature extends FeatureOptions {
-  /** Returns null if this run cannot have it. */
+  /** Generates the feature's additions to a run. Returns null if this run cannot have the feature. */
   forCluster(context: FeatureContext): Arbitrary<ClusterPart> | null;
 }
 
 export type Feature = WorkloadFeature | ClusterFeature;
 
-/** Features by name. Their order decides the random draws. */
+/** Features by name. The order of the entries determines the order of the random draws. */
 export type FeatureTable = Readonly<Record<string, Feature>>;
 
 /** The kinds of workload whose pods keep running. */

@@ -14,7 +14,10 @@ const SESSION = 2;
 const CUSTOM = "example.com/v1";
 const RBAC = "rbac.authorization.k8s.io";
 
-/** The databases of the operator have no definition. */
+/**
+ * Controller settings that enable discovery. The operator's kind Database is listed explicitly, because it has no
+ * CustomResourceDefinition.
+ */
 const DISCOVERY = {
   discovery: { forgetUs: 1_000_000, kinds: [{ apiVersion: CUSTOM, kind: "Database", namespaced: true }] },
 };
@@ -24,7 +27,10 @@ function member(apiVersion: string, kind: string, resource: string, namespace: s
   return { ref: objectRef(resource, namespace, name), manifest: { apiVersion, kind, metadata } };
 }
 
-/** Only a root may be cluster-scoped, because such an object cannot have a namespaced owner. */
+/**
+ * Generates an object of an arbitrary kind for an ownership graph. Only the root may be cluster-scoped, because a
+ * cluster-scoped object cannot have a namespaced owner.
+ */
 function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
   return fc.constantFrom(
     member(CUSTOM, "Part", "parts.example.com", "default", name),
@@ -37,7 +43,10 @@ function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
   );
 }
 
-/** A definition comes and goes, each time with an object whose owner has never existed. It is there at the end. */
+/**
+ * A CustomResourceDefinition is repeatedly created and deleted, each time with an object whose owner has never existed.
+ * The definition exists at the end.
+ */
 function changingDefinition(context: FeatureContext): Arbitrary<ClusterPart> {
   const ownerReferences = [{ apiVersion: CUSTOM, kind: "Part", name: "absent", uid: "absent-part" }];
   const gadget = {
@@ -54,7 +63,7 @@ function changingDefinition(context: FeatureContext): Arbitrary<ClusterPart> {
     .map((workload) => ({ workload }));
 }
 
-/** A namespace of its own, so that the quotas of other features do not apply. */
+/** A separate namespace for these features, so that the quotas of other features do not apply. */
 const NAMESPACE = "older";
 const inNamespace = (name: string) => ({ name, namespace: NAMESPACE });
 const OLDER: ManifestSpec = { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE } };
@@ -95,7 +104,7 @@ const replicationAction: Arbitrary<Action> = fc.oneof(
   ),
 );
 
-/** Objects that quotas count only with discovery. */
+/** Objects of kinds that a quota counts only if discovery is enabled. */
 const COUNTED = [
   member(CUSTOM, "Part", "parts.example.com", NAMESPACE, "counted"),
   member("v1", "ServiceAccount", "serviceaccounts", NAMESPACE, "counted"),
@@ -124,7 +133,7 @@ const EXTERNAL_SERVICE: ManifestSpec = {
 
 const address = fc.constantFrom("192.0.2.1", "192.0.2.2", "192.0.2.3").map((ip) => ({ ip }));
 
-/** What a person writes for a service without a selector. */
+/** Generates the Endpoints that a user writes by hand for a Service without a selector. */
 const externalEndpoints: Arbitrary<ManifestSpec> = fc
   .tuple(fc.uniqueArray(address, { selector: ({ ip }) => ip, minLength: 2 }), fc.constantFrom(80, 8080))
   .map(([[first, ...others], port]) => ({

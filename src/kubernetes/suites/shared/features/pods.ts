@@ -4,7 +4,7 @@ import { DEPENDENCY_FEATURES } from "./pods/dependencies.ts";
 import { NODE_FEATURES } from "./pods/nodes.ts";
 import { SPEC_FEATURES } from "./pods/spec.ts";
 
-/** Features of pods that their kubelet implements, and of kubelets and runtimes. */
+/** The pod features that the kubelet implements, and the features of kubelets and runtimes themselves. */
 export const POD_FEATURES: FeatureTable = {
   ...CONTAINER_FEATURES,
   ...SPEC_FEATURES,

@@ -19,7 +19,7 @@ export const PLACEMENTS: PlacementTable = {
   ...VOLUME_PLACEMENTS,
 };
 
-/** The weight of a feature that leaves pods without a node. These pods test nothing but the scheduler. */
+/** The weight of a feature that leaves pods unschedulable. It is low because such pods test only the scheduler. */
 const BLOCKING_WEIGHT = 0.1;
 
 function featureOf({ blocks, groups = [], draw, needs }: Placement): WorkloadFeature {
@@ -34,7 +34,7 @@ function featureOf({ blocks, groups = [], draw, needs }: Placement): WorkloadFea
   };
 }
 
-/** During a long attempt or a long backoff, more happens concurrently. */
+/** Generates scheduler settings. Long scheduling attempts and long backoffs let more happen concurrently. */
 export const schedulerSettings = fc
   .record({
     attempt: weighted<object>(
@@ -68,7 +68,10 @@ const schedulingGates: WorkloadFeature = {
     }),
 };
 
-/** Pods in another namespace, with the labels of workloads. They come and go, and may keep others away. */
+/**
+ * Pods in another namespace have the labels of the run's workloads. They are created and deleted, and may repel other
+ * pods through anti-affinity.
+ */
 const otherNamespace: ClusterFeature = {
   forCluster: (context) => {
     const apps = context.plans.map(({ name }) => name);

@@ -20,7 +20,10 @@ function clusterRole(name: string, into: string, content: object): ManifestSpec 
   return { apiVersion: `${RBAC_GROUP}/v1`, kind: "ClusterRole", metadata: { name, labels: { into } }, ...content };
 }
 
-/** `admins` selects `readers`, and both select roles that people add, change and delete. */
+/**
+ * Generates aggregated ClusterRoles: `admins` aggregates `readers`, and both aggregate roles that users add, change and
+ * delete.
+ */
 function aggregatedRoles(context: FeatureContext): Arbitrary<ClusterPart> {
   const aggregate = (name: string, into: string) =>
     clusterRole(name, into, { aggregationRule: { clusterRoleSelectors: [{ matchLabels: { into: name } }] } });
@@ -57,7 +60,7 @@ function tokenSecrets(context: FeatureContext): Arbitrary<ClusterPart> {
 
 const GUARDED = "guarded";
 
-/** It meets the restricted standard. It is gated, so nothing runs for it. */
+/** A pod spec that meets the restricted Pod Security Standard. It has a scheduling gate, so the pod never runs. */
 export const RESTRICTED_SPEC = {
   schedulingGates: [{ name: "example.com/hold" }],
   securityContext: { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
@@ -72,7 +75,7 @@ export const RESTRICTED_SPEC = {
 
 const inContainer = (securityContext: object) => ({ containers: [{ name: "main", securityContext }] });
 
-/** Changes of that pod. Each meets another control just so, or breaks it. */
+/** Patches of `RESTRICTED_SPEC`. Each patch either barely passes one Pod Security control, or violates it. */
 export const SPEC_CHANGES: readonly object[] = [
   { hostNetwork: true },
   { volumes: [{ name: "host", hostPath: { path: "/" } }] },
@@ -89,7 +92,10 @@ export const SPEC_CHANGES: readonly object[] = [
   inContainer({ capabilities: { drop: null } }),
 ];
 
-/** The other plugins that only clients from outside need would refuse or change the pods of other features. */
+/**
+ * The admission plugins to disable, so that Pod Security is the only one enabled among those that only external clients
+ * need. The others would reject or change the pods of other features.
+ */
 const ONLY_POD_SECURITY = ["ServiceAccountToken", "RuntimeClass", "PersistentVolumeClaimResize", "PodTopologyLabels"];
 
 /** Pods at the edges of the standards are created in a namespace whose standard changes. */

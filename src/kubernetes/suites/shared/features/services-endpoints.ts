@@ -34,7 +34,7 @@ function subset(ports: Arbitrary<readonly object[]>): Arbitrary<object> {
   }));
 }
 
-/** No two subsets have a port in common. */
+/** Generates the subsets of an Endpoints object. No two subsets have a port in common. */
 const subsets = fc.oneof(
   fc.tuple(subset(fc.constantFrom([WEB], [WEB, DNS], [{ ...WEB, port: 8080, appProtocol: "http" }], []))),
   fc.tuple(subset(fc.constant([WEB])), subset(fc.constant([DNS]))),
@@ -47,7 +47,10 @@ const endpointsWith = (subsets: readonly object[]): ManifestSpec => ({
   subsets,
 });
 
-/** Labels and annotations are copied, and two of them stop the mirroring. */
+/**
+ * Generates a change of the labels and annotations of an Endpoints object. They are copied to the mirrored slices,
+ * except for two that stop the mirroring.
+ */
 const metadataChange = fc.record({
   labels: fc.record({
     tier: fc.constantFrom("a", "b", null),
@@ -87,7 +90,10 @@ const action: Arbitrary<Action> = fc.oneof(
   ),
 );
 
-/** All services get Endpoints, sometimes with few addresses. A person changes those of one service, and their slices. */
+/**
+ * Enables Endpoints for all Services, sometimes with a low limit on addresses. A user changes the Endpoints of one
+ * Service, and the slices that mirror them.
+ */
 export function mirroredEndpoints(context: FeatureContext): Arbitrary<ClusterPart> {
   const settings = fc.record({
     addressesMax: fc.constantFrom(1, 2, 1000, 1000),

@@ -11,7 +11,11 @@ import { mirroredEndpoints } from "./services-endpoints.ts";
 
 const SINGLE_STACK = { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" };
 
-/** @param index the number of the workload, from which a chosen port follows */
+/**
+ * Returns variants of a Service's spec.
+ *
+ * @param index the number of the workload, from which an explicitly chosen node port is derived
+ */
 function serviceSpecs(index: number): readonly object[] {
   return [
     SINGLE_STACK,
@@ -29,7 +33,7 @@ function serviceOf({ name: app, namespace }: WorkloadPlan, name: string, more: o
   return { apiVersion: "v1", kind: "Service", metadata: { name, namespace, labels: { of: app } }, spec };
 }
 
-/** The fields of a service that decide what its endpoints say. */
+/** Variants of a Service's spec that affect the content of its EndpointSlices. */
 const ENDPOINT_SPECS: readonly object[] = [
   { publishNotReadyAddresses: true },
   { trafficDistribution: "PreferClose" },
@@ -39,7 +43,10 @@ const ENDPOINT_SPECS: readonly object[] = [
   { ports: [{ name: "web", port: 80, appProtocol: "http" }] },
 ];
 
-/** Changes that the slices of a service must follow. Each begins at a time, and has a second step after a while. */
+/**
+ * Changes that a Service's EndpointSlices must follow. Each has a first step at one time, and a second step a while
+ * later.
+ */
 const SERVICE_CHANGES = {
   spec: (at, service, _plan, spec) => [
     kubectl.patch(at[0], 0, service, { spec }),
@@ -47,7 +54,7 @@ const SERVICE_CHANGES = {
   ],
   selector: (at, service, { name }) =>
     ["nobody", name].map((app, i) => kubectl.patch(at[i]!, 0, service, { spec: { selector: { app } } })),
-  /** Only the service selects by this label, so the pod keeps its owner. */
+  /** Changes a pod label that only the Service selects by, so that the pod keeps its owner. */
   podLabel: (at, service, { name, namespace }) => [
     kubectl.patch(at[0], 0, service, { spec: { selector: { serves: "yes" } } }),
     ...["yes", "no"].map((serves, i) =>
@@ -75,7 +82,10 @@ const SERVICE_CHANGES = {
   ) => readonly ClusterOperation[]
 >;
 
-/** One change of a service, in half of the cases while the controller manager sees its slices late. */
+/**
+ * Generates one change of a Service. In half of the cases, the controller manager sees its EndpointSlices late
+ * meanwhile.
+ */
 function serviceChange(name: string, plan: WorkloadPlan, context: FeatureContext) {
   return fc
     .record({
@@ -94,7 +104,10 @@ function serviceChange(name: string, plan: WorkloadPlan, context: FeatureContext
     });
 }
 
-/** Services that no client of the suite `network` asks, but that controllers, allocators and proxies have to handle. */
+/**
+ * Features that add Services to which no client of the suite `network` sends requests, but which controllers,
+ * allocators and proxies must still handle.
+ */
 export const SERVICE_FEATURES: FeatureTable = {
   serviceWithNamedPort: {
     kinds: SERVING_KINDS,
@@ -116,7 +129,10 @@ export const SERVICE_FEATURES: FeatureTable = {
           };
         }),
   },
-  /** The pods of a Job end, and must then leave their service. */
+  /**
+   * Adds a Service that changes several times. The workload may be a Job, whose pods must leave the Service when they
+   * finish.
+   */
   changingService: {
     kinds: [...SERVING_KINDS, "Job"],
     weight: 5,

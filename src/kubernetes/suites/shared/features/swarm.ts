@@ -18,10 +18,16 @@ export interface FeaturedRun {
   readonly steps: readonly WorkloadStep[];
 }
 
-/** The share of features that a run turns on. Few features leave room for long chains of events; many make pairs meet. */
+/**
+ * Generates the fraction of features that a run enables. Few features leave room for long chains of events; many
+ * features make pairs of them occur together.
+ */
 const density = weighted([1, 0], [3, 0.08], [4, 0.2], [2, 0.4]);
 
-/** The same in a run with emphasised features: for these, and for the others. */
+/**
+ * Generates the fractions of features that are enabled in a run with emphasised features: one for those features, and
+ * one for all others.
+ */
 const densities = fc.record({
   emphasised: fc.constantFrom(0.2, 0.3, 0.45),
   others: weighted([2, 0], [3, 0.03], [1, 0.1]),
@@ -30,7 +36,10 @@ const densities = fc.record({
 /** The chance that a workload gets a feature that is turned on. */
 const WORKLOAD_SHARE = 0.75;
 
-/** A cluster has one draw for an emphasised feature, but its workloads have several, so its chance is higher. */
+/**
+ * The factor by which the chance of an emphasised cluster feature is raised. Such a feature is drawn only once per run,
+ * whereas a workload feature is drawn once per workload.
+ */
 const CLUSTER_BOOST = 1.6;
 
 /** A feature, and the chance that a workload or the cluster gets it. */
@@ -102,13 +111,16 @@ function drawParts<F extends Feature, Part>(
   );
 }
 
-/** Each value with its own probability. */
+/** Generates a subset of the values, including each with its own probability. */
 function subsetOf<T>(values: readonly T[], probabilityOf: (value: T) => number): Arbitrary<readonly T[]> {
   const draws = fc.array(fc.nat(999), { minLength: values.length, maxLength: values.length });
   return draws.map((drawn) => values.filter((value, i) => drawn[i]! < probabilityOf(value) * 1000));
 }
 
-/** Draws the features in the order of their table. Of those that share a group, a random one stays. */
+/**
+ * Draws the parts of these features, in the order of their table. Of features that share an exclusion group, only one,
+ * chosen at random, is kept.
+ */
 function drawCompatible<F extends Feature, Part>(
   features: readonly F[],
   draw: (feature: F) => Arbitrary<Part> | null,

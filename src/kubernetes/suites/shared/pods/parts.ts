@@ -63,12 +63,18 @@ export const probeFailures: Arbitrary<ManifestSpec> = fc
     return { annotations: { "probes.seatrial/fail-seconds": texts.join(",") } };
   });
 
-/** A hook that runs a command. Unlike the action `sleep`, it may take longer than the grace period. */
+/**
+ * Generates a lifecycle hook that runs a command. Unlike the hook action `sleep`, the command may take longer than the
+ * grace period.
+ */
 export const commandHook: Arbitrary<ManifestSpec> = fc
   .nat(4)
   .map((seconds) => ({ exec: { command: ["sleep", `${seconds}`] } }));
 
-/** The hooks of a container with this grace period. A request right after the start may fail. */
+/**
+ * Generates the lifecycle hooks of a container with this grace period. `requestsAtStart` allows a network request as
+ * the postStart hook; such a request may fail, because the program has only just started.
+ */
 export function hooks(graceSeconds: number, requestsAtStart: boolean): Arbitrary<ManifestSpec> {
   const sleep = fc.nat(graceSeconds).map((seconds) => ({ sleep: { seconds } }));
   const request = weighted<ManifestSpec>([3, { httpGet: HTTP_GET }], [1, { tcpSocket: { port: 80 } }]);
@@ -84,5 +90,5 @@ export const RARE_IMAGES = [
   { image: "slow-hooks:v1", postStartMs: 1500, preStopMs: 2500 },
 ] as const;
 
-/** An image without the commands of hooks. */
+/** An image that lacks the commands that exec hooks run, so those hooks fail. */
 export const NO_SHELL_IMAGE = { image: "no-shell:v1", commandsFail: true } as const;

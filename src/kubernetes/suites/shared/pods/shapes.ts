@@ -1,4 +1,7 @@
-/** Pods without a workload. They may never get ready, and so have what the pods of workloads cannot have. */
+/**
+ * Generates pods without a workload. Such pods need not ever become ready, so they can have features that the pods of
+ * workloads cannot.
+ */
 import type { PodSpec } from "../../../../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
@@ -13,7 +16,7 @@ export interface PodShape {
   readonly spec: ManifestSpec;
 }
 
-/** These fields in one case out of `cases`. */
+/** Generates `fields` in one case out of `cases`, and an empty object otherwise. */
 function rarely(cases: number, fields: Arbitrary<ManifestSpec>): Arbitrary<ManifestSpec> {
   return fc.oneof({ weight: cases - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: fields });
 }
@@ -84,7 +87,10 @@ export function keepsRestarting({ metadata, spec }: PodShape): boolean {
   });
 }
 
-/** What a kubelet checks before it admits a pod: terms that every node matches, or none. */
+/**
+ * Generates node constraints that a kubelet checks before it admits a pod. Either every node matches them, or none
+ * does.
+ */
 const admission = fc.oneof(
   fc.constant({ nodeSelector: { "example.com/absent": "true" } }),
   fc.constantFrom("Exists", "DoesNotExist").map((operator) => {
@@ -102,7 +108,10 @@ export function podShape(moreImages: readonly string[]): Arbitrary<PodShape> {
   return fc.oneof(any, any, any, probedPod, probedPod, crashingPod, mixedPod);
 }
 
-/** A main container, or a sidecar beside one. */
+/**
+ * Generates the spec of a small pod in which the given container is either the main container, or a sidecar next to a
+ * plain main container.
+ */
 function smallPod(container: Arbitrary<ManifestSpec>): Arbitrary<ManifestSpec> {
   const containers = weighted([3, false], [1, true]).chain((isSidecar) =>
     container.map((one) =>
@@ -118,7 +127,7 @@ function smallPod(container: Arbitrary<ManifestSpec>): Arbitrary<ManifestSpec> {
   return together(containers, fc.record({ restartPolicy, terminationGracePeriodSeconds: fc.constantFrom(2, 5) }));
 }
 
-/** Its probes fail for so long that the container is killed, or nearly so. */
+/** Generates a pod whose probes fail for long enough that its container is killed, or almost that long. */
 const probedPod: Arbitrary<PodShape> = fc.record({
   metadata: probeFailures,
   spec: smallPod(
@@ -130,7 +139,7 @@ const probedPod: Arbitrary<PodShape> = fc.record({
   ),
 });
 
-/** Its container ends again and again, or its image cannot be pulled, or its hook fails. */
+/** Generates a pod whose container keeps exiting, whose image cannot be pulled, or whose hook fails. */
 const crashingPod: Arbitrary<PodShape> = fc.record({
   spec: smallPod(
     together(
@@ -145,7 +154,10 @@ const crashingPod: Arbitrary<PodShape> = fc.record({
   ),
 });
 
-/** Its containers soon end, and have policies of their own: one restarts while another must stay down. */
+/**
+ * Generates a pod whose containers exit soon and have their own restart policies: one restarts while another must stay
+ * down.
+ */
 const mixedPod: Arbitrary<PodShape> = fc
   .tuple(
     fc.constantFrom(job, failingJob),

@@ -18,11 +18,13 @@ import { type GoOptions, type GoPackage, LINUX, type Toolchain, WASI } from "./t
 
 export interface BuildResult {
   readonly module: Buffer;
-  /** What it was made from. */
+  /** The state of the files and folders that the build read, used to detect that the result is out of date. */
   readonly stamps: readonly Stamp[];
 }
 
-/** One build of a main package. It changes nothing but its scratch folder and Go's caches. */
+/**
+ * A single build of a Go main package into WebAssembly. The build writes only to its scratch folder and to Go's caches.
+ */
 export class Build {
   readonly #go: Toolchain;
   readonly #options: GoOptions;
@@ -34,8 +36,8 @@ export class Build {
   #progress: Omit<ProgressState, "total">;
 
   /**
-   * @param scratch an empty folder
-   * @param label begins each line about its progress
+   * @param scratch an empty folder for the build's temporary files
+   * @param label the prefix of each progress line
    */
   constructor(go: Toolchain, options: GoOptions, scratch: string, label: string) {
     this.#go = go;
@@ -48,7 +50,11 @@ export class Build {
     this.#stamps = new Stamps(go.settings);
   }
 
-  /** @throws BuildRefusal */
+  /**
+   * Compiles the package, porting packages that fail to compile and retrying until the build succeeds.
+   *
+   * @throws BuildRefusal if the program cannot be built
+   */
   run(): BuildResult {
     changeLibrary(this.#go, this.#overlay);
     // Go keeps each package that compiles, so another round costs little.
@@ -148,13 +154,15 @@ export class Build {
 
 const usesCgo = ({ CgoFiles = [] }: GoPackage): boolean => CgoFiles.length > 0;
 
-/** A package, one that imports it, and so on up to the main package. */
+/** Returns a chain of import paths: the package `path`, a package that imports it, and so on up to the main package. */
 function importChainTo(path: string, packages: readonly GoPackage[]): readonly string[] {
   const importer = packages.findLast(({ Imports }) => Imports?.includes(path));
   return importer === undefined ? [path] : [path, ...importChainTo(importer.ImportPath, packages)];
 }
 
-/** A path from the directory in which the command runs, if it is below it. */
+/**
+ * Returns the path relative to the current working directory if it is inside that directory, and otherwise unchanged.
+ */
 export function shortened(path: string): string {
   const fromHere = relative(process.cwd(), path);
   return fromHere.startsWith("..") ? path : fromHere || ".";

@@ -17,7 +17,7 @@ import { BUNDLE_DIRECTORY, createAtomically } from "../../node/modules/cache.ts"
 
 const FOLDER = join(BUNDLE_DIRECTORY, "go");
 
-/** What nobody has used for this long is removed. */
+/** Cache entries that have not been used for this long are removed. */
 const UNUSED_MS_MAX = 7 * 24 * 3600 * 1000;
 const LOCK_POLL_MS = 200;
 
@@ -30,7 +30,7 @@ export function cachePath(name: string): string {
   return join(FOLDER, name);
 }
 
-/** Whether the cache has a path. If so, it counts as used now. */
+/** Returns whether `path` exists in the cache. If so, updates its timestamps to mark it as recently used. */
 export function use(path: string): boolean {
   if (!existsSync(path)) return false;
   utimesSync(path, new Date(), new Date());
@@ -44,14 +44,17 @@ export function removeUnused(): void {
   }
 }
 
-/** A folder that depends only on some inputs. */
+/**
+ * Returns the path of the cached folder whose key is `inputs`. If the folder does not exist yet, calls `fill` to create
+ * its contents.
+ */
 export function cachedFolder(inputs: readonly string[], fill: (draft: string) => void): string {
   const folder = cachePath(sha256(JSON.stringify(inputs)));
   exclusively(folder, () => use(folder) || createAtomically(folder, fill));
   return folder;
 }
 
-/** Lets one thread of all processes at a time work on a path of the cache. */
+/** Runs `work` while holding a lock on a cache path. The lock excludes all other threads and processes. */
 export function exclusively<T>(path: string, work: () => T, onWait?: (pid: number) => void): T {
   const lock = `${path}.lock`;
   for (let hasWaited = false; !tryToCreate(lock); hasWaited = true) {
@@ -67,7 +70,7 @@ export function exclusively<T>(path: string, work: () => T, onWait?: (pid: numbe
   }
 }
 
-/** The process that has the lock; null: it has ended. */
+/** Returns the ID of the process that holds the lock, or null if that process has exited. */
 function holderOf(lock: string): number | null {
   try {
     const pid = Number(readFileSync(lock, "utf8"));

@@ -1,22 +1,23 @@
 import { resolve } from "node:path";
 
-/** What the compiler or the linker says about one package. */
+/** The compiler or linker errors of one Go package. */
 export interface PackageFailure {
   readonly importPath: string;
   readonly errors: readonly CompilerError[];
 }
 
 export interface CompilerError {
-  /** Null: it has no position. */
+  /** The source file that has the error, or null if the error has no position. */
   readonly file: string | null;
   readonly line: number;
   readonly message: string;
 }
 
 /**
- * Reads the output of `go build`, in which a line `# path` begins the errors of a package. Sorts them by package.
+ * Parses the output of `go build`, in which a line `# path` begins the errors of a package. The result is sorted by
+ * package.
  *
- * @param folder the one in which it ran
+ * @param folder the folder in which `go build` ran
  */
 export function readFailures(output: string, folder: string): readonly PackageFailure[] {
   const [, ...blocks] = output.split(/^# /m);

@@ -28,20 +28,23 @@ export { BuildRefusal, type GoOptions };
 
 /** A Go program that is ready to run. */
 export interface GoProgram {
-  /** Its WebAssembly module, in the cache. */
+  /** The path of the program's WebAssembly module in the cache. */
   readonly file: string;
-  /** The directory that it sees as `/app`: that of its go.mod, or of a module that was built earlier. */
+  /**
+   * The directory that the program sees as `/app`: the directory of its go.mod, or of the WebAssembly module if that
+   * was prebuilt.
+   */
   readonly root: string;
   /** The SHA-256 of the module. */
   readonly hash: string;
   readonly info: BuildInfo;
 }
 
-/** What the cache knows about the last build of a package. */
+/** The cache's record of the last build of a Go package. */
 interface CacheEntry {
   readonly program: GoProgram;
   readonly stamps: readonly Stamp[];
-  /** The module of the build before. A campaign may still be running it. */
+  /** The WebAssembly module of the previous build, if any. It is kept because a campaign may still be running it. */
   readonly previous: string | null;
 }
 
@@ -61,10 +64,11 @@ export function preparedGoPrograms(): readonly (Shipment & { readonly program: G
 }
 
 /**
- * Builds a main package, unless the cache has its module, or checks a module that was built earlier. Worker threads get
- * what their parent has prepared, so an edit during a campaign does not change it.
+ * Returns a runnable Go program. For a main package, builds it unless its WebAssembly module is cached. For a prebuilt
+ * module, validates it. Worker threads reuse the program that their parent prepared, so editing the source during a
+ * campaign does not change the program.
  *
- * @param path absolute: the package's folder or one of its files, or a module
+ * @param path the absolute path of the package's folder, of one of its files, or of a WebAssembly module
  * @throws BuildRefusal
  */
 export function prepareGoProgram(path: string, options: GoOptions = {}): GoProgram {
@@ -120,7 +124,7 @@ function buildUnlessCached(folder: string, options: GoOptions): GoProgram {
   return exclusively(entryFile, update, (pid) => tell(`${label}: waiting for process ${pid}, which builds it too`));
 }
 
-/** Puts a module into the cache, where nobody overwrites it. */
+/** Stores a WebAssembly module in the cache under its content hash, so that it is never overwritten. */
 function store(origin: string, module: Buffer, root: string): GoProgram {
   const info = readBuildInfo(origin, module);
   const hash = sha256(module);

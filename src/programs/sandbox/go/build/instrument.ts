@@ -13,16 +13,21 @@ const COUNTERS_PACKAGE = "seatrial/counters";
 
 export const countersSource = (): string => readFileSync(new URL("./counters.go.txt", import.meta.url), "utf8");
 
-/** As in Go's profiles: lines and byte columns count from 1. */
+/**
+ * A block of Go code that has one coverage counter. As in Go's coverage profiles, lines and byte columns count from 1.
+ */
 type Block = readonly [startLine: number, startColumn: number, endLine: number, endColumn: number, statements: number];
 
-/** A file with a counter for each block. Lines and functions name the index of their block. */
+/**
+ * A Go file that is instrumented with a coverage counter for each block. The entries of `lines` and `functions` refer
+ * to their block by its index.
+ */
 export interface CountedFile {
-  /** The program gives the host this number with the counters. */
+  /** The ID of the file. The program passes it to the host together with the file's coverage counters. */
   readonly id: number;
-  /** The import path of its package, and its own name. */
+  /** The import path of the file's package, followed by the file name. */
   readonly name: string;
-  /** From the folder of go.mod. */
+  /** The path of the file, relative to the folder of go.mod. */
   readonly path: string;
   /** The SHA-256 of its source. */
   readonly hash: string;
@@ -31,12 +36,12 @@ export interface CountedFile {
   readonly functions: readonly (readonly [line: number, name: string, block: number])[];
 }
 
-/** Adds counters to the files of the main modules, with Go's own tool `cover`. */
+/** Adds coverage counters to the files of the main Go modules, using Go's own `cover` tool. */
 export class Instrumenter {
   readonly #go: Toolchain;
   readonly #overlay: Overlay;
   readonly #root: string;
-  /** By the path of the original. */
+  /** The instrumented source of each file and the description of its counters, by the path of the original file. */
   readonly #files = new Map<string, { readonly source: string; readonly counted: CountedFile | null }>();
   #tool: string | null = null;
 
@@ -48,7 +53,10 @@ export class Instrumenter {
     overlay.write(join(go.library, COUNTERS_PACKAGE, "counters.go"), countersSource());
   }
 
-  /** The text that is compiled for a file of a package. */
+  /**
+   * Returns the source to compile for a file of a package: instrumented if the package is in a main module, and
+   * otherwise unchanged.
+   */
   sourceOf({ ImportPath, Dir, Module }: GoPackage, name: string): string {
     const file = join(Dir!, name);
     if (Module?.Main !== true) return readFileSync(file, "utf8");
@@ -56,7 +64,10 @@ export class Instrumenter {
     return this.#files.get(file)!.source;
   }
 
-  /** Replaces the files that nothing else has replaced. */
+  /**
+   * Writes the instrumented source of each file of the main modules to the overlay, unless the overlay already replaces
+   * that file.
+   */
   apply(packages: readonly GoPackage[]): void {
     for (const one of packages.filter(({ Module }) => Module?.Main === true))
       for (const name of one.GoFiles ?? [])
@@ -64,7 +75,10 @@ export class Instrumenter {
           this.#overlay.write(join(one.Dir!, name), this.sourceOf(one, name));
   }
 
-  /** The counted ones among some files on the disk. */
+  /**
+   * Returns the coverage descriptions of those of the given files that have been instrumented. `files` are paths on
+   * disk.
+   */
   countedAmong(files: readonly string[]): readonly CountedFile[] {
     return files.flatMap((file) => this.#files.get(file)?.counted ?? []);
   }
@@ -116,7 +130,10 @@ function blocksIn(tables: string): readonly Block[] {
   ]);
 }
 
-/** A line belongs to the first block that has code in it, and a function to its first block. */
+/**
+ * Maps each source line and each function to a coverage block. A line belongs to the first block that has code on that
+ * line, and a function belongs to its first block.
+ */
 function positionsOf(source: string, blocks: readonly Block[]): Pick<CountedFile, "lines" | "functions"> {
   // With a character for each byte, columns are indexes.
   const texts = blankOut(Buffer.from(source).toString("latin1")).split("\n");

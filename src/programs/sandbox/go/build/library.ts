@@ -12,7 +12,10 @@ const KNOWN_RELEASE = "1.26";
 
 let hash: string | undefined;
 
-/** Identifies seatrial's changes of Go's library. It is the same in a checkout and in a package. */
+/**
+ * Returns a hash that identifies seatrial's changes to Go's standard library. The hash is the same in a checkout and in
+ * the published package.
+ */
 export function libraryHash(): string {
   const folder = new URL("../overlay/", import.meta.url);
   hash ??= sha256(
@@ -27,7 +30,11 @@ export function libraryHash(): string {
   return hash;
 }
 
-/** @throws BuildRefusal if a hook has no place in this release of Go */
+/**
+ * Writes seatrial's changes to Go's standard library into the overlay.
+ *
+ * @throws BuildRefusal if the code that a hook patches is not found in this release of Go
+ */
 export function changeLibrary(go: Toolchain, overlay: Overlay): void {
   let files: ReadonlyMap<string, string>;
   try {

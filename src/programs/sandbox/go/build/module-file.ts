@@ -5,14 +5,17 @@ import { libraryHash } from "./library.ts";
 import { BuildRefusal } from "./refusal.ts";
 
 export interface BuildInfo {
-  /** Identifies seatrial's changes to Go's library. The host fits only these. */
+  /**
+   * The hash of seatrial's changes to Go's standard library at build time. The host can only run modules whose hash
+   * matches its own.
+   */
   readonly library: string;
   readonly goVersion: string;
   /** The import path of the main package. */
   readonly package: string;
   /** The packages that use cgo on Linux, and were built without it. */
   readonly withoutCgo: readonly string[];
-  /** Null: the program does not use Antithesis' SDK. */
+  /** The Antithesis assertions in the program's source, or null if the program does not use Antithesis' SDK. */
   readonly assertions: readonly AssertionCall[] | null;
   /** The files of the main modules, for coverage. */
   readonly counted: readonly CountedFile[];
@@ -20,7 +23,7 @@ export interface BuildInfo {
 
 const HEADER = Buffer.from("\0asm\x01\0\0\0", "latin1");
 const CUSTOM_SECTION = 0;
-/** With its length. */
+/** The name of seatrial's custom WebAssembly section, prefixed with its length. */
 const SECTION_NAME = Buffer.from("\x08seatrial", "latin1");
 
 export function withBuildInfo(module: Buffer, info: BuildInfo): Buffer {
@@ -30,7 +33,11 @@ export function withBuildInfo(module: Buffer, info: BuildInfo): Buffer {
   return Buffer.concat([module, Buffer.from([CUSTOM_SECTION, ...size]), content]);
 }
 
-/** @throws BuildRefusal if the module cannot run in this release of seatrial */
+/**
+ * Reads the build information that seatrial has stored in a WebAssembly module.
+ *
+ * @throws BuildRefusal if the module cannot run in this release of seatrial
+ */
 export function readBuildInfo(file: string, module: Buffer): BuildInfo {
   const again = 'build it with "seatrial build PACKAGE --out FILE"';
   if (!module.subarray(0, HEADER.length).equals(HEADER))

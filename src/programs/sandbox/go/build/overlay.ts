@@ -1,14 +1,14 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 
-/** The files that the go command sees in the place of those on the disk: its flag `-overlay`. */
+/** The set of files that the go command sees instead of those on disk, through its `-overlay` flag. */
 export class Overlay {
   readonly #folder: string;
-  /** The file that has the content of each path. An empty one hides the path. */
+  /** Maps each overlaid path to the real file that holds its content. An empty string hides the path. */
   readonly #actual = new Map<string, string>();
   #written = 0;
 
-  /** @param folder an empty one, for the changed files */
+  /** @param folder an empty folder in which the changed files are stored */
   constructor(folder: string) {
     this.#folder = folder;
   }
@@ -21,14 +21,14 @@ export class Overlay {
     return this.#actual.has(path);
   }
 
-  /** Returns the file that has the content. */
+  /** Makes the go command see `content` at `path`. Returns the real file that holds the content. */
   write(path: string, content: string): string {
     const file = this.save(basename(path), content);
     this.#actual.set(path, file);
     return file;
   }
 
-  /** Creates a file that stands for no path, and returns it. */
+  /** Writes a temporary file that does not replace any path in the overlay, and returns its path. */
   save(name: string, content: string): string {
     const folder = join(this.#folder, String(this.#written++));
     mkdirSync(folder);
@@ -40,7 +40,7 @@ export class Overlay {
     this.#actual.set(path, "");
   }
 
-  /** Shows all files below a folder in a second place. */
+  /** Makes all files below `folder` also appear below `place`. */
   mirror(folder: string, place: string): void {
     for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
       const file = join(entry.parentPath, entry.name);
@@ -48,12 +48,12 @@ export class Overlay {
     }
   }
 
-  /** The path that a file provides the content of; the file itself if there is none. */
+  /** Returns the overlaid path whose content `file` holds, or `file` itself if there is no such path. */
   pathOf(file: string): string {
     return [...this.#actual].find(([, actual]) => actual === file)?.[0] ?? file;
   }
 
-  /** Writes the description that the go command reads, and returns the flag that names it. */
+  /** Writes the overlay's JSON file, and returns the `-overlay` flag that passes it to the go command. */
   flag(): string {
     const file = join(this.#folder, "overlay.json");
     writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(this.#actual) }));

@@ -4,7 +4,10 @@ import { spawn } from "node:child_process";
 import process from "node:process";
 import { createInterface } from "node:readline";
 
-/** A build may run the command several times. */
+/**
+ * The progress of a build so far. It is carried over between runs of `go build`, because one build may run that command
+ * several times.
+ */
 export interface ProgressState {
   readonly label: string;
   readonly startedMs: number;
@@ -15,7 +18,7 @@ export interface ProgressState {
 export interface ProgressReport {
   readonly hasFailed: boolean;
   readonly compiled: number;
-  /** All that the command has printed, except the names of packages. */
+  /** Everything that `go build` printed, except the package names. */
   readonly output: string;
 }
 

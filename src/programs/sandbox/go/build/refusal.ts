@@ -2,7 +2,10 @@ import { printable, printableLines } from "../../../../engine/narration/text.ts"
 
 const DETAIL_LINES_MAX = 20;
 
-/** A program that cannot be built. The message names it, the reason, and what the go command has said. */
+/**
+ * The error for a Go program that cannot be built. The message gives the program, the reason, and the output of the go
+ * command.
+ */
 export class BuildRefusal extends Error {
   constructor(program: string, reason: string, details = "") {
     const lines = details.trim() === "" ? [] : printableLines(details.trim().replaceAll("\t", "  ")).split("\n");

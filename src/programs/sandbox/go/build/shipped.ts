@@ -4,10 +4,14 @@ import { join, relative } from "node:path";
 import { foldersUpFrom } from "../../../../os/packages.ts";
 import type { GoOptions } from "./toolchain.ts";
 
-/** The folder with the modules and their list, at the top of the worker's copy of the project. */
+/**
+ * The folder that holds the prebuilt WebAssembly modules and their list, at the root of a worker's copy of the project.
+ */
 const FOLDER = ".seatrial-go";
 
-/** Paths start at the top of the copy. */
+/**
+ * An entry in the list of prebuilt Go programs. Its paths are relative to the root of the worker's copy of the project.
+ */
 interface Entry {
   readonly path: string;
   readonly options: GoOptions;
@@ -15,14 +19,19 @@ interface Entry {
   readonly root: string;
 }
 
-/** A program as a simulation names it, and what was made of it. */
+/**
+ * A Go program to send to workers: the path and build options that the simulation gave, and the program that was built
+ * from them.
+ */
 export interface Shipment {
   readonly path: string;
   readonly options: GoOptions;
   readonly program: { readonly file: string; readonly root: string; readonly hash: string };
 }
 
-/** The files to add to a copy of the folder `top`, with paths from there. */
+/**
+ * Returns the files that add the prebuilt programs to a copy of the folder `top`. Their paths are relative to `top`.
+ */
 export function packShipments(top: string, shipments: readonly Shipment[]): readonly [path: string, bytes: Buffer][] {
   const from = (path: string) => relative(top, path).replaceAll("\\", "/");
   const moduleOf = ({ program }: Shipment) => `${FOLDER}/${program.hash}.wasm`;
@@ -41,7 +50,10 @@ export function packShipments(top: string, shipments: readonly Shipment[]): read
   ];
 }
 
-/** The modules that were shipped for a path, with absolute paths. */
+/**
+ * Returns the prebuilt modules that were sent to this worker for the Go program at `path`. The paths in the result are
+ * absolute.
+ */
 export function shippedFor(path: string): readonly Omit<Entry, "path">[] {
   const top = foldersUpFrom(path).find((folder) => existsSync(join(folder, FOLDER, "list.json")));
   if (top === undefined) return [];

@@ -1,20 +1,23 @@
 // Reads and edits the top level of Go files. No edit moves a line, so errors and stack traces keep their positions.
 
-/** A top-level declaration. A group, such as `const (…)`, is one. Offsets count from the start of the file. */
+/**
+ * A top-level Go declaration. A group, such as `const (…)`, counts as one declaration. Offsets count from the start of
+ * the file.
+ */
 export interface Declaration {
   readonly keyword: "import" | "const" | "var" | "type" | "func";
-  /** Empty for a group. */
+  /** The declared name. Empty for a group, such as `const (…)`. */
   readonly name: string;
   readonly start: number;
   readonly end: number;
-  /** The same part of the file, with blanks for comments and for the content of literals. */
+  /** The source text of the declaration, with comments and the contents of literals replaced by spaces. */
   readonly code: string;
 }
 
 export interface FunctionDeclaration extends Declaration {
-  /** The name of the receiver's type; null: it is no method. */
+  /** The name of the receiver's type, or null if the function is not a method. */
   readonly receiver: string | null;
-  /** Each with its name, if it has one. */
+  /** The function's result types, each preceded by the result's name if it has one. */
   readonly results: readonly string[];
   /** The offset of the body's brace; `end` if there is no body. */
   readonly bodyStart: number;
@@ -29,7 +32,7 @@ export interface Edit {
 
 const COMMENT_OR_LITERAL = /\/\/.*|\/\*[\s\S]*?\*\/|`[^`]*`|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/g;
 
-/** The source with blanks for comments and for the content of literals. */
+/** Returns the source with comments and the contents of literals replaced by spaces. */
 export function blankOut(source: string): string {
   return source.replace(COMMENT_OR_LITERAL, (found) => {
     if (found.startsWith("/")) return found.replace(/[^\n]/g, " ");
@@ -37,7 +40,7 @@ export function blankOut(source: string): string {
   });
 }
 
-/** The offset behind the bracket that closes the one at `open`. */
+/** Returns the offset just after the bracket that closes the bracket at `open`. */
 function skipBrackets(code: string, open: number): number {
   let depth = 0;
   for (let at = open; at < code.length; at++) {
@@ -47,7 +50,7 @@ function skipBrackets(code: string, open: number): number {
   return code.length;
 }
 
-/** The offsets of some characters, outside brackets, from `start` on. */
+/** Yields the offset of each occurrence of one of `characters` that is outside brackets, from `start` on. */
 function* outsideBrackets(code: string, characters: string, start = 0): Generator<number> {
   for (let at = start; at < code.length; at = "([{".includes(code[at]!) ? skipBrackets(code, at) : at + 1)
     if (characters.includes(code[at]!)) yield at;
@@ -103,7 +106,7 @@ function readFunction(declaration: Declaration): FunctionDeclaration {
   return { ...declaration, name, receiver, results: parts.filter((part) => part !== ""), bodyStart: start + body };
 }
 
-/** The name of a file's package, and the offset behind it. */
+/** Returns the package name of a Go file, and the offset just after that name. */
 export function packageClauseIn(source: string): { readonly name: string; readonly end: number } {
   const [clause = "", name = ""] = /^\s*package\s+([^\s;]+)/.exec(blankOut(source)) ?? [];
   return { name, end: clause.length };
@@ -130,7 +133,9 @@ export function importsIn(source: string): readonly Import[] {
     });
 }
 
-/** Applies edits that do not overlap. The line breaks of a replaced part stay. */
+/**
+ * Applies edits that do not overlap. The line breaks of the replaced text are kept, so that line numbers do not change.
+ */
 export function applyEdits(source: string, edits: readonly Edit[]): string {
   let edited = "";
   let at = 0;
@@ -141,7 +146,7 @@ export function applyEdits(source: string, edits: readonly Edit[]): string {
   return edited + source.slice(at);
 }
 
-/** The offset of the first character of a line, which counts from 1. */
+/** Returns the offset of the first character of a line. Lines count from 1. */
 export function offsetOfLine(source: string, line: number): number {
   return source.split("\n", line - 1).reduce((offset, { length }) => offset + length + 1, 0);
 }

@@ -4,10 +4,10 @@ import { dirname, join } from "node:path";
 import { sha256 } from "./cache.ts";
 import { type GoPackage, type GoSettings, isBelow } from "./toolchain.ts";
 
-/** One file, the sources in a folder, or everything in a folder. */
+/** The extent of a stamp: a single file, the source files in a folder, or everything in a folder. */
 type Scope = "file" | "sources" | "all";
 
-/** The state of something that a build has read. */
+/** The recorded state of a file or folder that a build has read, used to detect later changes. */
 export type Stamp = readonly [scope: Scope, path: string, state: string];
 
 const SOURCE = /(?<!_test)\.(go|s|h|syso)$/;
@@ -25,7 +25,10 @@ export function isUnchanged(stamps: readonly Stamp[]): boolean {
   return stamps.every(([scope, path, state]) => stateOf(scope, path) === state);
 }
 
-/** Collects stamps. The first one of a path stays, so that an edit during the build causes another build. */
+/**
+ * Collects the stamps (recorded states) of the files that a build reads. Only the first stamp of a path is kept, so
+ * that an edit during the build causes a rebuild.
+ */
 export class Stamps {
   readonly #all = new Map<string, Stamp>();
   readonly #moduleCache: string;

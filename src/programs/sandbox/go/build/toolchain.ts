@@ -7,12 +7,12 @@ import { BuildRefusal } from "./refusal.ts";
 
 const SETTINGS = ["GOVERSION", "GOROOT", "GOMODCACHE", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT", "GOWASM"] as const;
 
-/** What `go env` says in the folder of a package. */
+/** The settings that `go env` reports in the folder of a package. */
 export type GoSettings = Readonly<Record<(typeof SETTINGS)[number], string>>;
 
 /** How a Go package is built. */
 export interface GoOptions {
-  /** Build tags, beside those in `GOFLAGS`. */
+  /** Build tags, in addition to those in `GOFLAGS`. */
   readonly tags?: readonly string[];
   /** Flags of the linker, such as `-X main.version=1.2.3`. */
   readonly ldflags?: string;
@@ -43,7 +43,10 @@ interface GoModule {
 
 const FIELDS = "ImportPath,Name,Dir,Standard,Module,GoFiles,CgoFiles,SFiles,EmbedFiles,Imports,Error";
 
-/** A host has no files of time zones, and some releases of Antithesis' SDK report nothing without their tag. */
+/**
+ * The build tags that seatrial always adds. A simulated host has no time zone files, and some releases of Antithesis'
+ * SDK report nothing without their tag.
+ */
 const OWN_TAGS = ["timetzdata", "enable_antithesis_sdk"];
 
 export const WASI = { GOOS: "wasip1", GOARCH: "wasm", CGO_ENABLED: "0" };
@@ -53,7 +56,11 @@ export const OUTPUT = { encoding: "utf8", maxBuffer: 2 ** 30 } as const;
 
 export const isBelow = (path: string, folder: string): boolean => path.startsWith(folder + sep);
 
-/** @throws BuildRefusal if there is no Go, or the package is in no module */
+/**
+ * Runs `go env` in a folder, and returns the settings.
+ *
+ * @throws BuildRefusal if Go is not installed, or the package is not in a module
+ */
 export function readSettings(folder: string): GoSettings {
   const { error, status, stdout, stderr } = spawnSync("go", ["env", "-json", ...SETTINGS], { ...OUTPUT, cwd: folder });
   if (error !== undefined)
@@ -98,7 +105,7 @@ export class Toolchain {
     return { ...this.#env, ...target };
   }
 
-  /** Returns the output. Throws BuildRefusal if the command fails. */
+  /** Runs the go command and returns its stdout. Throws BuildRefusal if the command fails. */
   run(args: readonly string[], target: NodeJS.ProcessEnv = {}): string {
     const how = { ...OUTPUT, cwd: this.folder, env: this.env(target) };
     const { error, status, stdout, stderr } = spawnSync(this.command, args, how);
@@ -106,14 +113,17 @@ export class Toolchain {
     return stdout;
   }
 
-  /** Packages with mistakes are listed, too. */
+  /** Runs `go list` and returns the packages, including those that have errors. */
   list(target: NodeJS.ProcessEnv, args: readonly string[], tags: readonly string[] = []): readonly GoPackage[] {
     const output = this.run(["list", "-e", `-json=${FIELDS}`, `-tags=${[...this.tags, ...tags]}`, ...args], target);
     return JSON.parse(`[${output.replace(/^\}\n\{/gm, "},{")}]`) as GoPackage[];
   }
 }
 
-/** Go keeps a toolchain that it has downloaded in the module cache, where it allows no overlay. */
+/**
+ * Returns the path of a cached, writable copy of GOROOT. The copy is needed because Go keeps a downloaded toolchain in
+ * the module cache, where it allows no overlay.
+ */
 function copyOf({ GOROOT, GOVERSION }: GoSettings): string {
   return cachedFolder([GOROOT, GOVERSION], (draft) => {
     cpSync(GOROOT, draft, { recursive: true });

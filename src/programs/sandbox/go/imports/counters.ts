@@ -3,14 +3,20 @@ import { addGoHits } from "../coverage.ts";
 import type { Calls } from "../wasm/instance.ts";
 import type { Memory } from "../wasm/memory.ts";
 
-/** The coverage counters of a program. The initializer of each file tells where its own are. */
+/**
+ * The coverage counters of a Go program. The initializer of each file registers the memory address of that file's
+ * counters.
+ */
 export class Counters {
   readonly #files: { readonly file: number; readonly at: number; readonly length: number }[] = [];
   readonly calls: Calls = {
     counters: (_memory, file: number, at: number, length: number) => void this.#files.push({ file, at, length }),
   };
 
-  /** Moves the hits out of the program, which may be killed after any step. */
+  /**
+   * Moves the coverage hit counts from the program's memory to this thread's totals, because the program may be killed
+   * after any step.
+   */
   collect(program: string, memory: Memory): void {
     if (!isCounting()) return;
     for (const { file, at, length } of this.#files) {

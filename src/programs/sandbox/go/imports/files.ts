@@ -6,17 +6,20 @@ import type { Kernel } from "../kernel/kernel.ts";
 import type { Calls } from "../wasm/instance.ts";
 import { type Memory, textAt } from "../wasm/memory.ts";
 
-/** The only directory that is open from the start. */
+/** The file descriptor of the root directory, the only directory that is open when the program starts. */
 const ROOT_FD = 3;
 const FOLLOWS_LINK = 1;
 const NONBLOCK = 4;
-/** The values of Linux, as in the overlay. */
+/** The flags of `flock` and `mmap`, with their Linux values. The overlay uses the same values. */
 const [LOCK_SH, LOCK_EX, LOCK_NB, PROT_WRITE, MAP_SHARED] = [1, 2, 4, 2, 1];
 
-/** A path as WASI passes it: a directory, and a text in memory that is relative to it. */
+/**
+ * A path as WASI passes it: the descriptor of a directory, and the address and length of a path relative to that
+ * directory.
+ */
 type PathArgs = [fd: number, at: number, length: number];
 
-/** The imports for descriptors of any kind, and for the disk. */
+/** Returns the WebAssembly imports that operate on descriptors of any kind, and on the disk. */
 export function fileCalls(kernel: Kernel): Calls {
   const { descriptors, files, devices, clock } = kernel;
   const { binding } = files;
@@ -38,7 +41,10 @@ export function fileCalls(kernel: Kernel): Calls {
     for (const [i, field] of fields.entries()) memory.setUint64(to + 8 * i, BigInt(field));
   }
 
-  /** The call that is completing. `wait` follows it, and names its goroutine. */
+  /**
+   * The most recently started sync call. The program calls `wait` next, which records the goroutine to wake when the
+   * sync completes.
+   */
   let syncing = { goroutine: 0 };
   function startSync(file: OpenFile): number {
     const call = { goroutine: 0 };
@@ -184,7 +190,7 @@ export function fileCalls(kernel: Kernel): Calls {
 
 type OpenArgs = [how: number, rights: bigint, inheritedRights: bigint, flags: number, to: number];
 
-/** Reads `lookupflags`, `oflags`, `rights` and `fdflags` of WASI. */
+/** Converts WASI's `lookupflags`, `oflags`, `rights` and `fdflags` to options for opening a file. */
 function openOptions(lookup: number, how: number, rights: bigint, flags: number): OpenOptions {
   const has = (bits: number, bit: number) => (bits & (1 << bit)) !== 0;
   const mustBeDirectory = has(how, 1);
@@ -195,7 +201,7 @@ function openOptions(lookup: number, how: number, rights: bigint, flags: number)
   };
 }
 
-/** A `dirent` of WASI, and the name behind it. */
+/** Encodes a WASI `dirent`, followed by the entry's name. */
 function directoryEntry(nextCookie: number, name: string, { inode, type }: FileStatus): Buffer {
   const head = Buffer.alloc(24);
   head.writeUInt32LE(nextCookie, 0);

@@ -3,18 +3,19 @@ import type { Kernel } from "../kernel/kernel.ts";
 import type { Calls } from "../wasm/instance.ts";
 import { type Memory, textAt } from "../wasm/memory.ts";
 
-/** Thrown through the program, which never goes on. */
+/** Thrown from an import to unwind the program's stack. The program never resumes afterwards. */
 export const STOPPED = new Error("the program has stopped");
 
 const EXECUTABLE = "/app/main";
-/** The garbage collector rests until the heap has this size. Most runs end before. */
+/** Go's garbage collector does not run until the heap reaches this size. Most runs end before that. */
 const HEAP_MINIMUM_BYTES = 48n << 20n;
 const MEMORY_MAX_BYTES = 2 ** 30;
 
 /**
- * The values of `simSchedule` in the overlay, of which each run has one: whether any runnable goroutine may be next; one
- * in how many locks, and operations on channels, let others run first; one in how many of those also lose time, and how
- * many microseconds at most.
+ * The goroutine scheduling policies, of which each run uses one. A row is the value of `simSchedule` in the overlay.
+ * Its columns are: whether any runnable goroutine may run next; N, where one in N lock operations yields to other
+ * goroutines; the same for channel operations; N, where one in N of those yields also delays the goroutine; and the
+ * longest delay in microseconds.
  */
 const SCHEDULES = [
   [0, 0, 0, 0, 0],
@@ -25,7 +26,7 @@ const SCHEDULES = [
   [1, 32, 8, 64, 2000],
 ] as const;
 
-/** The imports for arguments, clocks, random numbers, memory, pauses and the end of a process. */
+/** Returns the WebAssembly imports for arguments, clocks, random numbers, memory, pausing and exiting. */
 export function processCalls(kernel: Kernel): Calls {
   const { id, seed, args = [], env } = kernel.config;
   const defaults = {
@@ -81,7 +82,7 @@ export function processCalls(kernel: Kernel): Calls {
   };
 }
 
-/** The two calls by which WASI hands over a list of strings. */
+/** Returns the two WASI imports, `<name>_sizes_get` and `<name>_get`, that pass a list of strings to the program. */
 function listCalls(name: string, texts: readonly string[]): Calls {
   const items = texts.map((text) => Buffer.from(`${text}\0`));
   return {

@@ -5,16 +5,16 @@ import { Listener, Socket } from "../kernel/sockets.ts";
 import type { Calls } from "../wasm/instance.ts";
 import { type Memory, textAt } from "../wasm/memory.ts";
 
-/** The layouts of `subscription` and `event` in WASI. Both begin with eight bytes of the program's. */
+/** The memory layouts of WASI's `subscription` and `event`. Both begin with eight bytes of user data. */
 const SUBSCRIPTION = { bytes: 48, type: 8, fd: 16 };
 const EVENT = { bytes: 32, type: 10 };
 const DIRECTIONS = [null, "read", "write"] as const;
 const SHUTS_WRITING = 2;
 
-/** The imports for sockets, pipes and the poller. */
+/** Returns the WebAssembly imports for sockets, pipes and the poller. */
 export function streamCalls({ descriptors, sockets }: Kernel): Calls {
   const socketAt = (fd: number) => descriptors.getAs(fd, Socket, "ENOTSOCK");
-  /** Returns a descriptor, or a negative error number. */
+  /** Creates the import for `listen` or `connect`. The import returns a descriptor, or a negative error number. */
   const opening = (how: "listen" | "connect") => (memory: Memory, at: number, length: number, port: number) => {
     try {
       return descriptors.add(sockets[how](textAt(memory, at, length), port));
@@ -50,7 +50,7 @@ export function streamCalls({ descriptors, sockets }: Kernel): Calls {
     pipe(memory, to: number) {
       for (const [i, end] of createPipe().entries()) memory.setUint32(to + 4 * i, descriptors.add(end));
     },
-    // It never waits: the program pauses before it would.
+    // This poll never blocks: the program pauses before it would have to wait.
     poll_oneoff(memory, from: number, to: number, count: number, total: number) {
       const subscriptions = memory.bytes(from, count * SUBSCRIPTION.bytes);
       let ready = 0;

@@ -3,15 +3,16 @@ import { CALENDAR_START_MS } from "../../calendar.ts";
 
 /** Go's monotonic clock at the start of a process. It must not be 0. */
 const START_NS = 1e9;
-/** A timer that is further away is looked at again then. */
+/** The longest single wait for a timer. A timer that is due later is checked again after this time. */
 const WAIT_MAX_US = 86_400e6;
 
 /**
- * The clocks as Go reads them. Virtual time stands still during a step, but each reading is a nanosecond later than the
- * one before. Package initializers see the same times at every start, so that one snapshot serves all.
+ * The clocks as a Go program reads them. Virtual time does not advance during a step, but each reading is one
+ * nanosecond later than the previous one. Package initializers see the same times at every start, so that all starts
+ * can share one snapshot.
  */
 export class Clock {
-  /** The simulator's reading at this step. */
+  /** The simulator's clock reading at the current step. */
   now: Micros;
   wall: Micros;
   readonly #bootUs: Micros;
@@ -23,7 +24,7 @@ export class Clock {
     this.wall = wall;
   }
 
-  /** False during package initializers. */
+  /** Whether the clock follows the simulator's time. False while package initializers run. */
   get isLive(): boolean {
     return this.#isLive;
   }
@@ -42,7 +43,7 @@ export class Clock {
     return BigInt(wallUs) * 1000n + this.monotonicNs() - BigInt(this.#stepNs());
   }
 
-  /** The simulator's time at which Go's monotonic clock has a value. */
+  /** Returns the simulator time at which Go's monotonic clock reaches `monotonicNs`, but at most one day from now. */
   dueUs(monotonicNs: bigint): Micros {
     return Math.min(this.#bootUs + Math.ceil((Number(monotonicNs) - START_NS) / 1000), this.now + WAIT_MAX_US);
   }

@@ -3,14 +3,19 @@ import { type ERRNO, fail } from "./errors.ts";
 /** The types of files in WASI. */
 export const FILE_TYPE = { unknown: 0, device: 2, directory: 3, file: 4, socket: 6, link: 7 } as const;
 
-/** What a program has open. Calls never block. */
+/** An open file, socket, pipe or device of a program. Its methods never block. */
 export interface Descriptor {
   readonly type: number;
-  /** At most `length` bytes, and none at the end of the stream. Null: it has to wait. */
+  /**
+   * Reads at most `length` bytes. Returns an empty buffer at the end of the stream, and null if the caller has to wait
+   * for data.
+   */
   read(length: number): Buffer | null;
-  /** Takes all bytes. They are valid only during the call. */
+  /** Writes all of `bytes`, never just a part. The buffer is valid only during the call. */
   write(bytes: Buffer): void;
-  /** Whether a call would not have to wait. Left out: always. */
+  /**
+   * Returns whether a read or write could proceed without waiting. A descriptor without this method is always ready.
+   */
   isReady?(direction: "read" | "write"): boolean;
   close?(): void;
 }
@@ -30,7 +35,7 @@ export class Descriptors {
     return this.#open.get(fd) ?? fail("EBADF");
   }
 
-  /** The descriptor, which must be of a class. */
+  /** Returns the descriptor `fd` if it is an instance of `kind`. Otherwise fails with the error `or`. */
   getAs<T extends Descriptor>(fd: number, kind: abstract new (...args: never[]) => T, or: keyof typeof ERRNO): T {
     const found = this.get(fd);
     return found instanceof kind ? found : fail(or);
@@ -53,7 +58,7 @@ export class Descriptors {
 /**
  * Takes bytes from the start of a queue, as {@link Descriptor.read} does.
  *
- * @param chunks null is the end of the stream, and stays
+ * @param chunks the queue. A null entry marks the end of the stream, and is never removed
  */
 export function takeBytes(chunks: (Buffer | null)[], length: number): Buffer | null {
   if (chunks.length === 0) return null;
@@ -67,7 +72,7 @@ export function takeBytes(chunks: (Buffer | null)[], length: number): Buffer | n
   return taken.length === 1 ? taken[0]! : Buffer.concat(taken);
 }
 
-/** The reading and the writing end of a pipe without a limit. */
+/** Creates a pipe with an unlimited buffer, and returns its read end and its write end. */
 export function createPipe(): readonly [Descriptor, Descriptor] {
   const chunks: (Buffer | null)[] = [];
   let hasReader = true;

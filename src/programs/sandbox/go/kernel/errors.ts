@@ -24,10 +24,10 @@ export const ERRNO = {
   ESPIPE: 70,
 } as const;
 
-/** The same under the names that the shared TCP and disk use. */
+/** WASI's error numbers under libuv's names (`UV_…`), which the TCP and disk code shared with Node programs uses. */
 export const UV_ERRNO = Object.fromEntries(Object.entries(ERRNO).map(([name, errno]) => [`UV_${name}`, errno]));
 
-/** A call fails, and the program gets the number. */
+/** Thrown to fail a system call. The program receives `errno` as the call's result. */
 export class SystemError extends Error {
   readonly errno: number;
 

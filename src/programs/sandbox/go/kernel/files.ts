@@ -16,7 +16,7 @@ export interface OpenOptions {
   readonly reads: boolean;
   readonly writes: boolean;
   readonly appends: boolean;
-  /** Each write waits until it is durable. */
+  /** Whether each write waits until its data is durable. */
   readonly syncs: boolean;
   readonly creates: boolean;
   readonly isExclusive: boolean;
@@ -25,7 +25,7 @@ export interface OpenOptions {
   readonly followsLink: boolean;
 }
 
-/** A copy of a part of a file in the program's memory. */
+/** A memory mapping (`mmap`): a copy of a part of a file in the program's memory. */
 export interface Mapping {
   readonly inode: number;
   readonly offset: number;
@@ -42,20 +42,20 @@ export interface FileChange {
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR, O_TRUNC, S_IFDIR, S_IFLNK, S_IFMT } = constants;
 const TYPES = { [S_IFDIR]: FILE_TYPE.directory, [S_IFLNK]: FILE_TYPE.link };
 
-/** The fields of the disk are in the order of `struct stat`. */
+/** Converts the simulated disk's stat fields, which are in the order of `struct stat`, to a file status. */
 function statusOf(fields: ArrayLike<number | bigint>): FileStatus {
   const [, mode, links, , , , , inode, size, , seconds, nanos] = Array.from(fields, Number);
   const changedNs = seconds! < 0 ? 0n : BigInt(seconds!) * 1_000_000_000n + BigInt(nanos!);
   return { type: TYPES[mode! & S_IFMT] ?? FILE_TYPE.file, inode: inode!, links: links!, size: size!, changedNs };
 }
 
-/** The simulated disk of Node programs, as a Go program uses it. Paths are absolute. */
+/** Gives a Go program access to the same simulated disk that Node programs use. Paths are absolute. */
 export class Files {
   readonly binding: Disk["binding"];
   readonly opened = new Set<OpenFile>();
-  /** By their addresses. */
+  /** The memory mappings of files, by their addresses in the program's memory. */
   readonly mappings = new Map<number, Mapping>();
-  /** The changes that the mappings do not have yet. */
+  /** The file writes that have not yet been copied into the memory mappings. */
   readonly changes: FileChange[] = [];
 
   constructor({ binding }: Disk) {
@@ -94,7 +94,7 @@ export class Files {
 export class OpenFile implements Descriptor {
   readonly type: number;
   readonly options: OpenOptions;
-  /** Without symbolic links. The disk finds the entries of a directory by its path. */
+  /** The file's path, with symbolic links resolved. It is kept because the disk lists a directory by its path. */
   path: string;
   position = 0;
   lock: "shared" | "exclusive" | null = null;
@@ -135,7 +135,10 @@ export class OpenFile implements Descriptor {
     this.position = this.writeAt(this.position, bytes) + bytes.length;
   }
 
-  /** Returns where the bytes went. */
+  /**
+   * Writes `bytes` at `position`, or at the end of the file in append mode. Returns the offset at which they were
+   * written.
+   */
   writeAt(position: number, bytes: Buffer): number {
     if (!this.options.writes) fail("EBADF");
     const { size, inode } = this.status();
@@ -158,7 +161,10 @@ export class OpenFile implements Descriptor {
     Reflect.apply(this.#files.binding.fsync, undefined, [this.#fd, { oncomplete }]);
   }
 
-  /** As `flock`. The process is the only one of its host, but it may open a file twice. */
+  /**
+   * Tries to take or release a file lock, as `flock` does, and returns whether that succeeded. The process is alone on
+   * its host, but it can conflict with itself by opening a file twice.
+   */
   tryLock(lock: OpenFile["lock"]): boolean {
     const { inode } = this.status();
     const conflicts = (other: OpenFile) =>

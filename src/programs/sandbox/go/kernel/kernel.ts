@@ -20,19 +20,25 @@ import { type Listener, Sockets } from "./sockets.ts";
 
 type Message = Segment | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
 
-/** What a kernel needs from outside. */
+/** The services that the simulated kernel needs from the code that runs the program. */
 export interface KernelHost {
   shippedFile(path: string): ShippedFile | undefined;
   reportGap(name: string): void;
-  /** The stack of the call that is being answered, innermost frame first. Not during package initializers. */
+  /**
+   * Returns the Go stack of the system call that is being handled, innermost frame first. Not available while package
+   * initializers run.
+   */
   frames(): readonly GoFrame[];
 }
 
 const SIGTERM = 15;
-/** Requests of clients come from ports that the program's own connections do not reach. */
+/**
+ * The lowest source port for the requests of simulated clients. Their ports do not overlap with those of the program's
+ * own connections.
+ */
 const FIRST_CLIENT_PORT = 16_384;
 
-/** The operating system of one start of a Go program. It holds nothing of WebAssembly. */
+/** The simulated operating system of a Go program, from one start to its exit. It holds no WebAssembly state. */
 export class Kernel {
   readonly config: ProgramConfig;
   readonly host: KernelHost;
@@ -43,9 +49,11 @@ export class Kernel {
   readonly network: Network<Segment>;
   readonly files: Files;
   readonly sockets: Sockets;
-  /** Numbers of signals, and addresses of goroutines whose calls have completed. */
+  /**
+   * The events to deliver to the program: signal numbers, and the addresses of goroutines whose calls have completed.
+   */
   readonly events: number[] = [];
-  /** When Go's next timer is due; null: there is none. */
+  /** The time at which Go's next timer is due, or null if there is no timer. */
   timerUs: Micros | null = null;
   exitCode: number | null = null;
   hasCrashed = false;
@@ -54,7 +62,9 @@ export class Kernel {
   #told: ProgramStatus["told"] = null;
   readonly #tcp: ReturnType<typeof createTcp>;
   #effects: Effect<ProgramTypes>[] = [];
-  /** Effects that come last: after a synced write, everything behind it waits. */
+  /**
+   * The effects that go at the end of the step's list, because all effects after a synced write wait for that write.
+   */
   #trailing: Effect<ProgramTypes>[] = [];
   #tasks: { readonly dueUs: Micros; readonly run: () => void }[] = [];
   readonly #durable = new Map<number, () => void>();
@@ -125,13 +135,13 @@ export class Kernel {
     return this.clock.isLive && isDrawOfPrime(length, this.host.frames) ? primeNear(drawn) : drawn;
   }
 
-  /** Reports a gap, and lets the call fail. */
+  /** Reports an unsupported call, and fails the call with ENOSYS. */
   unsupported(name: string): never {
     this.host.reportGap(name);
     fail("ENOSYS");
   }
 
-  /** Takes an input of the simulator. The program runs afterwards. */
+  /** Begins a step by applying an input from the simulator. The caller runs the program afterwards. */
   begin(kind: string, { now, wall }: ClockReading, from: string, body: unknown): void {
     Object.assign(this.clock, { now, wall });
     this.output.printed = [];
@@ -166,7 +176,10 @@ export class Kernel {
     return [{ kind: "setTimer", name: "wake", minUs: us, maxUs: us }];
   }
 
-  /** A message to itself tells the process when the write is durable. */
+  /**
+   * Persists a record with sync, and calls `then` once it is durable. The process learns of that through a message that
+   * it sends to itself after the write.
+   */
   #sync(record: DiskRecord, then: () => void): void {
     const message: Message = { kind: "durable", serial: ++this.#serial };
     this.#durable.set(message.serial, then);

@@ -1,21 +1,24 @@
 import { isObject } from "../../../../engine/checkers/plain-data.ts";
 import { createDevice, type Descriptor, NO_BYTES } from "./descriptors.ts";
 
-/** A line with this and a JSON object sets fields of `state.exports`. */
+/** A printed line that has this prefix followed by a JSON object sets fields of `state.exports`. */
 const STATE_PREFIX = "seatrial:state ";
 
-/** What a program prints. */
+/** Collects the lines that a program prints to stdout and stderr. */
 export class Output {
   readonly stdout = this.#stream(0);
   readonly stderr = this.#stream(1);
-  /** The lines of this step. */
+  /** The lines printed during the current step. */
   printed: string[] = [];
-  /** It is replaced when it changes. */
+  /**
+   * The state that the program has published with `seatrial:state` lines. On a change, the object is replaced instead
+   * of mutated.
+   */
   exports: Readonly<Record<string, unknown>> = {};
   /** The unfinished line of each stream. One character stands for one byte. */
   readonly #unfinished = ["", ""];
 
-  /** The program has ended. */
+  /** Prints the unfinished line of each stream. Called when the program has exited. */
   flush(): void {
     for (const line of this.#unfinished) if (line !== "") this.#print(line);
   }

@@ -15,10 +15,13 @@ interface Parser {
 }
 type ParserClass = (new () => Parser) & Readonly<Record<`kOn${string}` | "RESPONSE", number>>;
 
-/** What Node's client says in the same case. */
+/** The error message for a connection that closes without a response. Node's HTTP client uses the same message. */
 const HANG_UP = "socket hang up";
 
-/** The server's end of a connection on which a client of the simulation sends one request. It has no network. */
+/**
+ * The server's end of a connection on which a simulated client sends one HTTP request. The connection does not go
+ * through the simulated network.
+ */
 export class RequestSocket extends Socket {
   readonly #unread: (Buffer | null)[];
   readonly #parser: Parser;
@@ -104,7 +107,11 @@ function responseParser(hasNoBody: boolean, done: (answer: HttpAnswer) => void):
   return parser;
 }
 
-/** @param fields names and values in turn */
+/**
+ * Converts raw HTTP header fields to an object with lower-case names.
+ *
+ * @param fields alternating header names and values
+ */
 function headersOf(fields: readonly string[]): HttpHeaders {
   const all = new Map<string, string[]>();
   for (let i = 0; i < fields.length; i += 2) {

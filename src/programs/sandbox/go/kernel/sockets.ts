@@ -21,7 +21,9 @@ export abstract class Socket implements Descriptor {
   readonly type = FILE_TYPE.socket;
   local: Endpoint = { address: ANY, port: 0 };
   remote: Endpoint = { address: ANY, port: 0 };
-  /** The result of connecting, or the reason that the connection has broken. */
+  /**
+   * The error number of the attempt to connect, or of the failure that broke the connection. 0 if there is no error.
+   */
   errno = 0;
   /** Whether its peer speaks real TLS. */
   hasTls = false;
@@ -33,7 +35,7 @@ export abstract class Socket implements Descriptor {
   abstract close(): void;
 }
 
-/** One end of a TCP connection. What arrives waits in the handle until the program reads it. */
+/** An endpoint of a TCP connection. Incoming data is buffered in the handle until the program reads it. */
 class Connection extends Socket {
   readonly #handle: Handle;
 
@@ -102,9 +104,9 @@ export class Listener extends Socket {
   }
 }
 
-/** The simulated TCP of Node programs, as a Go program uses it. */
+/** Gives a Go program access to the same simulated TCP that Node programs use. */
 export class Sockets {
-  /** The oldest comes first. */
+  /** The listening sockets, oldest first. */
   readonly listeners = new Set<Listener>();
   readonly #id: ProcessId;
   readonly #goPeers: readonly ProcessId[];

@@ -1,6 +1,6 @@
 /**
- * Finds the calls of Antithesis' package `assert` in Go sources. The SDK reports only assertions that are evaluated, so
- * nothing else tells which ones a run has missed.
+ * Finds the calls to Antithesis' `assert` package in Go sources. The SDK reports only the assertions that are
+ * evaluated, so this is the only way to know which assertions a run never reached.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,11 +9,11 @@ import { unquote } from "./key-values.ts";
 /** An assertion in a source file. */
 export interface AssertionCall {
   /**
-   * `always` must be evaluated and never be false. `never-false` need not be evaluated, and `unreachable` must not be.
-   * `sometimes` must be true once.
+   * The kind of assertion. `always` must be evaluated and never be false. `never-false` must never be false, but need
+   * not be evaluated. `unreachable` must never be evaluated. `sometimes` must be true at least once.
    */
   readonly kind: "always" | "never-false" | "unreachable" | "sometimes";
-  /** Null: it is not a string literal. */
+  /** The assertion's message, or null if the message is not a string literal. */
   readonly message: string | null;
   /** The import path of its package, and the name of its file. */
   readonly file: string;
@@ -34,7 +34,10 @@ export interface ListedPackage {
 const SDK = "github.com/antithesishq/antithesis-sdk-go/assert";
 const COMPARISON = "(?:Greater|Less)Than(?:OrEqualTo)?";
 
-/** The functions of the package, and the position of their argument `message`. */
+/**
+ * The functions of Antithesis' `assert` package: a pattern for the name, the kind of assertion, and the index of the
+ * `message` argument.
+ */
 const FUNCTIONS: readonly (readonly [RegExp, AssertionCall["kind"], number])[] = [
   [/^Always(Some)?$/, "always", 1],
   [new RegExp(`^Always${COMPARISON}$`), "always", 2],
@@ -48,7 +51,7 @@ const FUNCTIONS: readonly (readonly [RegExp, AssertionCall["kind"], number])[] =
 /** A comment, a string, a rune, a word, or any other character. */
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|"(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\\n]|\\.)*'|[\p{L}\p{N}_]+|\S/gu;
 
-/** Null: the program does not use the SDK. */
+/** Returns the Antithesis assertions in the sources of the packages, or null if no package uses the SDK. */
 export function findAssertions(packages: readonly ListedPackage[]): readonly AssertionCall[] | null {
   const users = packages.filter(({ Imports = [] }) => Imports.includes(SDK));
   if (users.length === 0) return null;
@@ -85,7 +88,7 @@ function callsIn(source: string): readonly Omit<AssertionCall, "file" | "isOwn">
   });
 }
 
-/** The tokens of each argument of the call whose parenthesis is at an index. */
+/** Returns the tokens of each argument of a call. `open` is the index of the call's opening parenthesis. */
 function argumentsAt(tokens: readonly string[], open: number): readonly (readonly string[])[] {
   const all: string[][] = [[]];
   for (let at = open + 1, depth = 0; at < tokens.length; at++) {

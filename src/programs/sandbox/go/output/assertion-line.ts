@@ -1,4 +1,7 @@
-/** What Antithesis' SDK writes to the file in `ANTITHESIS_SDK_LOCAL_OUTPUT`: one JSON object per line. */
+/**
+ * Parses the output that Antithesis' SDK writes to the file named by `ANTITHESIS_SDK_LOCAL_OUTPUT`: one JSON object per
+ * line.
+ */
 import { isObject } from "../../../../engine/checkers/plain-data.ts";
 import { jsonObject } from "./log-line.ts";
 
@@ -15,12 +18,18 @@ export interface AssertionHit {
 
 const ASSERTION = '{"antithesis_assert":';
 
-/** Whether a line is one of the SDK's: an assertion, its version, or guidance for Antithesis' search. */
+/**
+ * Returns whether Antithesis' SDK printed the line: an assertion, the SDK's version, or guidance for Antithesis'
+ * search.
+ */
 export function isSdkLine(line: string): boolean {
   return line.startsWith('{"antithesis_');
 }
 
-/** Null: the line has no assertion, or only declares one. */
+/**
+ * Parses an evaluated assertion from a line of Antithesis' SDK. Returns null if the line has no assertion, or only
+ * declares one.
+ */
 export function parseAssertionLine(line: string): AssertionHit | null {
   // The program may have printed the beginning of a line of its own.
   const start = line.indexOf(ASSERTION);

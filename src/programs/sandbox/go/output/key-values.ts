@@ -14,7 +14,10 @@ const CONTROLS: Readonly<Record<string, string>> = {
   v: "\v",
 };
 
-/** The pairs of a text, with unquoted values. Null: it does not consist of pairs. */
+/**
+ * Parses the `key=value` pairs of a text, and unquotes the values. Returns null if the text does not consist of such
+ * pairs.
+ */
 export function parsePairs(text: string): Record<string, string> | null {
   const pairs: [string, string][] = [];
   const end = text.trimEnd().length;
@@ -30,7 +33,7 @@ export function parsePairs(text: string): Record<string, string> | null {
   return Object.fromEntries(pairs);
 }
 
-/** The string literal that begins at a position, with its quotation marks. */
+/** Returns the string literal that begins at offset `at`, including its quotation marks, or null if there is none. */
 export function quotedAt(text: string, at: number): string | null {
   return matchAt(QUOTED, text, at)?.[0] ?? null;
 }
@@ -43,7 +46,10 @@ export function unquote(literal: string): string {
   });
 }
 
-/** klog and hclog print lists and structs without quotation marks, so a value ends only at a key outside brackets. */
+/**
+ * Returns the offset at which the value of a `key=value` pair ends. klog and hclog print lists and structs without
+ * quotation marks, so a value ends only at a key that is outside brackets.
+ */
 function endOfValue(text: string, from: number, end: number): number {
   let depth = 0;
   for (let at = from; at < end; at++) {

@@ -1,9 +1,9 @@
-/** One line of Go's common loggers: zap, klog, slog, hclog, logrus and the package `log`. */
+/** Parses a line printed by one of Go's common loggers: zap, klog, slog, hclog, logrus and the `log` package. */
 import { isObject } from "../../../../engine/checkers/plain-data.ts";
 import { withoutColors } from "../../../../engine/narration/text.ts";
 import { parsePairs, quotedAt, unquote } from "./key-values.ts";
 
-/** `fatal` also stands for zap's and logrus's `panic`. */
+/** The severity of a log entry. The `panic` level of zap and logrus is mapped to `fatal`. */
 export type LogLevel = "debug" | "info" | "warn" | "error" | "fatal";
 
 /** A log entry, without its time. */
@@ -29,7 +29,7 @@ const LEVELS: readonly (readonly [RegExp, LogLevel])[] = [
 const KLOG_LEVELS: Readonly<Record<string, LogLevel>> = { I: "info", W: "warn", E: "error", F: "fatal" };
 const TIME_KEYS = ["ts", "time", "timestamp", "@timestamp"];
 
-/** Null: the line is in none of the known formats. */
+/** Parses a log line. Returns null if the line is in none of the known formats. */
 export function parseLogLine(line: string): LogEntry | null {
   const text = withoutColors(line);
   if (text.startsWith("{")) return fromJson(text);
@@ -38,7 +38,7 @@ export function parseLogLine(line: string): LogEntry | null {
   );
 }
 
-/** `{"level":"info","ts":…,"msg":"…"}`. hclog begins its own keys with `@`. */
+/** Parses a JSON log line, such as `{"level":"info","ts":…,"msg":"…"}`. hclog prefixes its own keys with `@`. */
 function fromJson(text: string): LogEntry | null {
   const all = jsonObject(text);
   if (all === null) return null;
@@ -58,7 +58,10 @@ function fromJson(text: string): LogEntry | null {
   return fromFields(all);
 }
 
-/** `E0101 00:00:01.000000       1 file.go:12] "message" key="value"`, or free text after the bracket. */
+/**
+ * Parses a klog line, such as `E0101 00:00:01.000000 1 file.go:12] "message" key="value"`. Free text may follow the
+ * bracket instead.
+ */
 function fromKlog(text: string): LogEntry | null {
   const [, letter, caller, rest = ""] = /^([IWEF])\d{4} [\d:.]+ +\d+ (\S+:\d+)\] (.*)$/s.exec(text) ?? [];
   if (letter === undefined) return null;
@@ -67,7 +70,10 @@ function fromKlog(text: string): LogEntry | null {
   return entryOf(KLOG_LEVELS[letter]!, pairs === null ? rest : unquote(quoted!), { ...pairs, caller });
 }
 
-/** Time, level, logger, caller, message and fields as JSON, with tabs between them. Only level and message are sure. */
+/**
+ * Parses a line in zap's console format: time, level, logger, caller, message and JSON fields, separated by tabs. Only
+ * the level and the message are always present.
+ */
 function fromZapConsole(text: string): LogEntry | null {
   const columns = text.split("\t");
   const [name = "", ...rest] = /^\d/.test(text) ? columns.slice(1) : columns;
@@ -81,7 +87,7 @@ function fromZapConsole(text: string): LogEntry | null {
   return entryOf(level, rest.join("\t"), { logger, caller, ...fields });
 }
 
-/** `2026-01-01T00:00:01.000Z [WARN]  raft: message: key=value` */
+/** Parses an hclog line, such as `2026-01-01T00:00:01.000Z [WARN]  raft: message: key=value`. */
 function fromHclog(text: string): LogEntry | null {
   const [, name = "", logger, rest = ""] =
     /^\d{4}-\S+ \[([A-Z]+)\] +(?:([\w.-]+): (?![^\s=]+=))?(.*)$/s.exec(text) ?? [];
@@ -89,7 +95,10 @@ function fromHclog(text: string): LogEntry | null {
   return level === null ? null : withTrailingPairs(level, rest, /: (?=[^\s="]+=)/, { logger });
 }
 
-/** `2026/01/01 00:00:01 message`. slog's default handler and etcd's Raft put a level before the message. */
+/**
+ * Parses a line of Go's `log` package, such as `2026/01/01 00:00:01 message`. slog's default handler and etcd's Raft
+ * put a level before the message.
+ */
 function fromLog(text: string): LogEntry | null {
   const rest = /^[a-z]*\d{4}\/\d\d\/\d\d \d\d:\d\d:[\d.]+ (.*)$/s.exec(text)?.[1];
   if (rest === undefined) return null;
@@ -98,14 +107,14 @@ function fromLog(text: string): LogEntry | null {
   return level === null ? entryOf("info", rest, {}) : withTrailingPairs(level, message, / (?=[^\s="]+=)/);
 }
 
-/** logrus with colours: `WARN[0001] message    key=value` */
+/** Parses a line in logrus's coloured format, such as `WARN[0001] message    key=value`. */
 function fromLogrus(text: string): LogEntry | null {
   const [, name = "", rest = ""] = /^([A-Z]{4,7}) *\[\d[^\]]*\] (.*)$/s.exec(text) ?? [];
   const level = levelOf(name);
   return level === null ? null : withTrailingPairs(level, rest, / (?=[^\s="]+=)/);
 }
 
-/** slog's text handler, and logrus: `time=… level=INFO msg="message" key=value` */
+/** Parses a line of slog's text handler or of logrus, such as `time=… level=INFO msg="message" key=value`. */
 function fromPairs(text: string): LogEntry | null {
   const pairs = /^(time|ts|level)=/.test(text) ? parsePairs(text) : null;
   return pairs === null ? null : fromFields(pairs);
@@ -134,7 +143,7 @@ function entryOf(level: LogLevel, message: string, all: Fields): LogEntry {
   };
 }
 
-/** A string itself, and any other value as JSON. */
+/** Returns a string unchanged, and any other value as JSON. */
 export function textOfValue(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
@@ -143,7 +152,7 @@ function levelOf(name: string): LogLevel | null {
   return LEVELS.find(([pattern]) => pattern.test(name))?.[1] ?? null;
 }
 
-/** Null: the text is no JSON object. */
+/** Parses a JSON object. Returns null if the text is not one. */
 export function jsonObject(text: string): Fields | null {
   if (!text.startsWith("{")) return null;
   try {

@@ -1,11 +1,14 @@
-/** Groups the lines that a Go program has printed in one step: a panic or a log entry may have many. */
+/**
+ * Groups the lines that a Go program has printed in one step into items, because a panic or a log entry may span many
+ * lines.
+ */
 import { type AssertionHit, isSdkLine, parseAssertionLine } from "./assertion-line.ts";
 import { type LogEntry, parseLogLine, textOfValue } from "./log-line.ts";
 import { culpritsOf, frameAt, type GoFrame, isGoroutineHeader, parseStack } from "./stack.ts";
 
 /** A panic, or a fatal error of the runtime. */
 export interface GoPanic {
-  /** It begins with `panic: ` or `fatal error: `. */
+  /** The panic's message, which begins with `panic: ` or `fatal error: `. */
   readonly message: string;
   /** The calls that led to it, innermost first, without those in Go's library and in loggers. */
   readonly frames: readonly GoFrame[];
@@ -13,16 +16,16 @@ export interface GoPanic {
   readonly isRecovered: boolean;
 }
 
-/** Some lines of output, and what they mean. */
+/** A group of consecutive output lines, classified as a log entry, a panic, an assertion or plain text. */
 export type OutputItem = { readonly lines: readonly string[] } & (
   | { readonly kind: "log"; readonly entry: LogEntry }
   | { readonly kind: "panic"; readonly panic: GoPanic }
-  /** A line of Antithesis' SDK. Null: it reports no result of an assertion. */
+  /** A line printed by Antithesis' SDK. `hit` is null if the line does not report the result of an assertion. */
   | { readonly kind: "assertion"; readonly hit: AssertionHit | null }
   | { readonly kind: "text" }
 );
 
-/** Every line is in exactly one item. */
+/** Groups output lines into log entries, panics, assertions and plain text. Every line belongs to exactly one item. */
 export function readOutput(lines: readonly string[]): readonly OutputItem[] {
   const items: OutputItem[] = [];
   for (let at = 0; at < lines.length; at += items.at(-1)!.lines.length)
@@ -32,7 +35,7 @@ export function readOutput(lines: readonly string[]): readonly OutputItem[] {
   return items;
 }
 
-/** The first panic in some lines, recovered or not. It is cheap if there is none. */
+/** Returns the first panic in the lines, recovered or not, or null. The search is cheap if there is no panic. */
 export function findPanic(lines: readonly string[]): GoPanic | null {
   if (!lines.some((line) => line.includes("panic") || line.includes("fatal error: "))) return null;
   return readOutput(lines).find((item) => item.kind === "panic")?.panic ?? null;
@@ -43,7 +46,10 @@ function assertionAt(lines: readonly string[], at: number): OutputItem | null {
   return isSdkLine(line) ? { kind: "assertion", hit: parseAssertionLine(line), lines: [line] } : null;
 }
 
-/** The runtime prints the message and the goroutines, and ends the process. */
+/**
+ * Parses a crash that begins at line `at`, or returns null if none does. In a crash, the runtime prints the message and
+ * the goroutine stacks, and ends the process.
+ */
 function crashAt(all: readonly string[], at: number): OutputItem | null {
   if (!isCrashHeader(all[at]!)) return null;
   const lines = all.slice(at);
@@ -74,7 +80,11 @@ function logAt(all: readonly string[], at: number): OutputItem | null {
   return panic === null ? { kind: "log", entry, lines } : { kind: "panic", panic, lines };
 }
 
-/** klog prints a value with line breaks as `key=<`, its lines after tabs, and ` >`. This quotes it like the others. */
+/**
+ * Joins a multi-line klog entry into one line, and returns it with the index of the next line. klog prints a value that
+ * has line breaks as `key=<`, then its lines indented by tabs, then ` >`. The result quotes such a value like any
+ * other.
+ */
 function joinValues(lines: readonly string[], at: number): { readonly text: string; readonly end: number } {
   let text = lines[at]!;
   let end = at + 1;
@@ -89,7 +99,10 @@ function joinValues(lines: readonly string[], at: number): { readonly text: stri
   return { text, end };
 }
 
-/** Releases of k8s.io/apimachinery and controller-runtime differ in where they put the value. */
+/**
+ * Matches the log message for a recovered panic. Releases of k8s.io/apimachinery and controller-runtime differ in where
+ * they put the panic's value.
+ */
 const RECOVERED = /^(?:Observed a panic(?: in reconciler)?(?:$|: )|http2?: panic serving \S+: )(.*)$/s;
 
 function recoveredPanicOf({ message, fields }: LogEntry, below: readonly string[]): GoPanic | null {

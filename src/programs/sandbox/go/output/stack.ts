@@ -1,7 +1,10 @@
-/** Stacks as Go's runtime and zap print them: a line with the function, then one with a tab, the file and the line. */
+/**
+ * Parses stack traces as Go's runtime and zap print them. A frame is a line with the function, then a tab-indented line
+ * with the file and line number.
+ */
 
 export interface GoFrame {
-  /** With its package: `example.com/app/store.(*Store).Get`. */
+  /** The name of the function, qualified with its package: `example.com/app/store.(*Store).Get`. */
   readonly function: string;
   readonly file: string;
   readonly line: number;
@@ -18,13 +21,13 @@ const STANDARD_LIBRARY = new RegExp(
     .join(" ")
     .replaceAll(" ", "|")})(/|\\.[^/]*$))`,
 );
-/** They panic on behalf of their callers. */
+/** Matches the functions of logging libraries, which panic on behalf of their callers. */
 const LOGGER = /^(go\.uber\.org\/zap|k8s\.io\/klog|github\.com\/(sirupsen\/logrus|go-logr))\b|\.(Panic|Fatal)(f|ln)?$/;
 
-/** What the build adds to a program in place of Linux. */
+/** Matches the files that seatrial's build adds to a program to stand in for Linux. */
 const OWN_FILE = /^seatrial\/|\/seatrial_support\.go$/;
 
-/** The frame whose first line is at an index; null: there is none. */
+/** Parses the stack frame that begins at `lines[at]`. Returns null if there is none. */
 export function frameAt(lines: readonly string[], at: number): GoFrame | null {
   const [, file, line] = PLACE.exec(lines[at + 1] ?? "") ?? [];
   if (file === undefined) return null;
@@ -46,7 +49,10 @@ export function isGoroutineHeader(line: string): boolean {
   return /^goroutine \d+ .*\[.*\]:$/.test(line);
 }
 
-/** The frames that led to a panic, without its handlers, Go's library, loggers and seatrial's own files. */
+/**
+ * Returns the frames that led to a panic, leaving out panic handlers, Go's standard library, loggers and seatrial's own
+ * files.
+ */
 export function culpritsOf(frames: readonly GoFrame[]): readonly GoFrame[] {
   // A handler may panic again. The outermost panic was the first.
   const first = frames.findLastIndex((frame) => frame.function === "panic" || frame.function === "runtime.gopanic");
@@ -56,7 +62,10 @@ export function culpritsOf(frames: readonly GoFrame[]): readonly GoFrame[] {
     .filter((frame) => !OWN_FILE.test(frame.file));
 }
 
-/** `file:line` of the first frame. If that is in a dependency, also of the first in the program's own module. */
+/**
+ * Returns `file:line` of the first frame. If that frame is in a dependency, appends `file:line` of the first frame in
+ * the program's own module.
+ */
 export function describePlace(frames: readonly GoFrame[]): string {
   const shown = new Set([frames[0], frames.find(({ file }) => !file.includes("@v"))]);
   return [...shown]

@@ -1,9 +1,9 @@
-/** A change of a file of Go's library. It adds no line, so the line numbers in stack traces stay true. */
+/** A patch to a file of Go's standard library. It adds no lines, so that line numbers in stack traces stay correct. */
 export interface Hook {
-  /** Its path below `$GOROOT/src`. */
+  /** The path of the file to patch, relative to `$GOROOT/src`. */
   readonly file: string;
   readonly find: RegExp;
-  /** As for `String.replace`. */
+  /** The text that replaces the match, with the same `$` patterns as in `String.replace`. */
   readonly replacement: string;
 }
 

@@ -2,16 +2,19 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { HOOKS } from "./hooks.ts";
 
-/** The packages that get one more file. It is in this folder, and has the last part of their name. */
+/**
+ * The standard library packages to which seatrial adds a file. The file is in this folder, and is named after the last
+ * part of the package's path.
+ */
 const EXTENDED = ["runtime", "sync", "math/rand", "syscall", "os", "net", "crypto/tls"];
 
 /**
- * The changed and added files of Go's library, by their paths below `$GOROOT/src`. Any change of them makes Go compile
- * every package again, so behaviour that may change belongs in the host.
+ * Returns the changed and added files of Go's standard library, by their paths below `$GOROOT/src`. Any change to these
+ * files makes Go recompile every package, so behaviour that may change belongs in the host.
  *
  * Throws if a hook does not fit this release of Go.
  *
- * @param read gives the text of an installed file
+ * @param read returns the text of an installed file
  */
 export function libraryOverlay(read: (path: string) => string): Map<string, string> {
   const files = new Map<string, string>();

@@ -21,7 +21,7 @@ export const OPCODE = {
   i32Sub: 0x6b,
   prefix: 0xfc,
 } as const;
-/** The magic number and the version. */
+/** The size of a WebAssembly module's header: the magic number and the version. */
 export const HEADER_BYTES = 8;
 
 export interface Section {
@@ -42,7 +42,7 @@ export class Reader {
     return this.at >= this.bytes.length;
   }
 
-  /** An unsigned LEB128. */
+  /** Reads an unsigned LEB128 number. */
   number(): number {
     for (let value = 0, factor = 1; ; factor *= 128) {
       const byte = this.bytes.readUInt8(this.at++);
@@ -51,7 +51,7 @@ export class Reader {
     }
   }
 
-  /** Bytes that follow their number. */
+  /** Reads a length, and then that many bytes. */
   sized(): Buffer {
     const size = this.number();
     this.at += size;
@@ -65,21 +65,21 @@ export class Reader {
   }
 }
 
-/** Sections, or the subsections of the section of names. */
+/** Reads the sections of a WebAssembly module, or the subsections of its name section. */
 export function readSections(reader: Reader): readonly Section[] {
   const sections: Section[] = [];
   while (!reader.isAtEnd) sections.push({ id: reader.number(), content: reader.sized() });
   return sections;
 }
 
-/** The LEB128 of a number that is not negative. It is valid both as a signed and as an unsigned one. */
+/** Encodes a non-negative number as LEB128. The encoding is valid both as signed and as unsigned LEB128. */
 export function encodeNumber(value: number): number[] {
   const bytes: number[] = [];
   for (; value >= 0x40; value = Math.floor(value / 128)) bytes.push(0x80 | (value % 128));
   return [...bytes, value];
 }
 
-/** A section that is a vector, with more items at its end. */
+/** Appends items to the content of a section that is a vector, and updates the item count. */
 export function appendItems(content: Buffer, items: readonly (readonly number[])[]): Buffer {
   const reader = new Reader(content);
   const count = encodeNumber(reader.number() + items.length);

@@ -5,7 +5,10 @@ interface Global<T> {
   value: T;
 }
 
-/** See `instrument`. A function of Go takes the number of its first basic block, and finds its arguments in memory. */
+/**
+ * The exports of a Go WebAssembly module after `instrument` has prepared it. An exported Go function takes the number
+ * of the basic block to start at, and reads its arguments from memory.
+ */
 interface Exports {
   readonly memory: WasmMemory;
   readonly sp: Global<number>;
@@ -18,24 +21,30 @@ interface Exports {
   listTimers(block: number): void;
 }
 
-/** The types of Node have no WebAssembly. */
+/** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: {
   readonly Module: { imports(module: object): readonly { readonly module: string; readonly name: string }[] };
   readonly Instance: new (module: object, imports: object) => { readonly exports: Exports };
 };
 
-/** An import. It returns an error number or a result; nothing stands for 0. */
+/**
+ * A host function that the WebAssembly module imports. It returns an error number or a result. Returning nothing means
+ * 0.
+ */
 type Call = (memory: Memory, ...args: never[]) => unknown;
 export type Calls = Readonly<Record<string, Call>>;
 
-/** The process that has an instance now. */
+/** The process that currently uses a WebAssembly instance, and handles its calls to the host. */
 export interface Tenant {
   call(name: string, args: readonly unknown[]): number | bigint;
-  /** The fuel is used up at this program counter. Returns new fuel, or throws. */
+  /**
+   * Called when the program has used up its fuel (its budget of calls and jumps) at program counter `pc`. Returns the
+   * new amount of fuel, or throws to stop the program.
+   */
   tick(pc: number): number;
 }
 
-/** All that there is of a paused program. */
+/** The complete state of a paused Go program. */
 export interface Paused {
   readonly memory: MemoryCopy;
   readonly sp: number;
@@ -43,25 +52,36 @@ export interface Paused {
   readonly layout: Layout;
 }
 
-/** See `simAttach` in the overlay. */
+/**
+ * The addresses that Go's runtime reports at startup: where writable memory begins, and a spare goroutine and stack on
+ * which the host may call Go functions. See `simAttach` in the overlay.
+ */
 interface Layout {
   readonly writableStart: number;
   readonly spareG: number;
   readonly spareSp: number;
 }
 
-/** A program counter of Go is the number of a function, counted from here, and 16 bits for a basic block. */
+/**
+ * The number that Go gives to its first function. A Go program counter consists of a function number, followed by 16
+ * bits for the basic block.
+ */
 const FIRST_FUNCTION = 0x1000;
 const FRAMES_MAX = 200;
-/** The runtime's struct `m`, and the place of the field `g.m` that points to it. */
+/**
+ * The layout of the Go runtime's thread struct `m`: the offset of the field `g.m` that points to it, and an upper bound
+ * on its size.
+ */
 const THREAD = { offsetInG: 48, bytesMax: 4096 };
 
-/** An instance of a Go module. Processes use it one after the other, because making one takes long. */
+/**
+ * An instance of a Go WebAssembly module. Processes reuse it one after another, because creating an instance is slow.
+ */
 export class Instance {
   readonly memory: LinearMemory;
   tenant: Tenant | null = null;
   readonly #exports: Exports;
-  /** Null until the runtime has started. */
+  /** The memory layout that Go's runtime has reported. Null until the runtime has started. */
   #layout: Layout | null = null;
   #frames: GoFrame[] = [];
   #timersNs: number[] = [];
@@ -91,7 +111,10 @@ export class Instance {
     this.memory = new LinearMemory(this.#exports.memory);
   }
 
-  /** How often programs have done something by which a loop can wait: see `instrument`. It wraps around. */
+  /**
+   * The number of times that programs in this instance have done something that a waiting loop does, such as an atomic
+   * load or reading the clock (see `instrument`). The counter wraps around.
+   */
   get polls(): number {
     return this.#exports.polls.value;
   }
@@ -116,9 +139,9 @@ export class Instance {
   }
 
   /**
-   * The stack of the running goroutine, innermost frame first.
+   * Returns the stack of the running goroutine, innermost frame first.
    *
-   * @param pc that of a tick. Left out: the program has just made a call
+   * @param pc the program counter that was passed to `tick`. Omit it if the program has just called the host
    */
   frames(pc?: number): readonly GoFrame[] {
     const [sp, g] = [this.#exports.sp.value, Number(this.#exports.g.value)];

@@ -10,7 +10,9 @@ import {
 } from "./binary.ts";
 import { shortenForwardJumps } from "./jumps.ts";
 
-/** The globals of Go's linker, and the two that are added behind them. */
+/**
+ * The indexes of WebAssembly globals. Go's linker defines `sp` and `g`, and instrumentation appends `fuel` and `polls`.
+ */
 const GLOBAL = { sp: 0, g: 2, fuel: 8, polls: 9 } as const;
 const EXPORTED_FUNCTIONS = {
   resume: "wasm_pc_f_loop",
@@ -18,9 +20,15 @@ const EXPORTED_FUNCTIONS = {
   listTimers: "runtime.simListTimers",
 } as const;
 
-/** These end by themselves, and much of a program's time is spent in them. The scheduler may run for ever. */
+/**
+ * Matches the functions that use no fuel, mostly those of Go's runtime. They always terminate, and programs spend much
+ * of their time in them. The scheduler (`findRunnable`) does use fuel, because it may run forever.
+ */
 const UNCOUNTED = /^(?!runtime\.findRunnable$)(runtime\.|internal_|[^.]*$)/;
-/** A loop that calls one of these may be waiting for another goroutine, or for the clock. */
+/**
+ * Matches the Go functions that count as polling. A loop that calls one of them may be waiting for another goroutine,
+ * or for the clock.
+ */
 const POLLING =
   /^(sync_atomic\.(Load|Swap|CompareAndSwap)|time\.(now|runtimeNow|runtimeNano)$|runtime\.(select(go|nb)|chan(send1|recv[12]|len)$|gosched_m$))/;
 
@@ -29,13 +37,14 @@ const [I32, NO_RESULT] = [0x7f, 0x40];
 const count = (global: number, operation: number) => [globalGet, global, i32Const, 1, operation, globalSet, global];
 const COUNT_POLL = count(GLOBAL.polls, i32Add);
 const IF_NO_FUEL = [...count(GLOBAL.fuel, i32Sub), globalGet, GLOBAL.fuel, i32Eqz, OPCODE.if, NO_RESULT];
-/** More than any function gains. */
+/** An upper bound on the number of bytes that instrumentation adds to one function. */
 const GROWTH_MAX = 48;
 
 /**
- * Prepares a module of Go's linker for the host. Every call and backward jump of the program then uses up one unit of
- * the global `fuel`, and calls `sim.tick` when none is left: nothing else can interrupt a loop in WebAssembly. The host
- * also gets the registers and functions that it needs. Custom sections are left out. The given buffer is changed.
+ * Instruments a WebAssembly module from Go's linker so that the host can control it. Every call and backward jump then
+ * uses up one unit of the global `fuel`, and calls `sim.tick` when no fuel is left, because nothing else can interrupt
+ * a loop in WebAssembly. The result also exports the registers and functions that the host needs, and has no custom
+ * sections. The given buffer is modified.
  *
  * Throws if the module was not built with the overlay.
  */
@@ -71,7 +80,7 @@ export function instrument(module: Buffer): Buffer {
   return Buffer.concat([module.subarray(0, HEADER_BYTES), ...parts]);
 }
 
-/** Go imports only functions. */
+/** Returns the `module.name` of each import. Assumes that all imports are functions, which is true for Go. */
 function importedNames(sections: readonly Section[]): readonly string[] {
   const content = sections.find(({ id }) => id === SECTION.import)?.content;
   if (content === undefined) return [];
@@ -84,7 +93,10 @@ function importedNames(sections: readonly Section[]): readonly string[] {
   });
 }
 
-/** The names of the functions that have code, in its order. Go puts `_` for all but letters, digits and dots. */
+/**
+ * Returns the names of the functions that have code, in the order of the code section. In these names, Go replaces
+ * every character other than letters, digits and dots by `_`.
+ */
 function functionNames(sections: readonly Section[], imports: number): readonly string[] {
   const FUNCTION_NAMES = 1;
   const names: string[] = [];
@@ -130,8 +142,9 @@ function instrumentCode(code: Buffer, names: readonly string[], tick: number): B
 }
 
 /**
- * Go puts a function that has jumps into one loop, at whose start its first parameter names the next basic block. Only
- * a copy of the stack pointer and one block may come before it (cmd/internal/obj/wasm). Null: there is no such loop.
+ * Returns the offset just after the header of a function's dispatch loop, or null if it has no such loop. Go wraps a
+ * function that has jumps in one loop, at whose start the function's first parameter selects the next basic block. Only
+ * a copy of the stack pointer and one block may precede the loop (cmd/internal/obj/wasm).
  */
 function endOfLoopHeader(code: Buffer, first: number): number | null {
   let at = first;

@@ -14,14 +14,15 @@ interface Entry {
   readonly result: unknown;
 }
 
-/** Makes one call of an import, on some memory. */
+/** Calls the host import `name` with the given memory and arguments. */
 export type Invoke = (memory: Memory, name: string, args: readonly unknown[]) => number | bigint;
 
 const DIFFERS = new Error("a call differs from the journal");
 
 /**
- * The calls that a program has made before its snapshot. A program is a function of the answers that it gets, so the
- * snapshot is right for any process whose kernel gives the same answers. Asking also brings that kernel up to date.
+ * Records the host calls that a program made before its snapshot was taken. A program's state depends only on the
+ * answers to its calls, so the snapshot is valid for any process whose kernel gives the same answers. Replaying the
+ * calls also brings that kernel up to date.
  */
 export class Journal {
   readonly #entries: Entry[] = [];
@@ -38,7 +39,10 @@ export class Journal {
     return result;
   }
 
-  /** Makes all calls again. Returns whether each has had the same result, and has written the same to memory. */
+  /**
+   * Repeats all recorded calls. Returns whether every call returned the same result and wrote the same data to memory
+   * as before.
+   */
   replay(invoke: Invoke): boolean {
     let [accesses, next]: [readonly Access[], number] = [[], 0];
     const memory = intercept((method, args) => {

@@ -1,6 +1,9 @@
 import { OPCODE, Reader } from "./binary.ts";
 
-/** By opcode: how many LEB128 numbers follow it. -1: Go 1.26 does not emit it, or it needs special handling. */
+/**
+ * The number of LEB128 operands of each opcode. -1 if Go 1.26 does not emit the opcode, or if it needs special
+ * handling.
+ */
 const NUMBERS = new Int8Array(256).fill(-1);
 for (const [first, last, numbers] of [
   [0x00, 0x01, 0], // unreachable, nop
@@ -18,15 +21,19 @@ for (const [first, last, numbers] of [
 ] as const)
   NUMBERS.fill(numbers, first, last + 1);
 
-/** By the byte after the prefix: how many more follow. Eight conversions, then memory.copy and memory.fill. */
+/**
+ * The number of operand bytes of each prefixed instruction, indexed by the byte after the prefix. The first eight
+ * entries are conversions, and the last two are memory.copy and memory.fill.
+ */
 const PREFIXED_BYTES = [0, 0, 0, 0, 0, 0, 0, 0, undefined, undefined, 2, 1];
 
 /**
- * Makes the forward jumps of one function direct branches, in place. Go compiles every jump as "set the number of the
- * basic block, and branch to the loop", whose `br_table` then leaves one of many nested blocks (cmd/internal/obj/wasm).
- * A jump from inside that block can leave it directly. Code behind an unknown instruction stays as it is.
+ * Rewrites the forward jumps of one function as direct branches, in place. Go compiles every jump as "set the number of
+ * the basic block, and branch to the loop", whose `br_table` then exits one of many nested blocks
+ * (cmd/internal/obj/wasm). A jump from inside that block can exit it directly. Code after an unknown instruction is
+ * left unchanged.
  *
- * @param start the first instruction in the function's loop
+ * @param start the offset of the first instruction in the function's loop
  */
 export function shortenForwardJumps(code: Buffer, start: number): void {
   const { block, loop, end, br, localSet, i32Const } = OPCODE;
@@ -35,7 +42,7 @@ export function shortenForwardJumps(code: Buffer, start: number): void {
   if (code[at] !== OPCODE.localGet || code[at + 1] !== 0 || code[at + 2] !== OPCODE.brTable) return;
   const blocks = (at - start) / 2;
   const reader = new Reader(code, at + 3);
-  /** By basic block: the depth, below the loop, of the block that ends before it. */
+  /** For each basic block, the nesting depth inside the loop of the WebAssembly block that ends just before it. */
   const depths: number[] = [];
   for (let left = reader.number(); left >= 0; left--) depths.push(blocks - reader.number());
   at = reader.at;
@@ -64,7 +71,10 @@ export function shortenForwardJumps(code: Buffer, start: number): void {
   }
 }
 
-/** Replaces a LEB128 with a number that is no larger, in as many bytes. */
+/**
+ * Overwrites the LEB128 number at `at` with `value`, keeping the same number of bytes. `value` must not be larger than
+ * the old number.
+ */
 function overwriteNumber(code: Buffer, at: number, value: number): void {
   for (; code[at]! >= 0x80; value >>= 7) code[at++] = 0x80 | (value & 0x7f);
   code[at] = value;

@@ -1,7 +1,7 @@
 /** The memory of a program, as its imports use it. Addresses come from WebAssembly as signed numbers. */
 export interface Memory {
   uint32(at: number): number;
-  /** The result is valid until the program goes on. */
+  /** Returns a view of `length` bytes at address `at`. The view is valid only until the program resumes. */
   bytes(at: number, length: number): Buffer;
   setUint32(at: number, value: number): void;
   setUint64(at: number, value: bigint): void;
@@ -10,7 +10,10 @@ export interface Memory {
   grow(end: number): void;
 }
 
-/** The types of Node have no WebAssembly. */
+/**
+ * The part of `WebAssembly.Memory` that we use. Declared here because Node's type definitions do not include
+ * WebAssembly.
+ */
 export interface WasmMemory {
   readonly buffer: ArrayBuffer;
   grow(pages: number): number;
@@ -27,7 +30,7 @@ const PAGE_BYTES = 65_536;
 export class LinearMemory implements Memory {
   readonly #memory: WasmMemory;
   #all: Buffer;
-  /** How much the present program has asked for. Everything behind it is zero. */
+  /** The end of the memory that the current program has requested. All bytes after it are zero. */
   #end: number;
 
   constructor(memory: WasmMemory) {

@@ -3,7 +3,7 @@ import { Instance, type Paused, type Tenant } from "./instance.ts";
 import { instrument } from "./instrument.ts";
 import type { Journal } from "./journal.ts";
 
-/** The types of Node have no WebAssembly. */
+/** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object };
 
 /** A program at its first pause, which is usually the start of `main`. */
@@ -14,7 +14,10 @@ export interface Snapshot {
 
 const MODULES_MAX = 8;
 const SNAPSHOTS_MAX = 16;
-/** The number of worlds that can be alive at once without replays: see `GoProcess`. */
+/**
+ * The maximum number of WebAssembly instances per host. That many worlds can be alive at once before processes have to
+ * replay their inputs: see `GoProcess`.
+ */
 const INSTANCES_PER_HOST_MAX = 4;
 
 const modules = new Map<string, GoModule>();
@@ -22,11 +25,15 @@ const modules = new Map<string, GoModule>();
 /** A compiled Go program, with the instances and snapshots that all its processes in this thread share. */
 export class GoModule {
   readonly #compiled: object;
-  /** By host. The one that has had its tenant for the longest time comes first. */
+  /** The instances of each host. The instance that was lent out longest ago comes first. */
   readonly #instances = new Map<string, Instance[]>();
   readonly #snapshots = new Map<string, Snapshot>();
 
-  /** @param file its name must change with its content */
+  /**
+   * Returns the compiled module for a file, from this thread's cache if possible.
+   *
+   * @param file the path of the WebAssembly module. It is the cache key, so it must change whenever the content changes
+   */
   static load(file: string): GoModule {
     return keepRecent(modules, file, modules.get(file) ?? new GoModule(file), MODULES_MAX);
   }
@@ -45,11 +52,11 @@ export class GoModule {
   }
 
   /**
-   * Gives a process an instance. The simulator does not tell when a process has ended, so this takes the instance of an
-   * earlier process of the host.
+   * Gives a process a WebAssembly instance. The simulator does not report when a process has ended, so this takes the
+   * instance away from an earlier process on the same host.
    *
-   * @param paused the state to put it in. Left out: nothing has run in it
-   * @param addsOne the process has lost its instance before, so the host needs one more
+   * @param paused the state to restore in the instance. If undefined, the instance is new and has not run yet
+   * @param addsOne whether the process has lost its instance before, in which case the host needs one more instance
    */
   lend(host: string, tenant: Tenant, paused: Paused | undefined, addsOne: boolean): Instance {
     const all = this.#instances.get(host) ?? [];
@@ -63,7 +70,10 @@ export class GoModule {
   }
 }
 
-/** Makes an entry the newest of a map, and drops the oldest if there are too many. */
+/**
+ * Stores `value` as the newest entry of `map`, evicts the oldest entry if there are more than `sizeMax`, and returns
+ * `value`.
+ */
 function keepRecent<T>(map: Map<string, T>, key: string, value: T, sizeMax: number): T {
   map.delete(key);
   map.set(key, value);

@@ -6,17 +6,21 @@ import type { Insertion } from "../../../../instrumentation/insertions.ts";
 import { childrenOf, FUNCTIONS, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
 import { findReferences, namesIn } from "./references.ts";
 
-/** What an ES module imports and exports. A number is an index of `requests`, and the name null is the namespace. */
+/**
+ * The imports and exports of an ES module. A request number is an index into `requests`, and a null name stands for the
+ * whole namespace.
+ */
 export interface ModuleShape {
   readonly requests: readonly string[];
-  /** The exports that are its own variables. */
+  /** The names of the exports that the module defines itself, as opposed to re-exports. */
   readonly own: readonly string[];
   readonly forwarded: readonly (readonly [exported: string, request: number, name: string | null])[];
-  /** The requests of `export *`. */
+  /** The indexes in `requests` of the modules that `export *` re-exports. */
   readonly stars: readonly number[];
   /**
-   * With top-level `await` it is an async function. Otherwise it is a generator with three steps: it gives its exports,
-   * takes its imports, and runs. A function of a module can then be called before the module has run, as in a cycle.
+   * Whether the module has top-level `await`. If so, it is compiled to an async function. Otherwise it is compiled to a
+   * generator with three steps: provide the exports, bind the imports, and run. This lets a module's functions be
+   * called before the module has run, as happens in an import cycle.
    */
   readonly isAsync: boolean;
 }
@@ -24,7 +28,12 @@ export interface ModuleShape {
 const DEFAULT = "$$default";
 const nameOf = (node: SyntaxNode) => node.name ?? (node.value as string);
 
-/** @returns `start` opens the function. The insertions of `opening` and `closing` go around all others */
+/**
+ * Computes the edits that turn an ES module into a function.
+ *
+ * @returns the edits. `start` is the text that opens the function. The insertions in `opening` and `closing` go around
+ *   all other insertions
+ */
 export function rewriteEsModule(source: string, program: SyntaxNode) {
   const requests: string[] = [];
   const imports = new Map<string, readonly [request: number, name: string | null]>();
@@ -33,7 +42,7 @@ export function rewriteEsModule(source: string, program: SyntaxNode) {
   const stars: number[] = [];
   const [opening, inner, closing]: Insertion[][] = [[], [], []];
   const blanks: (readonly [start: number, end: number, text: string])[] = [];
-  /** The statements and expressions that stay. */
+  /** The module's statements and expressions that remain after the import and export syntax is removed. */
   const code: SyntaxNode[] = [];
   let naming = "";
 
@@ -124,7 +133,7 @@ function metasIn(node: SyntaxNode): readonly (readonly [number, number, string])
   return isMeta ? [[node.start, node.end, "$$module.$"]] : childrenOf(node).flatMap(metasIn);
 }
 
-/** Overwrites parts of a source with a text and spaces. Their line breaks stay. */
+/** Overwrites each given range of the source with its text, padded with spaces. Line breaks in the range are kept. */
 function withBlanks(source: string, blanks: readonly (readonly [number, number, string])[]): string {
   let at = 0;
   let result = "";

@@ -32,7 +32,10 @@ function hoistedIn(node: SyntaxNode): readonly string[] {
 const declaredAmong = (nodes: readonly SyntaxNode[]) =>
   nodes.filter(({ type }) => type.endsWith("Declaration")).flatMap(namesIn);
 
-/** The names that a node of strict code declares for one of its children. */
+/**
+ * Returns the names that a node declares for one of its children only, such as a function's parameters. Assumes strict
+ * mode.
+ */
 function scopeOf(node: SyntaxNode, child: SyntaxNode): readonly string[] {
   if (FUNCTIONS.has(node.type)) {
     if (child === node.key) return [];
@@ -45,22 +48,23 @@ function scopeOf(node: SyntaxNode, child: SyntaxNode): readonly string[] {
   return [];
 }
 
-/** The names that it declares for all of its children. */
+/** Returns the names that a block or loop declares for all of its children. */
 function blockScopeOf(node: SyntaxNode, children: readonly SyntaxNode[]): readonly string[] {
   if (node.type === "StaticBlock") return [...declaredAmong(children), ...hoistedIn(node)];
   return /^(Block|For|ForIn|ForOf)Statement$/.test(node.type) ? declaredAmong(children) : [];
 }
 
-/** Whether an identifier below a node is only a name: of a property, or a label. */
+/** Returns whether the identifier `child` is a property name or a label, rather than a reference to a variable. */
 function isName(parent: SyntaxNode, child: SyntaxNode): boolean {
   if (parent.type === "MetaProperty" || parent.type === "PrivateName" || child === parent.label) return true;
   return (child === parent.key || child === parent.property) && !parent.computed;
 }
 
 /**
- * Calls `found` for each use of some variables of a module below a node, unless an inner variable hides it.
+ * Calls `found` for each reference below `top` to one of the module-level variables in `names`, unless an inner
+ * variable shadows it.
  *
- * @param found gets the identifier, and the nodes around it, the innermost last
+ * @param found receives the identifier and its ancestor nodes, the innermost last
  */
 export function findReferences(
   top: SyntaxNode,

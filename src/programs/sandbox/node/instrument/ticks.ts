@@ -2,18 +2,18 @@ import type { Insertion } from "../../../../instrumentation/insertions.ts";
 import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
 
 /**
- * A call of `$$tick` at the start of every function and loop body, so that the simulator gets control back from a step
- * that does not return (see `watchdog.ts`). A timeout of node:vm would start a thread for each step, which costs more
- * than the step itself, and it would leave no stack.
+ * Returns insertions that call `$$tick` at the start of every function body and loop body, so that the simulator can
+ * regain control from a step that does not return (see `watchdog.ts`). A timeout of node:vm would start a thread for
+ * each step, which costs more than the step itself, and would give no stack trace.
  *
- * @param first the number of the first tick. An outer loop has a lower one than those in it
- * @returns the insertions before bodies, and the brackets after those that are no blocks
+ * @param first the number of the first tick. An outer loop has a lower number than the loops inside it
+ * @returns the insertions at the start of bodies, and the closing brackets after bodies that are not blocks
  */
 export function findTicks(program: SyntaxNode, first: number): Record<"opening" | "closing", readonly Insertion[]> {
   const [opening, closing]: Insertion[][] = [[], []];
   let ticks = first;
 
-  /** Returns the text that has to follow the body. */
+  /** Inserts a tick at the start of a function or loop body. Returns the closing text that has to follow the body. */
   function openBody({ type, body }: SyntaxNode): string {
     const tick = `$$tick(${ticks++})`;
     if (body.type === "BlockStatement") {
@@ -34,7 +34,10 @@ export function findTicks(program: SyntaxNode, first: number): Record<"opening" 
   return { opening, closing };
 }
 
-/** A body that calls nothing. */
+/**
+ * Returns whether a function body is only an identifier or an empty block. Such a body calls nothing, and needs no
+ * tick.
+ */
 function isTrivial({ type, body }: SyntaxNode): boolean {
   return type === "Identifier" || (type === "BlockStatement" && Array.isArray(body) && body.length === 0);
 }

@@ -4,23 +4,26 @@ import { childrenOf, type SyntaxNode } from "../../../../instrumentation/syntax.
 import { type ModuleShape, rewriteEsModule } from "./es-module.ts";
 import { findTicks } from "./ticks.ts";
 
-/** Every script begins with this. `return ` may take its place, which makes the body of a function of it. */
+/** The prefix of every compiled script. Replacing it by `return ` turns the script into a function body. */
 export const SCRIPT_START = "void 0,";
 
-/** A module that a source names with a literal. `static`: in a declaration; `dynamic`: in `import()`. */
+/**
+ * An import whose specifier is a string literal. `kind` is `static` for a declaration, `dynamic` for `import()`, and
+ * `require` for `require()`.
+ */
 export interface StaticRequest {
   readonly request: string;
   readonly kind: "static" | "dynamic" | "require";
-  /** Its line in the script, and a column at the end of that line. */
+  /** The position of the import in the script: its line, and a column at the end of that line. */
   readonly at: readonly [line: number, column: number];
 }
 
 /**
- * Makes a function of a module, as Node does of CommonJS. All code keeps its lines.
+ * Wraps a module in a function, as Node does with CommonJS. All code keeps its line numbers.
  *
- * @param isStrict an ES module gets no `require`, `__filename` and `__dirname`
- * @param isTyped it was compiled from TypeScript
- * @returns `blanked`: a text of the same length as the source, into which the insertions go
+ * @param isStrict if true, an ES module gets no `require`, `__filename` or `__dirname`
+ * @param isTyped whether the source was compiled from TypeScript
+ * @returns among other things `blanked`, a text of the same length as the source, to which the insertions apply
  */
 export function wrapModule(
   source: string,
@@ -48,7 +51,10 @@ export function wrapModule(
   return { blanked: module?.blanked ?? source, insertions, shape: module?.shape ?? null, requests: calls.requests };
 }
 
-/** A realm has no loader of modules, so each `import()` becomes `$$import()`. */
+/**
+ * Finds a module's imports, and returns them with insertions that turn each `import()` into `$$import()`, because a
+ * realm has no module loader.
+ */
 function findCalls(source: string, program: SyntaxNode, isTyped: boolean) {
   const insertions: Insertion[] = [];
   const requests: StaticRequest[] = [];
@@ -77,8 +83,10 @@ function findCalls(source: string, program: SyntaxNode, isTyped: boolean) {
   }
 
   /**
-   * A compiler that sees one file cannot tell what an imported type is. tsc emits `typeof (_a = …) === "function" ? _a :
-   * Object` for it, and oxc `typeof A === "undefined" ? Object : A`. A whole build would have known an enum.
+   * Rewrites a type in decorator metadata to call `$$decorators.typeOf`, which recognizes enums at run time, as a
+   * whole-project build would have done at compile time. A compiler that sees only one file cannot tell what an
+   * imported type is: tsc emits `typeof (_a = …) === "function" ? _a : Object` for it, and oxc emits `typeof A ===
+   * "undefined" ? Object : A`.
    */
   function visitMetadata({ type, consequent, alternate }: SyntaxNode): void {
     if (type !== "ConditionalExpression") return;

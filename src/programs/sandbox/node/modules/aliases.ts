@@ -8,7 +8,10 @@ const SETTINGS = [
   ".babelrc",
   "package.json",
 ];
-/** A key, and the last string of its value, as in `"@db": path.resolve(__dirname, "db")`. */
+/**
+ * Matches an entry of an alias table, such as `"@db": path.resolve(__dirname, "db")`. Captures the key, and the last
+ * string in the value.
+ */
 const ENTRY = /(?:["']([^"']+)["']|([\w$]+))\s*:\s*(?:[\w.]+\([^)]*?)?["']([^"']*)["']\s*\)?\s*(?=,|$)/g;
 
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
@@ -24,7 +27,10 @@ function pathsIn(text: string, request: string): readonly string[] {
   return [...aliased, ...[...roots.matchAll(/["']([^"']*)["']/g)].map(([, root]) => join(root!, request))];
 }
 
-/** The absolute paths that an import of a project's own file may stand for. */
+/**
+ * Returns the absolute paths that an import may refer to according to the project's path aliases. Only imports in the
+ * project's own files use aliases.
+ */
 export function aliasedPaths(request: string, from: string): readonly string[] {
   if (/^[./]/.test(request) || /[\\/]node_modules[\\/]/.test(from)) return [];
   const root = foldersUpFrom(dirname(from)).find((folder) => isFile(join(folder, "package.json")));

@@ -7,7 +7,10 @@ import { fileURLToPath } from "node:url";
 /** The directory of everything that is compiled for the sandbox. All workers share it. */
 export const BUNDLE_DIRECTORY = join(tmpdir(), `seatrial-programs-${userInfo().uid}`);
 
-/** Sources are TypeScript in a checkout, and JavaScript in a package. */
+/**
+ * The extension of seatrial's own source files: they are TypeScript in a checkout, and JavaScript in the published
+ * package.
+ */
 export const SOURCE_EXTENSION = extname(import.meta.url);
 
 function hashOf(parts: readonly string[]): string {
@@ -16,7 +19,10 @@ function hashOf(parts: readonly string[]): string {
   return hash.digest("hex").slice(0, 24);
 }
 
-/** A function that names cached files. A name depends on some inputs, and on seatrial's sources in some folders. */
+/**
+ * Returns a function that computes the path of a cached file. The path is derived from that function's inputs, and from
+ * seatrial's source files in `folders`.
+ */
 export function cacheFor(...folders: readonly URL[]): (...inputs: readonly string[]) => string {
   let sourceHash: string | undefined;
   const sourcesIn = (folder: string) =>
@@ -30,7 +36,10 @@ export function cacheFor(...folders: readonly URL[]): (...inputs: readonly strin
   };
 }
 
-/** Creates a file of the bundle directory under another name first: other workers must never read half of it. */
+/**
+ * Creates a file in the bundle directory by writing it under a temporary name and then renaming it, so that other
+ * workers never read a partial file.
+ */
 export function createAtomically(file: string, write: (draft: string) => void): void {
   mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
   const draft = `${file}-${randomUUID()}`;

@@ -14,25 +14,27 @@ import { becomesCommonJs, SourceError, transpile } from "./typescript.ts";
 
 /** Everything that decides how a file is compiled. */
 export interface ModuleSource {
-  /** Its real path. */
+  /** The real path of the source file. */
   readonly file: string;
   readonly text: string;
-  /** It is no part of an installed package. */
+  /** Whether the file is the project's own code, rather than part of an installed package. */
   readonly isOwn: boolean;
   readonly declared: "module" | "commonjs" | null;
-  /** Those of its tsconfig.json, if it is TypeScript and has one. */
+  /**
+   * The compiler options from the file's tsconfig.json. Null if the file is not TypeScript, or has no tsconfig.json.
+   */
   readonly options: TsConfigJson.CompilerOptions | null;
-  /** The project's own TypeScript, if the options need it. */
+  /** The TypeScript compiler that the project has installed, if the compiler options require it. Otherwise null. */
   readonly tsc: { readonly file: string; readonly version: string } | null;
 }
 
-/** A module as a script whose value is a function. */
+/** A module compiled to a script that evaluates to a function. */
 export interface CompiledModule {
   /** The file that has the script. */
   readonly cacheFile: string;
-  /** It ends with a source map. */
+  /** The text of the compiled script, which ends with a source map. */
   readonly script: string;
-  /** Null if it is CommonJS. */
+  /** The imports and exports of an ES module. Null for a CommonJS module. */
   readonly shape: ModuleShape | null;
   readonly requests: readonly StaticRequest[];
 }
@@ -61,7 +63,10 @@ export function compileModule(source: ModuleSource): CompiledModule {
   return { ...facts, cacheFile, script };
 }
 
-/** Other tools must not take the comment of the source for ours. */
+/**
+ * Removes a trailing `sourceMappingURL` or `sourceURL` comment, so that other tools do not mistake it for the one that
+ * we add.
+ */
 const withoutMapComment = (code: string) => code.replace(/\n\/\/[#@] source(Mapping)?URL=[^\s`'"]*\s*$/, "");
 
 function compile(source: ModuleSource): string {
@@ -91,14 +96,17 @@ function fromTypeScript({ file, declared, options, tsc }: ModuleSource, text: st
     try {
       return { ...as("commonjs"), format: "commonjs" as const };
     } catch (error) {
-      // It may have top-level `await` or `import.meta`.
+      // Fall back to an ES module: the file may use top-level `await` or `import.meta`.
       if (!(error instanceof SourceError)) throw error;
     }
   }
   return { ...as("module"), format: declared === "module" ? declared : null };
 }
 
-/** As in Node, a file that is not declared to be an ES module is one if only that explains its syntax. */
+/**
+ * Parses a module, and determines whether it is an ES module. As in Node, a file that is not declared as an ES module
+ * counts as one only if it does not parse otherwise.
+ */
 function parse(code: string, format: ModuleSource["declared"]): { program: SyntaxNode; isModule: boolean } {
   const errors: SourceError[] = [];
   for (const isModule of format === "module" ? [true] : [false, true]) {
@@ -120,7 +128,7 @@ function parse(code: string, format: ModuleSource["declared"]): { program: Synta
   throw errors.reduce((a, b) => ((b.line - a.line || b.column - a.column) >= 0 ? b : a));
 }
 
-/** Mappings that lead through two others. */
+/** Composes two source maps: a position is mapped through `outer`, and the result through `inner`. */
 function compose(outer: SourceMapMappings, inner: SourceMapMappings): SourceMapMappings {
   return outer.map((segments) =>
     segments.flatMap((segment): SourceMapSegment[] => {
@@ -148,7 +156,10 @@ function sparseIdentity(code: string, insertions: readonly Insertion[]): SourceM
 /** A place in a source. Lines and columns count from 1. `file` is null for the compiled file itself. */
 export type SourcePlace = { readonly file: string | null; readonly line: number; readonly column: number };
 
-/** A function that leads from a place in a compiled module to its source; null: the compiler has added that code. */
+/**
+ * Returns a function that maps a position in a compiled module to the position in its source. That function returns
+ * null for code that the compiler added.
+ */
 export function locatorOf(payload: SourceMapPayload): (line: number, column: number) => SourcePlace | null {
   const isSparse = payload.sources.length === 0;
   const map = new SourceMap(isSparse ? { ...payload, sources: [""] } : payload);

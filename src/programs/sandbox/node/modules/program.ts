@@ -14,12 +14,18 @@ import { becomesCommonJs, needsTsc, SourceError } from "./typescript.ts";
 /** A module that can run. All processes of a thread share its script, and so its bytecode. */
 export interface CodeModule {
   readonly kind: "code";
-  /** Null if it is CommonJS. */
+  /** The imports and exports of an ES module. Null for a CommonJS module. */
   readonly shape: ModuleShape | null;
-  /** It is an ES module for Node too, so its default import of CommonJS is always `module.exports`. */
+  /**
+   * Whether Node itself would treat the file as an ES module. If so, its default import of a CommonJS module is always
+   * `module.exports`.
+   */
   readonly isNative: boolean;
   readonly isTyped: boolean;
-  /** The paths of the ES modules that its requests lead to, as far as a process has found them. */
+  /**
+   * For each of this module's imports, the path of the ES module that it resolves to. An entry is filled in once a
+   * process has resolved it.
+   */
   readonly imported: (string | undefined)[];
   readonly compiled: CompiledModule;
   readonly path: string;
@@ -30,19 +36,25 @@ export interface CodeModule {
 export type LoadedModule =
   | CodeModule
   | { readonly kind: "json"; readonly text: string }
-  /** `invalid`: Node would refuse it too. `unsupported`: V8 refuses what the simulator has made of it. */
+  /**
+   * A module that cannot be loaded. `invalid` means that Node would reject it too. `unsupported` means that V8 rejects
+   * the code that the simulator compiled it to.
+   */
   | { readonly kind: "invalid" | "unsupported"; readonly place: string; readonly message: string };
 
-/** By cached file and name. A program that is prepared again keeps the scripts of its unchanged modules. */
+/**
+ * The compiled scripts, by cache file and script name. A program that is prepared again reuses the scripts of its
+ * unchanged modules.
+ */
 const scripts = new Map<string, vm.Script>();
 
 /** The modules of a program. Its methods take and return the paths that the program sees, unless they say otherwise. */
 export class Program {
   readonly project: Project;
   readonly main: string;
-  /** The real path of its main file, as it was given. */
+  /** The real path of the program's main file, as the caller gave it. */
   readonly file: string;
-  /** Its own modules, and all others that one of its processes has loaded in this thread. */
+  /** The program's own modules, and all other modules that one of its processes has loaded in this thread. */
   readonly used = new Set<CodeModule>();
   readonly #resolver = new Resolver();
   readonly #instrument: (file: string) => string | null;
@@ -51,8 +63,8 @@ export class Program {
   readonly #byPath = new Map<string, { script: string; locate?: ReturnType<typeof locatorOf> }>();
 
   /**
-   * @param main the real path of its main file
-   * @param instrument returns the text that replaces a real file, or null
+   * @param main the real path of the program's main file
+   * @param instrument returns the instrumented source to use instead of a real file, or null to use the file as it is
    */
   constructor(main: string, root: string, instrument: (file: string) => string | null) {
     this.project = new Project(root);
@@ -61,7 +73,10 @@ export class Program {
     this.#instrument = instrument;
   }
 
-  /** The module that another one gets for a request; null: there is none. */
+  /**
+   * Resolves the import specifier `request` in the module `from`. Returns the path of the imported module, or null if
+   * there is none.
+   */
   resolve(request: string, from: string, kind: RequestKind): string | null {
     const all = this.#resolved[kind];
     const known = all.get(from) ?? all.set(from, new Map()).get(from)!;
@@ -75,7 +90,10 @@ export class Program {
     return found;
   }
 
-  /** Its real path. A package finds its dependencies from where it really is, not from a link to it. */
+  /**
+   * Returns the real path of a module, with symbolic links resolved. A package looks for its dependencies from its real
+   * location, not from a link to it.
+   */
   realFile(path: string): string {
     const real = this.project.realPath(path) ?? join(this.project.root, "[eval]");
     try {
@@ -85,7 +103,10 @@ export class Program {
     }
   }
 
-  /** The installed packages that it has used in this thread, each with the real folder of an importer. */
+  /**
+   * Returns the installed packages that the program has used in this thread, each with the real folder of a module that
+   * imports it.
+   */
   usedPackages(): readonly (readonly [name: string, from: string])[] {
     return [...this.#resolver.packages].flatMap(([name, folders]) => [...folders].map((from) => [name, from] as const));
   }
@@ -149,9 +170,9 @@ export class Program {
   }
 
   /**
-   * The real paths of the program's own modules that its main file names, directly or not.
+   * Returns the real paths of the program's own modules that its main file imports, directly or indirectly.
    *
-   * @throws Error that names file and line of a syntax error, or of an import of an own file that is missing
+   * @throws Error that names the file and line of a syntax error, or of an import of a project file that is missing
    */
   listOwnFiles(): readonly string[] {
     const paths = new Set([this.main]);
@@ -192,16 +213,16 @@ export class Program {
 
 type Resolutions = Map<string, string | null>;
 
-/** The modules of a program as functions of one realm. */
+/** Provides each module of a program as a function that belongs to one realm. */
 export class ModuleFunctions {
   readonly #program: Program;
   readonly #context: vm.Context;
   readonly #functions = new Map<CodeModule, unknown>();
 
   /**
-   * Whenever the evaluation of a script ends, Node settles the promises of its realm, which must not happen in the
-   * middle of a callback. So this evaluates the scripts of all modules that earlier processes have used, before
-   * anything runs.
+   * Evaluates the scripts of all modules that earlier processes have used, before any program code runs. Doing that
+   * later would be wrong: Node drains the realm's microtask queue whenever a script finishes, which must not happen in
+   * the middle of a callback.
    */
   constructor(program: Program, context: vm.Context) {
     this.#program = program;
@@ -213,7 +234,8 @@ export class ModuleFunctions {
     const known = this.#functions.get(module);
     if (known !== undefined) return known;
     this.#program.used.add(module);
-    // This settles no promises, but shares nothing with other realms. All positions are those of the script.
+    // Unlike running the script, `compileFunction` does not drain microtasks, but it shares no compiled code with other
+    // realms. The padding keeps all source positions the same as in the script.
     const body = "return".padEnd(SCRIPT_START.length) + module.code.slice(SCRIPT_START.length);
     return vm.compileFunction(body, [], { filename: module.path, parsingContext: this.#context })();
   }

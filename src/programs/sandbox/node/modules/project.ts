@@ -3,17 +3,20 @@ import { basename, dirname, join, posix, relative, sep } from "node:path";
 import { foldersUpFrom, packageNameOf } from "../../../../os/packages.ts";
 import { readWithheld, WITHHELD_FILE, type Withheld, withheldGap } from "./withheld.ts";
 
-/** A file or folder that is on a host from its start. Its content is read when somebody asks for it. */
+/** A file or folder that exists on a simulated host from the start. Its content is read on demand. */
 export type ShippedFile =
   | { readonly kind: "file"; readonly size: number; read(): Buffer }
   | { readonly kind: "folder"; list(): readonly string[] };
 
-/** A real folder, and where programs see it. */
+/** A real folder, and the path at which programs see it. */
 type Mount = readonly [real: string, seen: string];
 
-/** A host's own folders, which are never those above the project. */
+/**
+ * Matches the top-level folder names that belong to the simulated host itself. These never resolve to folders above the
+ * project.
+ */
 const SYSTEM_FOLDER = /^(app|data|dev|etc|home|proc|run|sys|tmp|usr|var|parent(-\d+)?|)$/;
-/** What an import may leave out. */
+/** The file extensions that an import may omit. */
 const EXTENSIONS = ["", ".js", ".json", ".ts", ".tsx", ".jsx"];
 
 /** Returns `undefined` if a file is missing or cannot be read. */
@@ -26,19 +29,22 @@ function attempt<T>(read: () => T): T | undefined {
 }
 
 /**
- * A project as its programs see it: under `/app`, wherever it really is. Modules above it, such as the packages of a
- * workspace, are under `/parent`, `/parent-2` and so on. Symbolic links look like their targets.
+ * The project's files as its programs see them: under `/app`, wherever the project really is. Modules above the
+ * project, such as the packages of a workspace, are under `/parent`, `/parent-2` and so on. Symbolic links look like
+ * their targets.
  *
- * Both `../.env` and `../../.env` are `/.env` for a program. So a name at the top leads to the nearest folder above the
- * project that has it: the parent, or another one in the same Git repository.
+ * To a program, both `../.env` and `../../.env` are `/.env`. So a name directly under `/` resolves to the nearest
+ * folder above the project that contains that name: the parent, or another ancestor in the same Git repository.
  */
 export class Project {
   readonly root: string;
-  /** The longest real path comes first. */
+  /**
+   * The real folders that programs can see, with the paths at which they see them. The longest real path comes first.
+   */
   readonly #mounts: readonly Mount[];
   readonly #files = new Map<string, ShippedFile | undefined>();
   readonly #withheld: Withheld | null;
-  /** The folders above it that are in its repository, the nearest first. */
+  /** The folders above the project that are in its Git repository, the nearest first. */
   readonly #inRepository: readonly string[];
   readonly #foundAbove = new Set<string>();
 
@@ -54,7 +60,10 @@ export class Project {
     this.#inRepository = folders.slice(1, folders.indexOf(top) + 1);
   }
 
-  /** Packages that are linked into the project keep their places in it. */
+  /**
+   * Returns mounts for the packages that are symlinked into node_modules from outside the project, so that programs see
+   * them under `/app/node_modules`.
+   */
   #linkedPackages(): readonly Mount[] {
     const linksIn = (folder: string): string[] =>
       (attempt(() => readdirSync(join(this.root, folder), { withFileTypes: true })) ?? []).flatMap((entry) => {
@@ -74,7 +83,10 @@ export class Project {
     return posix.join(to, relative(from, real).replaceAll(sep, "/"));
   }
 
-  /** The real path of what programs see at an absolute path; null if that is outside the project and its parents. */
+  /**
+   * Returns the real path for an absolute path that programs see, or null if it is outside the project and its parent
+   * folders.
+   */
   realPath(seen: string): string | null {
     const [, top = "", rest = ""] = /^(\/[^/]*)(.*)$/s.exec(posix.normalize(seen)) ?? [];
     const mount = this.#mounts.find(([, to]) => to === top);
@@ -92,14 +104,20 @@ export class Project {
     return found;
   }
 
-  /** The names at the top that lead above the project: those in its repository, and others that a program has used. */
+  /**
+   * Returns the names directly under `/` that resolve to files above the project: those in the project's repository,
+   * and any others that a program has accessed.
+   */
   namesAbove(): readonly string[] {
     const paths = this.#inRepository.flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
     const names = paths.filter((path) => !isHidden(path, this.#inRepository)).map((path) => basename(path));
     return [...names, ...this.#foundAbove].filter((name) => !SYSTEM_FOLDER.test(name));
   }
 
-  /** Whether a path that is missing here exists in the project of which this is a copy. */
+  /**
+   * Returns whether a path is missing only because it was left out of this worker's copy of the project, and exists in
+   * the original.
+   */
   isWithheld(seen: string): boolean {
     const withheld = this.#withheld;
     if (withheld === null) return false;
@@ -108,7 +126,10 @@ export class Project {
     return foldersUpFrom(real).some((path) => withheld.paths.has(path));
   }
 
-  /** The same for a module that was not found. Returns its path or its package, or null. */
+  /**
+   * Checks whether a module was not found only because it was left out of this worker's copy of the project. If so,
+   * returns its path or package name, and otherwise null.
+   */
   withheldModule(request: string, from: string): string | null {
     if (this.#withheld === null) return null;
     const name = packageNameOf(request);
@@ -140,9 +161,10 @@ export class Project {
 }
 
 /**
- * These change from one campaign to the next: Git's files, the caches of tools, and seatrial's reports.
+ * Returns whether a real file or folder is hidden from programs because it changes from one campaign to the next: Git's
+ * files, the caches of tools, and seatrial's reports.
  *
- * @param roots the folders of projects
+ * @param roots the root folders of projects
  */
 export function isHidden(real: string, roots: readonly string[]): boolean {
   const name = basename(real);
@@ -169,7 +191,10 @@ function once<T>(read: () => T, unreadable: T): () => T {
   };
 }
 
-/** The file or folder that a host has at a path from its start: among some texts, or in the project. */
+/**
+ * Returns the file or folder that a host has at `path` from the start. Looks first in `texts`, which holds file
+ * contents by path, and then in the project.
+ */
 export function findShipped(
   texts: Readonly<Record<string, string>>,
   project: Project,
@@ -181,7 +206,7 @@ export function findShipped(
   return file;
 }
 
-/** The file or folder at a path among some texts, which are given by their absolute paths. */
+/** Returns the file or folder at `path` among `texts`, which holds file contents by absolute path. */
 function findAmong(texts: Readonly<Record<string, string>>, path: string): ShippedFile | undefined {
   if (Object.hasOwn(texts, path)) {
     const bytes = Buffer.from(texts[path]!);

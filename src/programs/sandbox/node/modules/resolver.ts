@@ -9,7 +9,10 @@ import { aliasedPaths } from "./aliases.ts";
 // Suites without programs do not pay for loading these libraries.
 const require = createRequire(import.meta.url);
 
-/** How a module is asked for. That selects among the `exports` of a package. */
+/**
+ * Whether a module is loaded with `require` or with `import`. This selects among the conditional `exports` of a
+ * package.
+ */
 export type RequestKind = "require" | "import";
 
 /** The settings of a tsconfig.json, with those that it extends. */
@@ -21,11 +24,11 @@ export interface Tsconfig {
 export const TYPESCRIPT_FILE = /\.([cm]?ts|[jt]sx)$/;
 
 /**
- * Finds modules by their real paths. It accepts what Node does, and also what TypeScript's runners do: an import may
- * lack its extension, name a folder, name `a.js` for `a.ts`, or use `paths` and `baseUrl`.
+ * Resolves imports to the real paths of modules. It accepts everything that Node does, and also what TypeScript runners
+ * accept: an import may omit its extension, name a folder, name `a.js` for `a.ts`, or use `paths` and `baseUrl`.
  */
 export class Resolver {
-  /** The requests for packages that it has answered: each name, with the folders that have asked for it. */
+  /** The packages that have been resolved: each package name, with the folders that imported it. */
   readonly packages = new Map<string, Set<string>>();
   readonly #resolvers: Readonly<Record<RequestKind, readonly [ResolverFactory, ResolverFactory]>>;
   readonly #tsconfigs = new Map<string, Tsconfig | null>();
@@ -53,7 +56,10 @@ export class Resolver {
     this.#resolvers = { require: forKind("require"), import: forKind("import") };
   }
 
-  /** The file that a module gets for a request; null: there is none. */
+  /**
+   * Resolves the import specifier `request` in the file `from`. Returns the real path of the imported file, or null if
+   * there is none.
+   */
   resolve(request: string, from: string, kind: RequestKind): string | null {
     const isTyped = TYPESCRIPT_FILE.test(from);
     const isRelative = /^\.\.?(\/|$)/.test(request);
@@ -92,7 +98,10 @@ export class Resolver {
     return readNearest(this.#tsconfigs, file, "tsconfig.json");
   }
 
-  /** The format that its extension or its package.json gives a file; null: only its syntax tells. */
+  /**
+   * Returns the module format that a file's extension or package.json declares. Returns null if neither does, so that
+   * the file's syntax has to decide.
+   */
   declaredFormatOf(file: string): "module" | "commonjs" | null {
     if (/\.m[jt]s$/.test(file)) return "module";
     if (/\.c[jt]s$/.test(file)) return "commonjs";
@@ -120,7 +129,10 @@ function readNearest(known: Map<string, Tsconfig | null>, file: string, name: st
   });
 }
 
-/** What `read` makes of the nearest file of a name, from a folder upwards to the end of its package. */
+/**
+ * Finds the nearest file called `name`, searching upwards from `folder` and stopping at node_modules. Returns the
+ * result of `read` for that file, or null if there is none. `known` caches the results by folder.
+ */
 function nearest<T>(known: Map<string, T | null>, folder: string, name: string, read: (path: string) => T): T | null {
   if (!known.has(folder)) {
     const path = join(folder, name);

@@ -8,13 +8,16 @@ const require = createRequire(import.meta.url);
 type Options = TsConfigJson.CompilerOptions;
 type Format = "module" | "commonjs";
 
-/** JavaScript, and the encoded source maps that lead back from it: that of the last compiler comes first. */
+/**
+ * Compiled JavaScript, and the encoded source maps that lead back to its source. The map of the last compiler comes
+ * first.
+ */
 export interface Transpiled {
   readonly code: string;
   readonly mappings: readonly string[];
 }
 
-/** A mistake in a source. Lines count from 1, columns from 0. */
+/** A compile error in a source file. Lines count from 1, columns from 0. */
 export class SourceError extends Error {
   readonly line: number;
   readonly column: number;
@@ -34,13 +37,19 @@ interface Compiler {
   convertCompilerOptionsFromJson(options: object, base: string): { options: object };
 }
 
-/** Whether tsc makes CommonJS of a file whose extension or package.json says `declared`. */
+/**
+ * Returns whether tsc would compile a file to CommonJS. `declared` is the format that the file's extension or
+ * package.json declares.
+ */
 export function becomesCommonJs(declared: Format | null, options: Options | null): boolean {
   if (declared === "module") return false;
   return declared === "commonjs" || /^(commonjs|node)/i.test(options?.module ?? "");
 }
 
-/** esbuild emits no metadata, and `import * as express from "express"` can be called only after tsc. */
+/**
+ * Returns whether a file has to be compiled with tsc instead of esbuild. esbuild emits no decorator metadata, and only
+ * in tsc's output can the result of `import * as express from "express"` be called.
+ */
 export function needsTsc(options: Options, format: Format): boolean {
   const lacksInterop = format === "commonjs" && /^commonjs$/i.test(options.module ?? "") && !options.esModuleInterop;
   return lacksInterop || emitsMetadata(options);
@@ -49,7 +58,9 @@ export function needsTsc(options: Options, format: Format): boolean {
 const emitsMetadata = (options: Options) => Boolean(options.experimentalDecorators && options.emitDecoratorMetadata);
 
 /**
- * @param tsc the main file of the project's own TypeScript, if it is needed and installed
+ * Compiles a TypeScript file to JavaScript in the given module format.
+ *
+ * @param tsc the main file of the project's own TypeScript compiler, if it is needed and installed
  * @throws SourceError
  */
 export function transpile(
@@ -114,7 +125,10 @@ function withTsc(compiler: Compiler, file: string, source: string, format: Forma
   return { code: outputText, mappings: [JSON.parse(sourceMapText).mappings] };
 }
 
-/** get-tsconfig fills the option in for the targets that have it by default. */
+/**
+ * Returns the effective value of `useDefineForClassFields`. get-tsconfig has already filled in the option for the
+ * targets that enable it by default.
+ */
 function definesFields({ useDefineForClassFields, target }: Options): boolean {
   return useDefineForClassFields ?? target === undefined;
 }

@@ -4,26 +4,29 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { foldersUpFrom } from "../../../../os/packages.ts";
 
-/** The file at the top of the copy that lists them. */
+/** The file, at the root of a worker's copy of the project, that lists the files and packages left out of that copy. */
 export const WITHHELD_FILE = ".seatrial-withheld.json";
 
 export interface WithheldList {
-  /** Files and folders, from the top of the copy. */
+  /** The files and folders that were left out of the worker's copy of the project, relative to the root of the copy. */
   readonly paths: readonly string[];
   readonly packages: readonly string[];
-  /** The names that programs find above `/app`. */
+  /** The names that programs would find above `/app` in the original project. */
   readonly above: readonly string[];
 }
 
 export interface Withheld {
   readonly top: string;
-  /** Real paths. */
+  /** The real paths of the files and folders that were left out of the worker's copy of the project. */
   readonly paths: ReadonlySet<string>;
   readonly packages: ReadonlySet<string>;
   readonly above: ReadonlySet<string>;
 }
 
-/** Null unless the project is such a copy. */
+/**
+ * Reads the list of files and packages that were left out of a worker's copy of the project. Returns null if `root` is
+ * not in such a copy.
+ */
 export function readWithheld(root: string): Withheld | null {
   const top = foldersUpFrom(root).find((folder) => existsSync(join(folder, WITHHELD_FILE)));
   if (top === undefined) return null;
@@ -38,12 +41,18 @@ export function readWithheld(root: string): Withheld | null {
 
 const PREFIX = "withheld: ";
 
-/** The name of the gap, as `allowUnsupported` has it. */
+/**
+ * Returns the name of the unsupported call that is reported when a program accesses a withheld path or package.
+ * `allowUnsupported` takes this name.
+ */
 export function withheldGap(pathOrPackage: string): string {
   return PREFIX + pathOrPackage;
 }
 
-/** Why a run is undecided after an unsupported call; null if it is another one. */
+/**
+ * Explains why a run is undecided after a program looked for a file or package that queue workers do not get. Returns
+ * null if `name` is a different kind of unsupported call.
+ */
 export function explainWithheld(host: string, name: string): string | null {
   if (!name.startsWith(PREFIX)) return null;
   return (

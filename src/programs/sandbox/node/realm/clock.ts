@@ -11,9 +11,12 @@ declare const Temporal: {
 
 export type Clock = ReturnType<typeof installClock>["clock"];
 
-/** Replaces all that differs between computers and moments: time, randomness, garbage collection and stack traces. */
+/** Replaces the realm's sources of nondeterminism: time, randomness, garbage collection and stack traces. */
 export function installClock(host: Host) {
-  /** Microseconds: the monotonic clock and the calendar. The simulator sets them before each step. */
+  /**
+   * The process's monotonic clock (`now`) and wall clock (`wall`), in microseconds. The simulator sets both before each
+   * step.
+   */
   const clock = {
     now: 0,
     wall: 0,
@@ -108,7 +111,10 @@ export function installClock(host: Host) {
     },
   });
 
-  /** V8's messages about something missing. In Node's library, that is something which the simulator lacks. */
+  /**
+   * Matches V8's error messages about a missing function, variable or property. If Node's library throws such an error,
+   * it needs something that the simulator does not provide.
+   */
   const ABSENT = /is not (a function|a constructor|defined|iterable)|^Cannot (read|set|destructure) propert/;
   function reportIfGap(error: Error, sites: readonly NodeJS.CallSite[]) {
     const isOfEngine = (error instanceof TypeError || error instanceof ReferenceError) && !("code" in error);
@@ -117,7 +123,10 @@ export function installClock(host: Host) {
     if (/^(node:lib$|seatrial:)/.test(file)) host.reportGap(`a part of Node's library (${error.message})`, sites);
   }
 
-  /** `overrides`: errors whose stacks Node's library formats by itself. The kernel sets it. */
+  /**
+   * `overrides` holds the errors whose stack traces Node's library formats itself, each with its formatter. The kernel
+   * sets this field.
+   */
   const stacks = { overrides: new WeakMap<Error, Callback>() };
   // Without the frames of the simulator, and with the user's own files and lines.
   Error.prepareStackTrace = (error, sites) => {

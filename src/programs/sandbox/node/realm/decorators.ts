@@ -1,8 +1,14 @@
 import type { Callback } from "./host.ts";
 
-/** What compiled code calls for TypeScript's `experimentalDecorators` and `emitDecoratorMetadata`. */
+/**
+ * The runtime helpers that compiled code calls for TypeScript's `experimentalDecorators` and `emitDecoratorMetadata`.
+ */
 export const DECORATORS = {
-  /** @param given null: the member has a descriptor. Without `key`, the target is a class */
+  /**
+   * Applies decorators to a class member, or to the class itself if there is no `key`.
+   *
+   * @param given the member's property descriptor, or null to read the descriptor from `target`
+   */
   decorate(decorators: readonly (Callback | undefined)[], target: object, key?: PropertyKey, given?: unknown): unknown {
     if (key === undefined) return decorators.reduceRight((made: unknown, one) => one?.(made) || made, target);
     const first = given === null ? Object.getOwnPropertyDescriptor(target, key) : given;
@@ -13,7 +19,10 @@ export const DECORATORS = {
   decorateParam: (index: number, decorator: Callback) => (target: object, key: unknown) =>
     void decorator(target, key, index),
   decorateMetadata: (key: string, value: unknown) => (Reflect as { metadata?: Callback }).metadata?.(key, value),
-  /** The metadata that tsc emits for a type whose name has this value: a class, an enum, or something else. */
+  /**
+   * Returns the decorator metadata that tsc would emit for a type, given the runtime value of the type's name: the
+   * class itself for a class, `String` or `Number` for an enum, and otherwise `Object`.
+   */
   typeOf(value: unknown): unknown {
     if (typeof value === "function") return value;
     const members = Object.entries(typeof value === "object" ? (value ?? {}) : {}).filter(([name]) =>

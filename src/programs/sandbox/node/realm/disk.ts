@@ -3,13 +3,16 @@ import { bytesOf, type Callback, type Host, type Library, nothing } from "./host
 import { createWatchers } from "./watchers.ts";
 
 export type Path = string | Buffer;
-/** A position in a file. Without one, or with a negative one, a call uses that of the open file. */
+/** An offset in a file. If it is absent or negative, the call uses the open file's current position. */
 type Position = number | bigint | null | undefined;
 
 export type DiskRecord =
   | { readonly op: "node"; readonly node: number; readonly type: number; readonly to?: string | undefined }
   | { readonly op: "entry"; readonly directory: number; readonly name: string; readonly node: number | null }
-  /** A file or folder that came with the program is about to change, and gets a number. */
+  /**
+   * Records a copy-on-write: a file or folder that came with the program is about to change, and gets the inode number
+   * `node`.
+   */
   | { readonly op: "copy"; readonly directory: number; readonly name: string; readonly node: number }
   | { readonly op: "write"; readonly node: number; readonly at: number; readonly text: string }
   | { readonly op: "size"; readonly node: number; readonly size: number }
@@ -22,11 +25,20 @@ interface Inode {
   readonly type: number;
   /** The target of a symbolic link. */
   readonly to?: string | undefined;
-  /** Null unless it is a directory. The entries that the program has changed; null: it has removed a shipped one. */
+  /**
+   * For a directory, the entries that the program has changed, as inode numbers by name. A null value means that the
+   * program removed an entry that came with it. The field is null if this is not a directory.
+   */
   readonly entries: Map<string, number | null> | null;
-  /** Where it is among the files that came with the program. A directory has the entries of that one, too. */
+  /**
+   * The path of this inode among the files that came with the program. A directory also contains the entries of the
+   * directory at that path.
+   */
   origin?: string;
-  /** Where a shipped file is, until it is copied. Only then does it have records. */
+  /**
+   * The parent and name of a file that came with the program. Cleared when the file is copied on its first change. Only
+   * after that does the file have disk records.
+   */
   place?: { readonly parent: Inode; readonly name: string } | undefined;
   data: Buffer;
   size: number;
@@ -39,7 +51,10 @@ type Lookup = { node: Inode | undefined; parent: Inode | null; name: string; pat
 
 export const PROMISE = Symbol("kUsePromises");
 
-/** A call of the binding. The argument after its own says how it answers; `false` after that: without throwing. */
+/**
+ * A file operation of Node's fs binding. An extra argument after `Args` selects how the result is delivered, such as by
+ * promise. `false` after that argument makes the call return undefined instead of throwing.
+ */
 export interface Operation<Args extends unknown[], Result> {
   (...args: Args): Result;
   (...args: [...Args, typeof PROMISE]): Promise<Result>;
@@ -61,9 +76,10 @@ type DiskHost = Pick<Host, "uv" | "shippedFile"> & { readonly constants: Pick<Ho
 export type Disk = ReturnType<typeof createDisk>;
 
 /**
- * The disk of programs in any language. It has the form of Node's binding, so `fs` above it is Node's own. Every change
- * is a record. After a crash, the records make the disk again, and some that were not synced may be missing. The files
- * that came with the program lie below those records, and are copied when they change.
+ * Creates the simulated disk, which serves programs in any language. Its interface is that of Node's fs binding, so
+ * Node's own `fs` runs on top of it. Every change is stored as a record. After a crash, the disk is rebuilt from the
+ * records, and some unsynced records may be lost. The files that came with the program form a lower layer, and are
+ * copied on write.
  */
 export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Gaps, "unsupported">) {
   const { errors, clock, random, after, record, sync } = services;
@@ -86,7 +102,10 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
   const inode = (i?: number | null) =>
     nodes.get(i ?? undefined) ?? gaps.unsupported("a project that changes during a run");
 
-  /** The files that came with the program are on the disk of every host. */
+  /**
+   * Returns the inode for an entry of `parent` that came with the program, or undefined if there is none. Such files
+   * are on the disk of every host.
+   */
   function shippedChild(parent: Inode, name: string): Inode | undefined {
     if (parent.origin === undefined) return undefined;
     const origin = `${parent.origin}/${name}`;
@@ -117,12 +136,15 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     const names = new Set([...directory.entries!.keys(), ...(below?.kind === "folder" ? below.list() : [])]);
     return [...names].filter((name) => directory.entries!.get(name) !== null).sort();
   }
-  /** All processes share the bytes of a shipped file, so nobody may change them. */
+  /**
+   * Returns the content of a file. The caller must not modify it, because all processes share the bytes of a file that
+   * came with the program.
+   */
   function contentOf(node: Inode): Buffer {
     const file = node.place === undefined ? undefined : host.shippedFile(node.origin!);
     return (file?.kind === "file" ? file.read() : node.data).subarray(0, node.size);
   }
-  /** The number by which records name a file. */
+  /** Returns the inode number by which records refer to a file. A file that came with the program is copied first. */
   function writable(node: Inode): number {
     if (node.place !== undefined) {
       const directory = writable(node.place.parent);
@@ -327,10 +349,15 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     return contentOf(node).toString("utf8", at);
   };
 
-  /** In microseconds. Like real disks, this one is slow at times: much can happen before it answers. */
+  /**
+   * Returns a random latency for a disk operation, in microseconds. Like a real disk, this one is sometimes slow, so
+   * that much can happen before it answers.
+   */
   const duration = () => (random() < 1 / 16 ? random() * 10_000 : 20 + random() * 100);
   /**
-   * @param arity the number of arguments before the one that says how to answer: at once, by callback or by promise
+   * Wraps `act` as an operation of the fs binding, which can answer synchronously, by callback or by promise.
+   *
+   * @param arity the number of arguments before the one that selects how to answer
    * @param syncs whether `act` returns the number of an inode that has to become durable
    */
   function operation<Args extends unknown[], Result>(arity: number, act: (...args: Args) => Result, syncs = false) {
@@ -463,7 +490,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
         return false;
       }
     },
-    /** For the loader of modules: whether a path has a file that the program has made or changed. */
+    /** Returns whether `path` is a file that the program has created or changed. Used by the module loader. */
     hasWritten: (path: string): boolean => {
       const node = hasFiles && binding.existsSync(path) ? find(path, "access").node : undefined;
       return node?.type === S_IFREG && node.place === undefined;
@@ -496,7 +523,8 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     fail,
     connect,
     /**
-     * Replays the records. After a power failure, each file has lost some of its last unsynced writes.
+     * Rebuilds the disk by replaying its records. After a power failure, each file loses some of its last unsynced
+     * writes.
      *
      * @returns whether there was a power failure
      */

@@ -23,7 +23,9 @@ export function createDns({ uv: UV }: Host, addressOf: (name: string) => string 
       ),
     );
 
-  /** Answers as a name server would. The last argument of a query is its callback. */
+  /**
+   * A simulated `dns.Resolver`, which answers as a name server would. The last argument of each query is its callback.
+   */
   class Resolver {
     setServers() {}
     getServers() {

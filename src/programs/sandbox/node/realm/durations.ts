@@ -1,29 +1,35 @@
 import type { RequireModule } from "./host.ts";
 
-/** A time after which something happens in a program or a service. */
+/** A timeout, interval or expiry that a program or a service uses. */
 export interface Duration {
   readonly ms: number;
-  /** What it is, such as "an expiry in Redis". Left out: a timer. */
+  /** A description of the duration, such as "an expiry in Redis". Omitted for an ordinary timer. */
   readonly what?: string;
 }
 
-/** A list of Node's timers that have one duration, or one of its members. The list is a ring. */
+/**
+ * A node of the circular list in which Node keeps the timers that have the same duration: either the list head or a
+ * timer.
+ */
 interface TimerNode {
   readonly _idleNext: TimerNode;
   readonly _onTimeout?: unknown;
 }
 
-/** Absolute expiries give ever new durations. */
+/**
+ * The maximum number of reported durations to keep. A limit is needed because absolute expiry times keep producing new
+ * durations.
+ */
 const REPORTED_MAX = 200;
 
-/** Whether a callback is that of a timer which every http server has. */
+/** Returns whether a callback belongs to one of the internal timers that every Node HTTP server runs. */
 export function isHousekeeping(fn: unknown): boolean {
   return typeof fn === "function" && (fn.name === "bound checkConnections" || fn.name === "resetCache");
 }
 
 /**
- * Defines the global `$duration(ms, what)`, with which a service reports a duration that it keeps without a timer.
- * Returns a function that lists these, and the durations of the pending timers.
+ * Defines the global `$duration(ms, what)`, with which a service reports a duration that it tracks without a timer.
+ * Returns a function that lists the reported durations and the durations of the pending timers.
  */
 export function trackDurations(requireModule: RequireModule): () => readonly Duration[] {
   const reported = new Map<string, Duration>();

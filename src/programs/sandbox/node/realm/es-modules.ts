@@ -4,7 +4,10 @@ import type { Callback, Members } from "./host.ts";
 /** Reads an exported variable. */
 type Getter = () => unknown;
 
-/** An ES module of this process, or something else that one has imported: CommonJS, JSON or a module of Node. */
+/**
+ * A module that takes part in ES module linking in this process: an ES module, or a CommonJS, JSON or built-in module
+ * that an ES module imports.
+ */
 export type ModuleRecord = EsRecord | ForeignRecord;
 
 interface ForeignRecord {
@@ -12,7 +15,10 @@ interface ForeignRecord {
   readonly load: () => unknown;
   isLoaded: boolean;
   exports: Members | undefined;
-  /** Its namespaces for importers that know `__esModule`, and for those that do not. */
+  /**
+   * The module's cached namespace objects. The first is for importers that honour `__esModule`, and the second for
+   * those that do not.
+   */
   readonly namespaces: [object?, object?];
 }
 
@@ -21,29 +27,38 @@ export interface EsRecord {
   readonly source: EsSource;
   state: "new" | "linked" | "started" | "failed";
   error?: unknown;
-  /** While it, or a module that it imports, waits at its top level. */
+  /** A promise that is pending while this module, or a module that it imports, waits in a top-level `await`. */
   pending?: Promise<void> | undefined;
   dependencies: readonly ModuleRecord[];
   getters: readonly Getter[];
-  /** The function of a linked module, unless it has top-level `await`. */
+  /** The generator that runs a linked module. Null before linking, and for a module with top-level `await`. */
   steps: Generator | null;
   table?: ExportTable;
   namespace?: Members;
 }
 
-/** What the loader knows of an ES module. See `instrument/es-module.ts` for its function. */
+/**
+ * The loader's description of an ES module. See `instrument/es-module.ts` for the function that the module is compiled
+ * to.
+ */
 export interface EsSource {
   readonly path: string;
   readonly isNative: boolean;
-  /** Its compiler cannot know which of the imported names are only types. */
+  /**
+   * Whether the module was compiled from TypeScript. If so, importing a missing name is not an error, because the
+   * compiler cannot know which imported names are only types.
+   */
   readonly isTyped: boolean;
   call(handle: object): unknown;
-  /** The module of one of its requests. */
+  /** Returns the module that one of this module's imports resolves to. */
   find(request: string, index: number): ModuleRecord;
   meta(): object;
 }
 
-/** The exports of a module by name, with those of `export *`. Foreign modules tell their names only once they have run. */
+/**
+ * The exports of an ES module by name, including those from `export *`. Re-exported modules that are not ES modules are
+ * listed in `foreign`, because their names are known only after they have run.
+ */
 interface ExportTable {
   readonly names: Map<string, readonly [owner: EsRecord, index: number]>;
   readonly foreign: ForeignRecord[];
@@ -78,7 +93,11 @@ function tableOf(record: EsRecord): ExportTable {
   return table;
 }
 
-/** @param name null: the namespace */
+/**
+ * Returns a function that reads the current value of an imported variable.
+ *
+ * @param name the name of the export, or null for the whole namespace
+ */
 function getterOf(importer: EsRecord, request: number, name: string | null): Getter {
   const record = importer.dependencies[request];
   const { isNative, isTyped, path } = importer.source;
@@ -109,7 +128,11 @@ function defaultOf(exports: Members | undefined, isNative: boolean): unknown {
   return !isNative && exports?.__esModule ? exports.default : exports;
 }
 
-/** @param isNative see `CodeModule.isNative` */
+/**
+ * Returns the namespace object of a module, as `import * as` sees it.
+ *
+ * @param isNative whether Node itself would treat the importer as an ES module: see `CodeModule.isNative`
+ */
 export function namespaceOf(record: ModuleRecord, isNative = true): object {
   if (record.shape === null) {
     const { exports, namespaces } = record;
@@ -140,7 +163,10 @@ function entriesOf(record: EsRecord): readonly Entry[] {
   return [...ofForeign.filter(([name]) => name !== "default"), ...own];
 }
 
-/** Of entries with the same name, the last counts. */
+/**
+ * Creates a module namespace object from pairs of name and getter. If several entries have the same name, the last one
+ * wins.
+ */
 function makeNamespace(entries: readonly Entry[], prototype: object | null): Members {
   const getters = new Map(entries);
   const namespace = Object.create(prototype, { [Symbol.toStringTag]: { value: "Module" } });
@@ -149,7 +175,7 @@ function makeNamespace(entries: readonly Entry[], prototype: object | null): Mem
   return namespace;
 }
 
-/** What `require` returns for an ES module that has run. */
+/** Returns the value that `require` gives for an ES module that has been evaluated. */
 export function requiredOf(record: EsRecord): unknown {
   const { names } = tableOf(record);
   if (names.has("module.exports")) return (namespaceOf(record) as Members)["module.exports"];
@@ -157,7 +183,10 @@ export function requiredOf(record: EsRecord): unknown {
   return makeNamespace([...entriesOf(record), ["__esModule", () => true]], null);
 }
 
-/** The exports of a module for an observer. A variable that is not initialized yet is undefined. */
+/**
+ * Returns the exports of an ES module for observation from outside the program. Reading an uninitialized variable gives
+ * undefined instead of throwing.
+ */
 export function observedExportsOf(record: EsRecord): object {
   const tolerant = (read: Getter) => () => {
     try {
@@ -172,7 +201,10 @@ export function observedExportsOf(record: EsRecord): object {
   );
 }
 
-/** Finds all modules that one imports, directly or not, and connects their variables. None of them runs yet. */
+/**
+ * Finds all modules that `top` imports, directly or indirectly, and binds their imports to exports. No module is
+ * evaluated yet.
+ */
 export function link(top: ModuleRecord): void {
   if (top.shape === null || top.state !== "new") return;
   const records = new Set([top]);
@@ -189,7 +221,7 @@ export function link(top: ModuleRecord): void {
   for (const record of records) record.state = "linked";
 }
 
-/** What compiled code knows as `$$module`. */
+/** The object that a compiled ES module receives as `$$module`. */
 class Handle {
   readonly #record: EsRecord;
   #meta: object | undefined;
@@ -205,7 +237,7 @@ class Handle {
   nameDefault(fn: Callback): void {
     Object.defineProperty(fn, "name", { value: "default" });
   }
-  /** `import.meta`. */
+  /** The module's `import.meta`, which is created on first use. */
   get $(): object {
     this.#meta ??= this.#record.source.meta();
     return this.#meta;
@@ -222,7 +254,10 @@ export function isAsync(top: EsRecord): boolean {
   return false;
 }
 
-/** Runs a linked module after those that it imports, unless it has started. Returns a promise if something waits. */
+/**
+ * Evaluates a linked module after the modules that it imports, unless its evaluation has already started. Returns a
+ * promise if a top-level `await` is pending.
+ */
 export function evaluate(record: ModuleRecord): Promise<void> | undefined {
   if (record.shape === null) {
     if (!record.isLoaded) record.exports = record.load() as Members;

@@ -5,8 +5,8 @@ import type { Callback, Host } from "./host.ts";
 type Listing = [names: string[], types: number[]];
 
 /**
- * File operations that Node's C++ composes of simpler ones: whole files, whole trees, and open directories. Newer
- * versions of Node have more of them. Here they are composed of the calls of `disk.ts`.
+ * Creates the file operations that Node's C++ builds from simpler ones: those on whole files, whole trees and open
+ * directories. Newer versions of Node have more of them. Here they are built from the calls of `disk.ts`.
  */
 export function createFiles(host: Host, { binding, operation, fail }: Disk, { unsupported }: Gaps) {
   const { O_RDONLY, S_IFMT, S_IFDIR, S_IFLNK } = host.constants.fs;
@@ -55,7 +55,10 @@ export function createFiles(host: Host, { binding, operation, fail }: Disk, { un
     }
   }
 
-  /** Breadth first. With types: names, their types, the number of names in each directory, and the directories. */
+  /**
+   * Lists a directory tree breadth first, and returns the relative paths. With `withTypes`, returns four arrays
+   * instead: the names, their types, the number of names in each directory, and the directories.
+   */
   function listTree(root: Path, _encoding: unknown, withTypes: boolean) {
     const [paths, names, directories]: string[][] = [[], [], [""]];
     const [types, counts]: number[][] = [[], []];
@@ -73,7 +76,10 @@ export function createFiles(host: Host, { binding, operation, fail }: Disk, { un
     return withTypes ? [names, types, counts, directories] : paths;
   }
 
-  /** Work for a thread. Its calls take their time one by one, so a crash may come between two of them. */
+  /**
+   * Creates the class for a file job that Node would run on a thread. Each disk call of the job takes its own time, so
+   * a crash can occur between two calls.
+   */
   const job = <Args extends unknown[]>(work: (...args: Args) => Promise<unknown>) =>
     class {
       readonly args: Args;
@@ -98,7 +104,10 @@ export function createFiles(host: Host, { binding, operation, fail }: Disk, { un
     }
   }
 
-  /** The whole content, whatever its size; -1 says that no open file is handed back. */
+  /**
+   * Reads a whole file, whatever its size. Resolves to the content and -1, which tells Node that no open descriptor is
+   * handed back.
+   */
   const readFile = (path: Path, flags = O_RDONLY) =>
     withFile(path, flags, 0o666, async (fd) => {
       const buffer = Buffer.alloc(Number((await binding.fstat(fd, false, PROMISE))[SIZE]));
@@ -110,7 +119,7 @@ export function createFiles(host: Host, { binding, operation, fail }: Disk, { un
       await binding.writeBuffer(fd, data, 0, data.byteLength, null, PROMISE);
     });
 
-  /** An open directory. Its first read has all entries, as names and types in turn. */
+  /** Opens a directory for reading. The first read returns all entries, as alternating names and types. */
   function openDirectory(path: Path, encoding: string) {
     const [names, types] = binding.readdir(path, encoding, true) as Listing;
     const entries = names.flatMap((name, i) => [name, types[i]]);

@@ -3,24 +3,33 @@ import type { Host, Members } from "./host.ts";
 
 export type Gaps = ReturnType<typeof createGaps>;
 
-/** Stand-ins for the parts of Node that the simulator lacks. A call fails with its name, and the run is undecided. */
+/**
+ * Creates stand-ins for the parts of Node that the simulator does not support. Calling one throws an error with its
+ * name, and makes the run undecided.
+ */
 export function createGaps(host: Host) {
-  /** Reports the gap, and throws. */
+  /** Reports an unsupported call, and throws. */
   function unsupported(name: string): never {
     host.reportGap(name);
     throw new Error(`${name} cannot be simulated`);
   }
 
-  /** A function or class that exists, and fails when it is used. */
+  /** Creates a stand-in for a function or class, which reports an unsupported call and throws when it is used. */
   const stub = (name: string) =>
     function unavailable() {
       unsupported(name);
     };
 
-  /** Compiled code and `await` look for these in every module. */
+  /**
+   * Property names that must stay undefined on stand-in modules, because compiled code and `await` probe every module
+   * for them.
+   */
   const PROBED = new Set(["then", "__esModule", "default"]);
 
-  /** An object that inherits what `make` returns for a key. Copies of a module that compilers make keep the prototype. */
+  /**
+   * Returns an object that has the members of `own`, and inherits `make(key)` for any other key. It uses a prototype
+   * because the copies of a module that compiled code makes keep the prototype.
+   */
   function inheriting(make: (key: string) => unknown, own: object): object {
     const get = (all: Members, key: string | symbol) => {
       if (typeof key === "symbol" || PROBED.has(key)) return undefined;
@@ -30,7 +39,10 @@ export function createGaps(host: Host) {
     return Object.assign(Object.create(new Proxy({}, { get })), own);
   }
 
-  /** A module that may be imported. Each function that is not in `own` fails. */
+  /**
+   * Creates a stand-in for an unsupported module. The module can be imported, but calling any function that is not in
+   * `own` fails.
+   */
   const unavailableModule = (name: string, own = {}) => inheriting((key) => stub(`${name}.${key}`), own);
 
   function standIn(name: string, member: ApiMember | undefined) {
@@ -38,11 +50,14 @@ export function createGaps(host: Host) {
     return member?.kind === "constant" ? member.value : member && unavailableModule(name);
   }
 
-  /** A module of which only `own` is simulated. It also has all other members of the real one. */
+  /**
+   * Creates a module of which only the members in `own` are simulated. All other members of the real module are present
+   * as stand-ins.
+   */
   const partial = (name: string, own: object) =>
     inheriting((key) => standIn(`${name}.${key}`, host.membersOf(name).get(key)), own);
 
-  /** Adds the members of a real object that its simulated one lacks. */
+  /** Adds stand-ins to the simulated object `target` for the members of the real object `name` that it lacks. */
   function complete<T extends object>(name: string, target: T) {
     for (const [key, member] of host.membersOf(name)) {
       if (key in target || member.kind === "constant") continue;

@@ -9,7 +9,10 @@ export type Members = Record<string, unknown>;
 /** Calls a function in a later turn of the event loop. */
 export type Later = (fn: () => void) => void;
 
-/** Everything that a realm gets from outside. Its files import only types from there: see `compileScript`. */
+/**
+ * Everything that a realm receives from outside. The realm's source files import only types from outside their folder:
+ * see `compileScript`.
+ */
 export type Host = typeof HOST_SERVICES & {
   readonly id: string;
   readonly seed: number;
@@ -21,22 +24,31 @@ export type Host = typeof HOST_SERVICES & {
   /** The modules of Node's library as functions of this realm, by name. */
   readonly library: Readonly<Record<string, Callback>>;
   readonly pollTicks: number;
-  /** See `Watchdog.poll`. */
+  /**
+   * Asks the watchdog whether the step may continue. Returns the number of ticks until the next poll, or 0 if the step
+   * must end. See `Watchdog.poll`.
+   */
   poll(tick: number, clockReads: number): number;
-  /** Settles the promises of the realm. */
+  /** Runs the realm's pending microtasks, which settles its promises. */
   drain(): void;
   /** The path of the main module, and the command line after it. */
   readonly main: string;
   readonly args: readonly string[];
   readonly port: number | undefined;
   shippedFile(path: string): ShippedFile | undefined;
-  /** See `Program`. */
+  /**
+   * Resolves an import to the path of a module, or returns null if there is none. This method and the next two delegate
+   * to `Program`.
+   */
   resolveModule(request: string, from: string, kind: RequestKind): string | null;
   loadModule(path: string): LoadedModule;
   functionOf(module: CodeModule): Callback;
-  /** See `callAddon`. */
+  /** Calls a pure function of a native addon, and blocks until it has the result. See `callAddon`. */
   callAddon(from: string, name: string, args: readonly unknown[], hasCallback: boolean): AddonResult;
-  /** See `locateStackLine`. */
+  /**
+   * Maps a stack frame to its position in the user's source, or returns null if the frame is not in the program. See
+   * `locateStackLine`.
+   */
   locateFrame(file: string, line: number, column: number): string | null;
   reportGap(name: string, sites?: readonly NodeJS.CallSite[]): void;
 };
@@ -51,7 +63,7 @@ export interface Library {
   timers: Record<string, Callback>;
   "internal/deps/undici/undici": { readonly fetch: Callback };
   "internal/errors": {
-    /** Errors whose stacks the library formats by itself. */
+    /** The errors whose stack traces Node's library formats itself, each with its formatter. */
     readonly overrideStackTrace: WeakMap<Error, Callback>;
     readonly UVException: new (context: object) => Error;
   };
@@ -67,7 +79,7 @@ export type RequireModule = <Name extends string>(name: Name) => Name extends ke
 
 export const nothing = () => {};
 
-/** An object that has the same value under each of some names, which spaces separate. */
+/** Returns an object that maps each of the space-separated `names` to `value`. */
 export function underNames<T>(names: string, value: T): Record<string, T> {
   return Object.fromEntries(names.split(" ").map((name) => [name, value]));
 }

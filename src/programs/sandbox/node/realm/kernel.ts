@@ -22,11 +22,12 @@ type ClientRequest = HttpRequest & { readonly look?: HttpRequest };
 type Task = { readonly dueUs: number; readonly fn: () => void };
 
 /**
- * The operating system and the event loop of one simulated process. Node's own library runs on it: streams, events,
- * timers, net, http, fs, fetch. It is evaluated in the realm of the process, and makes one step out of one input.
+ * Creates the operating system and the event loop of one simulated process. Node's own library runs on top of them:
+ * streams, events, timers, net, http, fs, fetch. The kernel is evaluated inside the process's realm, and runs one step
+ * for each input.
  *
- * Stack traces hide the frames of this folder, but they count towards `Error.stackTraceLimit`: one more call on the way
- * to an error changes what programs print, and so their trace hashes.
+ * Stack traces hide the frames of this folder, but those frames count towards `Error.stackTraceLimit`. So adding a call
+ * on the way to an error changes what programs print, and therefore their trace hashes.
  */
 export function createKernel(host: Host) {
   const { id, peers } = host;
@@ -39,7 +40,10 @@ export function createKernel(host: Host) {
   let exitCode: number | null = null;
   let hasCrashed = false;
   let told: ProgramStatus["told"] = null;
-  /** How much the program had done when it called `process.exit`. One that catches everything goes on for a moment. */
+  /**
+   * The number of effects and printed lines at the moment when the program called `process.exit`. Later ones are
+   * dropped, because a program that catches every exception keeps running briefly.
+   */
   let done: { readonly effects: number; readonly printed: number } | null = null;
 
   // ---- Steps that do not return
@@ -48,7 +52,10 @@ export function createKernel(host: Host) {
   const STALLED = { toString: () => "a step does not return" };
   let isStalled = false;
   let ticksLeft = host.pollTicks;
-  /** The number of lines at the first poll of this step. A stalled step's later lines depend on the machine. */
+  /**
+   * The number of lines printed before the first watchdog poll of this step. If the step stalls, its later lines depend
+   * on the real machine.
+   */
   let printedAtPoll: number | undefined;
   function poll(tick: number) {
     printedAtPoll ??= printed.length;
@@ -67,7 +74,10 @@ export function createKernel(host: Host) {
 
   const waiting: Task[] = [];
   let serial = 0;
-  /** Once the program asks for AsyncLocalStorage, callbacks carry its content. Promises do so by themselves. */
+  /**
+   * Whether the program uses AsyncLocalStorage. If so, callbacks are bound to the current async context. Promises carry
+   * that context by themselves.
+   */
   let carriesContext = false;
   function carry<T>(fn: T): T {
     if (!carriesContext || typeof fn !== "function" || isHousekeeping(fn)) return fn;
@@ -89,7 +99,7 @@ export function createKernel(host: Host) {
 
   // ---- Node's library
 
-  /** The program has not started yet. */
+  /** Whether the kernel is still being set up, so that the program has not started yet. */
   let isBooting = true;
   const EXIT = { toString: () => "process.exit" };
   const print = (text: string) => void printed.push(...text.replace(/\n$/, "").split("\n"));
@@ -101,7 +111,7 @@ export function createKernel(host: Host) {
   const runtime: Runtime = { clock, gaps, print, importModule, requireModule: requireLater };
   const binding = createBindings(host, runtime, later, (): boolean => isBooting || isLoading());
   Object.assign(binding.bindings, tcp.bindings, { udp_wrap: udp.binding });
-  /** The library keeps the number of timers that keep the event loop alive here. */
+  /** The array in which Node's library stores the number of timers that keep the event loop alive. */
   const timeoutInfo = new Int32Array(1);
   Object.assign(binding.bindings.timers, { timeoutInfo });
   const { internalBinding, milliseconds, immediates, timers } = binding;
@@ -126,12 +136,17 @@ export function createKernel(host: Host) {
 
   // ---- The disk
 
-  /** Called when a synced write is durable. */
+  /** The callbacks to run when synced writes become durable, by the serial number of the write. */
   const durable = new Map<number, () => void>();
-  /** Effects that come last: after a synced write, everything behind it waits. */
+  /**
+   * The effects that go at the end of the step's list, because all effects after a synced write wait for that write.
+   */
   const trailing: KernelEffect[] = [];
   const record = (record: DiskRecord, sync = false) => void effects.push({ kind: "persist", record, sync });
-  /** The process goes on meanwhile. A message to itself tells it when the write is durable. */
+  /**
+   * Persists a record with sync, and calls `then` once it is durable. The process keeps running meanwhile, and learns
+   * of the completion through a message to itself.
+   */
   function sync(record: DiskRecord, then: () => void) {
     durable.set(++serial, carry(then));
     trailing.push({ kind: "persist", record, sync: true });
@@ -154,7 +169,10 @@ export function createKernel(host: Host) {
   const durations = trackDurations(requireModule);
   isBooting = false;
 
-  /** One callback with its ticks and promises. An error that nobody catches ends the process. */
+  /**
+   * Runs one callback, followed by the `nextTick` callbacks and promise jobs that it queues. An uncaught error ends the
+   * process.
+   */
   function turn(fn: () => void) {
     if (exitCode !== null || isStalled) return;
     try {
@@ -176,7 +194,9 @@ export function createKernel(host: Host) {
     }
   }
 
-  /** Node gives up, with exit code 7, when the handler itself throws. */
+  /**
+   * Emits `uncaughtException` for an error. If the handler itself throws, the process exits with code 7, as in Node.
+   */
   function handleUncaught(error: unknown) {
     try {
       process.emit("uncaughtException", error, "uncaughtException");
@@ -198,7 +218,10 @@ export function createKernel(host: Host) {
     return hasTimers || waiting.length > 0 || durable.size > 0 || tcp.isAlive() || udp.isAlive();
   }
 
-  /** Only a program that is expected to end does so when it has nothing more to do. Conditions can see an idle one. */
+  /**
+   * Exits the process if its event loop is empty, but only if a supervisor has told it to end. Any other idle program
+   * stays alive, so that conditions can still observe it.
+   */
   function exitIfIdle() {
     if (told === null || isAlive()) return;
     turn(() => process.emit("beforeExit", Number(process.exitCode ?? 0)));
@@ -250,7 +273,7 @@ export function createKernel(host: Host) {
   /** The answer to the last probe. */
   let seen: HttpAnswer | null = null;
   let exported: unknown = null;
-  /** What the process has sent to its own sockets, and has not received yet. */
+  /** The messages that the process has sent to its own sockets and has not yet received. */
   const loopback: Message[] = [];
 
   function request(requestId: string, { look, ...asked }: ClientRequest) {
@@ -262,8 +285,9 @@ export function createKernel(host: Host) {
   }
 
   /**
-   * Clients run in this realm, but a real one gets what the program has written before its exit. So their sockets
-   * read it now. Of all that this causes, only the answers count.
+   * Delivers the responses that the program wrote just before it exited. A real client would still receive them, but
+   * simulated clients run in this realm, so their sockets have to read them now. Of the effects that this causes, only
+   * the replies are kept.
    */
   function answerAfterExit() {
     const segments = loopback.splice(0).filter((one) => "side" in one && one.side === "client") as Segment[];
@@ -275,7 +299,7 @@ export function createKernel(host: Host) {
         tcp.receive(id, segment);
         runNextTicks();
       } catch {
-        // What the program still had to do may fail in any way.
+        // Ignore errors: the program has exited, so its leftover callbacks may fail in any way.
       }
     }
     host.unhandledRejections();
@@ -283,7 +307,7 @@ export function createKernel(host: Host) {
     printed.length = before.printed;
   }
 
-  /** Plain data of a value: maps and sets become lists, functions are left out, and so is what contains itself. */
+  /** Converts a value to plain data. Maps and sets become lists. Functions and circular references are omitted. */
   function plain(value: unknown, above: readonly object[] = []): unknown {
     if (typeof value === "function" || typeof value === "symbol") return undefined;
     if (typeof value === "bigint") return String(value);
@@ -332,10 +356,11 @@ export function createKernel(host: Host) {
   return {
     requireModule: importModule,
     /**
-     * Takes one input.
+     * Runs one step of the process for an input.
      *
-     * @param text its data, as JSON: an object that is made outside is no Object here
-     * @param main at a boot: loads the program, and gives what it exports
+     * @param text the input's data as JSON, because an object created outside the realm would not be an instance of the
+     *   realm's `Object`
+     * @param main only at boot: loads the program, and returns its exports
      */
     take(kind: string, now: number, wall: number, from: string, text?: string, main?: () => unknown) {
       const body: unknown = text === undefined ? undefined : JSON.parse(text);
@@ -360,7 +385,7 @@ export function createKernel(host: Host) {
       if (immediates[0] > 0 && kind !== "boot") turn(processImmediate);
       finish();
     },
-    /** When the process has to run next, in microseconds; null: when something comes. */
+    /** Returns the number of microseconds until the process has to run again, or null if it only waits for input. */
     dueUs() {
       if (exitCode !== null) return null;
       const first = earliest();
@@ -376,16 +401,16 @@ export function createKernel(host: Host) {
     },
     /** The observable state of the process, as JSON. */
     view: () => JSON.stringify([plain(exported) ?? null, seen, exitCode, printed]),
-    /** As JSON. */
+    /** Returns the process's `ProgramStatus` as JSON. */
     status: () =>
       JSON.stringify({
         isListening: tcp.clientPort(host.port) !== undefined,
         told,
         hasCrashed,
       } satisfies ProgramStatus),
-    /** As JSON. */
+    /** Returns the durations of the pending timers, and the reported durations, as JSON. */
     durations: () => JSON.stringify(durations()),
-    /** After a step that did not return: what it printed at its beginning, as JSON. */
+    /** Returns, as JSON, the lines that a stalled step printed before the first watchdog poll. */
     printedBeforeStall: () => JSON.stringify(printed.slice(0, printedAtPoll)),
   };
 }

@@ -1,25 +1,32 @@
 import type { Host, Later } from "./host.ts";
 import type { Process, Runtime } from "./process.ts";
 
-/** What a supervisor tells a process. `runToEnd`: it is a script, which exits when it has nothing more to do. */
+/**
+ * A message from a supervisor to a process. `runToEnd` tells the process that it is a script, which exits when it has
+ * nothing more to do.
+ */
 export type SupervisorMessage = { readonly kind: "sigterm" | "runToEnd" };
 
 export interface ProgramStatus {
   readonly isListening: boolean;
-  /** The last thing that a supervisor has told it; null: nothing. */
+  /** The kind of the last message that the process received from a supervisor, or null if it has received none. */
   readonly told: SupervisorMessage["kind"] | null;
-  /** Whether an error that nobody caught has ended it. */
+  /** Whether an uncaught error has ended the process. */
   readonly hasCrashed: boolean;
 }
 
-/** The default action of these is nothing. SIGUSR1 starts Node's inspector, and Node ignores SIGPIPE and SIGXFSZ. */
+/**
+ * The signals that do nothing by default. SIGUSR1 is included because it only starts Node's inspector, and SIGPIPE and
+ * SIGXFSZ because Node ignores them.
+ */
 const IGNORED = new Set(["SIGCHLD", "SIGCONT", "SIGPIPE", "SIGURG", "SIGUSR1", "SIGWINCH", "SIGXFSZ"]);
 const STOPPING = new Set(["SIGSTOP", "SIGTSTP", "SIGTTIN", "SIGTTOU"]);
 
 /**
- * Adds `process.kill`, and returns a function that delivers a signal. Call it in a turn of the event loop.
+ * Adds `process.kill`, and returns a function that delivers a signal. That function must be called in a turn of the
+ * event loop.
  *
- * @param abort ends the process at once, without the event `exit`
+ * @param abort ends the process at once, without emitting `exit`
  */
 export function installSignals(
   host: Host,
@@ -38,7 +45,10 @@ export function installSignals(
     else if (!IGNORED.has(name)) abort(128 + numbers[name]!);
   }
 
-  /** The program is the only process of its host. Libraries raise a signal again after they have cleaned up. */
+  /**
+   * Implements `process.kill`. The program is the only process on its host, so it can only signal itself. Libraries do
+   * that to re-raise a signal after they have cleaned up.
+   */
   function kill(pid: number, signal: string | number = "SIGTERM") {
     const name = Object.keys(numbers).find((one) => one === signal || numbers[one] === signal);
     if (name === undefined && signal !== 0)

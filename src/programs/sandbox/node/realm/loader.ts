@@ -22,8 +22,9 @@ interface CommonJsModule {
 const coded = (code: string, message: string, members?: object) => Object.assign(new Error(message), { code }, members);
 
 /**
- * Node's two loaders of modules. The host finds and compiles the files, and this gives each of them one instance in the
- * process. Returns the class `Module`, with the private members that packages are known to wrap.
+ * Creates the equivalents of Node's CommonJS and ES module loaders. The host resolves and compiles the files, and these
+ * loaders instantiate each file once per process. Returns the class `Module`, including the private members that
+ * packages are known to wrap.
  */
 export function createLoader(
   host: Host,
@@ -57,7 +58,10 @@ export function createLoader(
     String(url).startsWith("file:") ? host.url.fileURLToPath(String(url)) : String(url);
   const toUrl = (path: string) => host.url.pathToFileURL(path).href;
 
-  /** Modules come from the real project. One that only the simulated disk has must not seem to be missing. */
+  /**
+   * Reports an unsupported call if an import refers to a file that the program itself wrote. Modules are loaded from
+   * the real project, so a file that exists only on the simulated disk would otherwise seem to be missing.
+   */
   function refuseIfWritten(request: string, from: string): void {
     if (!/^[./]/.test(request)) return;
     const path = resolvePath(dirname(from), request);
@@ -173,7 +177,7 @@ export function createLoader(
     const substitute = substitutes(request, from);
     if (substitute !== undefined) return es.foreignRecord(substitute);
     if (!host.isBuiltin(request)) {
-      // Each query of a URL makes an instance of its own.
+      // Each distinct query string in an import URL creates a separate instance of the module.
       const query = /^(?:[./]|file:)[^?]*(\?.*)$/.exec(request)?.[1] ?? "";
       return recordAt(resolveImport(request.slice(0, request.length - query.length), from), query);
     }

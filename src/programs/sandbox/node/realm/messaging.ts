@@ -3,13 +3,16 @@ import type { Callback, Host, Library } from "./host.ts";
 type Classes = Readonly<Record<string, { readonly prototype: object } | undefined>>;
 type Receiver = EventTarget & { onmessage?: Callback };
 
-/** Messages within one process: copies of values, channels and broadcasts. */
+/** Creates the APIs for messaging within one process: `structuredClone`, message channels and broadcast channels. */
 export function createMessaging(host: Host, { Event, EventTarget }: Library["internal/event_target"]): object {
   /** The classes of this realm, by the names that their objects have in `Object.prototype.toString`. */
   const CLASSES: Classes = { Object, Array, Map, Set, Date, RegExp, Boolean, Number, String, DataView };
   const ERRORS: Classes = { Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError };
 
-  /** The host makes the copy. Its objects then get the classes of this realm, for `instanceof` and for comparisons. */
+  /**
+   * Clones a value with the host's `structuredClone`, and then gives the cloned objects this realm's classes, so that
+   * `instanceof` and comparisons work.
+   */
   function structuredClone(...args: Parameters<typeof globalThis.structuredClone>) {
     const copy = host.globals.structuredClone(...args);
     const reached = new Set([copy]);
@@ -27,7 +30,7 @@ export function createMessaging(host: Host, { Event, EventTarget }: Library["int
     return copy;
   }
 
-  /** A copy of the message arrives in a later turn, unless the receiver is closed by then. */
+  /** Delivers a copy of the message in a later turn of the event loop, unless the receiver is closed by then. */
   function deliver(receiver: Receiver, message: unknown, isOpen = () => true) {
     const data = structuredClone(message);
     setImmediate(() => {

@@ -4,7 +4,10 @@ import { type Callback, type Host, type Later, type Members, nothing, type Requi
 import { createLoader } from "./loader.ts";
 import type { Process, Runtime } from "./process.ts";
 
-/** Node's modules. Most are evaluated here from Node's own sources. Pure and synchronous ones are the host's. */
+/**
+ * Creates Node's built-in modules for a realm. Most are evaluated in the realm from Node's own sources. Pure,
+ * synchronous modules are shared with the host.
+ */
 export function createModules(
   host: Host,
   runtime: Runtime,
@@ -37,12 +40,18 @@ export function createModules(
     "--unhandled-rejections": "throw",
   };
 
-  /** Some packages make one only to get at classes of Node that they may need later. */
+  /**
+   * A minimal stand-in for `tls.TLSSocket`. Some packages create one only to get at internal classes of Node that they
+   * may need later.
+   */
   class TLSSocket {
     _handle = { _parentWrap: new (class JSStreamSocket {})() };
   }
 
-  /** A connection by TLS is a plain one, on which every certificate is valid: simulated hosts have nothing to hide. */
+  /**
+   * Implements `tls.connect` as a plain TCP connection on which every certificate is valid. Simulated hosts need no
+   * encryption.
+   */
   function connectSecurely(...args: unknown[]) {
     const done = typeof args.at(-1) === "function" ? (args.pop() as Callback) : undefined;
     const names = ["port", "host"];
@@ -73,7 +82,10 @@ export function createModules(
     return Object.assign(made, { subtle });
   }
 
-  /** The host's functions would start a relative path at the directory of the real process. */
+  /**
+   * Creates the `path` module, which resolves relative paths against the simulated working directory. The host's
+   * functions would use the real process's directory.
+   */
   function path() {
     const { posix } = host.path;
     const resolve = (...parts: string[]) => posix.resolve(process.cwd(), ...parts);
@@ -87,7 +99,10 @@ export function createModules(
     return host.url.pathToFileURL(isRelative ? `${process.cwd()}/${file}` : file, options);
   }
 
-  /** As in Node, `NODE_UNIQUE_ID` makes a worker of a process. A primary cannot start one. */
+  /**
+   * Creates the `cluster` module. As in Node, a process is a worker if `NODE_UNIQUE_ID` is set. A primary cannot start
+   * workers.
+   */
   function cluster() {
     const EventEmitter = requireModule("events");
     const id = host.env.NODE_UNIQUE_ID;
@@ -187,7 +202,7 @@ export function createModules(
   const primordials = {};
   library["internal/per_context/primordials"]({}, primordials, privateSymbols, isolateSymbols);
 
-  /** How many modules of the library are being loaded, one within the other. */
+  /** The nesting depth of the library modules that are currently being loaded. */
   let loading = 0;
 
   const requireModule = ((wanted: string) => {

@@ -17,7 +17,10 @@ export interface Runtime {
 
 export function createProcess(host: Host, runtime: Runtime, internalBinding: unknown, exit: (code: number) => never) {
   const { clock, gaps, requireModule, importModule, print } = runtime;
-  /** The standard streams have no events, and no input ever comes. */
+  /**
+   * Creates no-op methods with the given space-separated names. The standard streams use them, because they emit no
+   * events and never receive input.
+   */
   const inert = (names: string) => underNames(names, returnThis);
   function returnThis(this: unknown) {
     return this;
@@ -47,7 +50,7 @@ export function createProcess(host: Host, runtime: Runtime, internalBinding: unk
     return [Math.floor(us / 1e6), Math.round((us % 1e6) * 1000)];
   }
 
-  /** Variables that are set already keep their values. */
+  /** Loads environment variables from a file. Variables that are already set keep their values. */
   function loadEnvFile(path = ".env") {
     const variables = host.inspecting.parseEnv(requireModule("fs").readFileSync(path, "utf8"));
     for (const [name, value] of Object.entries(variables)) process.env[name] ??= value;

@@ -37,7 +37,10 @@ export function assignAddresses(
   return { addresses: Object.fromEntries(all), names, addressOf };
 }
 
-/** Not a field, because a program that logs a socket prints those. */
+/**
+ * The handles on which `unref()` was called. This is not a field of the handle, because a program that logs a socket
+ * prints its fields.
+ */
 const unreferenced = new WeakSet<object>();
 
 /** The methods that Node's handles for TCP and UDP have in common. Options are accepted, and change nothing. */

@@ -2,10 +2,13 @@ import { type Callback, type Host, type Later, type Members, nothing } from "./h
 import type { Runtime } from "./process.ts";
 import { createTransports } from "./transports.ts";
 
-/** Native code that only makes a package faster. The package has the same in JavaScript, and uses it if this is missing. */
+/**
+ * Native addons that only speed up another package. That package has an equivalent JavaScript implementation, and uses
+ * it if the addon is missing.
+ */
 const ACCELERATORS = "bufferutil utf-8-validate msgpackr-extract cbor-extract cpu-features".split(" ");
 
-/** Packages that teach Node what the simulator's loader does already: TypeScript, `paths` and source maps. */
+/** Packages that add loader features which the simulator's loader already has: TypeScript, `paths` and source maps. */
 const HOOKS =
   `source-map-support/register source-map-support/register.js ts-node/register ts-node/register/transpile-only
   tsconfig-paths/register tsconfig-paths/register.js tsx tsx/cjs tsx/esm esbuild-register @swc-node/register`.split(
@@ -13,8 +16,8 @@ const HOOKS =
   );
 
 /**
- * The native addons that are pure functions of their arguments, and how their functions answer. Their packages take
- * salts from `node:crypto`.
+ * The native addons whose functions are pure, and whether each function answers synchronously or later. They are pure
+ * because their packages take salts from `node:crypto`.
  */
 const PURE_ADDONS: Readonly<Record<string, Readonly<Record<string, "atOnce" | "later">>>> = {
   argon2: { hash: "later" },
@@ -30,8 +33,9 @@ const PURE_ADDONS: Readonly<Record<string, Readonly<Record<string, "atOnce" | "l
 };
 
 /**
- * Modules that would reach out of the realm, and what takes their place. Returns a function that takes a request and
- * the path of the module that makes it, and gives a function that loads the substitute, if there is one.
+ * Provides substitutes for modules that would reach outside the realm. Returns a lookup function, which takes an import
+ * specifier and the path of the importing module. The lookup returns a function that loads the substitute, or undefined
+ * if there is none.
  */
 export function createSubstitutes(
   host: Host,
@@ -41,7 +45,10 @@ export function createSubstitutes(
 ): (request: string, from: string) => (() => unknown) | undefined {
   const packageOf = (path: string) => /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1];
 
-  /** An addon is refused only when it is used: many packages load one and never need it. */
+  /**
+   * Returns a stand-in for an unsupported native addon. It fails only when it is called, because many packages load an
+   * addon and never use it.
+   */
   function refusedAddon(name: string): unknown {
     const addon: unknown = new Proxy(runtime.gaps.stub(`the native addon ${name}`), {
       get: (target, key) =>

@@ -7,7 +7,10 @@ type Payload =
   | { readonly kind: "data"; readonly text: string }
   | { readonly kind: "accept" | "refused" | "reset" | "end" };
 
-/** `side` is that of the receiver. `gone`: the sender has ended, or started again after a power failure. */
+/**
+ * A message of the simulated TCP. `side` is the receiver's side of the connection. `gone` means that the sender has
+ * exited, or has restarted after a power failure.
+ */
 export type Segment = (Payload & { readonly connection: string; readonly side: Side }) | { readonly kind: "gone" };
 
 interface Request {
@@ -15,8 +18,9 @@ interface Request {
 }
 
 /**
- * TCP for programs in any language. It has the form of Node's binding, so `net` and `http` above it are Node's own.
- * The simulator delivers messages in order, and sends lost ones again, so there are no acknowledgements and no timers.
+ * Creates the simulated TCP, which serves programs in any language. Its interface is that of Node's binding, so Node's
+ * own `net` and `http` run on top of it. It needs no acknowledgements or timers, because the simulator delivers
+ * messages in order and retransmits lost ones.
  */
 export function createTcp(
   host: Pick<Host, "id" | "services" | "gateway" | "uv">,
@@ -35,24 +39,33 @@ export function createTcp(
 
   /** Listening sockets, by port. */
   const listening = new Map<number, TCP>();
-  /** This process's ends of connections, by connection and side. */
+  /** The connection endpoints that belong to this process, by connection and side. */
   const ends = new Map<string, TCP>();
   let ports = FIRST_EPHEMERAL_PORT;
 
-  /** The name or address that a gateway answers for; undefined if the address is that of a peer or a service. */
+  /**
+   * If a connection to `address` goes to the gateway, returns the requested name or address. Returns undefined if there
+   * is no gateway, or if the address is local or belongs to a peer or a service.
+   */
   function behindGateway(address: string) {
     const name = names.get(address) ?? address;
     return gateway === undefined || isLoopback(address) || Object.hasOwn(addresses, name) ? undefined : name;
   }
 
-  /** The process at an address. Behind that of a service, each connection gets one of several. */
+  /**
+   * Returns the process that a new connection to `address` reaches. For a service or a gateway, picks one of its
+   * processes at random.
+   */
   function processAt(address: string) {
     const name = names.get(address);
     const behind = behindGateway(address) !== undefined ? gateway : name === undefined ? undefined : services[name];
     return behind === undefined ? name : behind[Math.floor(random() * behind.length)];
   }
 
-  /** A port of localhost leads to the service that has it, as `docker run -p` does, unless this process listens there. */
+  /**
+   * Returns the process that a connection to a localhost port reaches. That is the service that publishes the port, as
+   * with `docker run -p`, unless this process listens on the port itself.
+   */
   const processAtLocal = (port: number) => (listening.has(port) ? undefined : services[`localhost:${port}`]?.[0]) ?? id;
 
   const other = (side: Side) => (side === "client" ? "server" : "client");
@@ -62,11 +75,14 @@ export function createTcp(
     reading = false;
     bytesRead = 0;
     bytesWritten = 0;
-    /** Data that has arrived and is not read yet; null is the end of the stream. */
+    /** The data that has arrived and has not been read yet. A null entry marks the end of the stream. */
     arrived: (Buffer | null)[] = [];
     hasEnded = false;
     isClosed = false;
-    /** It has sent something, and has no answer yet. A program that logs a socket prints it. */
+    /**
+     * Whether the socket has sent something and has received no answer yet. The field shows up in the output of a
+     * program that logs a socket.
+     */
     isWaiting = false;
     isServer: boolean;
     // Set when it connects or is accepted.
@@ -150,7 +166,9 @@ export function createTcp(
     writeUcs2String(request: Request, text: string) {
       return this.write(request, Buffer.from(text, "utf16le"));
     }
-    /** Unless all chunks are buffers, each one is followed by its encoding. */
+    /**
+     * Writes several chunks at once. Unless `areAllBuffers` is set, each chunk in the list is followed by its encoding.
+     */
     writev(request: Request, chunks: readonly (Buffer | string)[], areAllBuffers: boolean) {
       const parts = chunks.flatMap((chunk, i) => {
         if (!areAllBuffers && i % 2 === 1) return [];
@@ -212,7 +230,7 @@ export function createTcp(
     deliver() {
       while (this.reading && this.arrived.length > 0) this.tell(this.arrived.shift()!, UV.UV_EOF);
     }
-    /** For the option `onread` of a socket. */
+    /** Makes the socket read into the given buffer. This implements the `onread` option of a socket. */
     useUserBuffer(buffer: Uint8Array) {
       this.userBuffer = buffer;
     }
@@ -275,14 +293,17 @@ export function createTcp(
 
   return {
     receive,
-    /** The port of the first server that listens, or undefined. */
+    /**
+     * Returns the port to send client requests to: `wanted`, or by default the first port that the program listens on.
+     * Returns undefined if nothing listens there.
+     */
     clientPort: (wanted?: number) => [...listening.keys()].find((port) => port === (wanted ?? port)),
     /** Whether a socket keeps the event loop alive. */
     isAlive: () =>
       [...listening.values(), ...ends.values()].some(
         (one) => one.hasRef() && (one.isServer || one.reading || Boolean(one.connecting)),
       ),
-    /** The process ends: its connections are reset. */
+    /** Resets all connections and stops listening. Called when the process exits. */
     closeAll() {
       for (const end of [...ends.values()]) end.abort();
       listening.clear();

@@ -2,10 +2,13 @@ import type { Writable } from "node:stream";
 import { type Callback, type Members, nothing } from "./host.ts";
 import type { Runtime } from "./process.ts";
 
-/** pino runs each transport in a worker thread, through the package thread-stream. Here it runs in the process itself. */
+/**
+ * Creates a substitute for the thread-stream package, through which pino runs each transport in a worker thread. The
+ * substitute runs the transport in the process itself.
+ */
 export function createTransports({ requireModule }: Runtime, importFile: (url: string) => Promise<object>): Members {
   const EventEmitter = requireModule("events");
-  /** The last message of pino to a transport: its levels and keys. */
+  /** The last configuration message that pino sent to a transport, with its levels and keys. */
   let config: unknown;
 
   class ThreadStream extends EventEmitter {
@@ -14,7 +17,7 @@ export function createTransports({ requireModule }: Runtime, importFile: (url: s
     destroyed = false;
     writable = true;
     #destination: Writable | null = null;
-    /** What was written before the transport was ready. */
+    /** The log output that was written before the transport was ready. */
     #early = "";
 
     constructor({ filename, workerData }: { filename: string; workerData?: unknown }) {
@@ -62,7 +65,7 @@ export function createTransports({ requireModule }: Runtime, importFile: (url: s
     unref() {}
   }
 
-  /** What a transport finds in its thread. */
+  /** The stand-in for `worker_threads` that a transport sees, as if it ran in its own thread. */
   const workerThreads = {
     workerData: { workerData: { pinoWillSendConfig: true } },
     parentPort: { on: (_name: string, take: Callback) => queueMicrotask(() => config && take(config)), off: nothing },

@@ -57,7 +57,10 @@ export function createUdp({ id, uv: UV }: Host, { addresses, names, later, send 
       Object.assign(to, { address: this.peer?.address, family: "IPv4", port: this.peer?.port });
       return this.peer ? 0 : UV.UV_ENOTCONN;
     }
-    /** A connected socket names no receiver. Returns the number of bytes plus one: Node then waits for no answer. */
+    /**
+     * Sends a datagram. A connected socket passes no address. Returns the number of bytes plus one, which tells Node
+     * that the send has completed and no callback will follow.
+     */
     send(_request: object, list: readonly Buffer[], _length: number, port: number, address?: unknown) {
       const bytes = list.length === 1 ? list[0] : Buffer.concat(list);
       if (bytes.byteLength > BYTES_MAX) return UV.UV_EMSGSIZE;
@@ -97,7 +100,7 @@ export function createUdp({ id, uv: UV }: Host, { addresses, names, later, send 
   }
 
   return {
-    /** Nobody is told of a datagram that no socket takes. */
+    /** Delivers a datagram to the socket on its port. If no socket accepts it, the datagram is dropped silently. */
     receive(sender: string, { port, from, text, group }: Datagram) {
       const socket = bound.get(port);
       if (socket === undefined || !socket.isReceiving || (group !== undefined && !socket.groups.has(group))) return;

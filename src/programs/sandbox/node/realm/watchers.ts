@@ -1,10 +1,11 @@
 import type { Callback, Later } from "./host.ts";
 
 /**
- * Node's binding for `fs.watch`. As with inotify, a watcher of a directory hears of its entries, not of those below them.
+ * Creates Node's binding for `fs.watch`. As with inotify, a directory watcher is notified about the directory's own
+ * entries, but not about deeper ones.
  *
- * @param find returns the file at a path, or the number of an error
- * @param namesOf the names that a file has in a directory
+ * @param find returns the file at a path, or an error number
+ * @param namesOf returns the names that a file has in a directory
  */
 export function createWatchers<File extends object>(
   later: Later,
@@ -40,7 +41,12 @@ export function createWatchers<File extends object>(
       for (const [watcher, { file, name }] of watched)
         for (const one of file === changed ? [name] : namesOf(changed, file)) tell(watcher, "change", one);
     },
-    /** @param before the file that had this name */
+    /**
+     * Sends a `rename` event to the watchers of a directory whose entry `name` has changed, and to the watchers of
+     * `before`.
+     *
+     * @param before the file that previously had this name
+     */
     entryChanged(directory: File, name: string, before: File | undefined): void {
       for (const [watcher, { file }] of watched)
         if (file === directory || file === before) tell(watcher, "rename", name);

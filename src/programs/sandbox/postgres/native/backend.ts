@@ -8,12 +8,12 @@ import { type Cluster, REAL_LIMIT_MS } from "./cluster.ts";
 
 const PROTOCOL_VERSION = 3 << 16;
 
-/** One connection to our server, and the process that serves it. */
+/** A connection to the real Postgres server that seatrial runs, together with the backend process that serves it. */
 export class Backend {
-  /** 0 until it has logged in. */
+  /** The real process ID of the backend. 0 until the connection has logged in. */
   pid = 0;
   isClosed = false;
-  /** What has arrived and was not yet taken. */
+  /** The messages that have arrived from the backend and have not been consumed yet. */
   readonly received: Message[] = [];
   readonly #cluster: Cluster;
   readonly #socket: Socket;
@@ -38,7 +38,7 @@ export class Backend {
       });
   }
 
-  /** A session of our own. Throws if Postgres refuses it. */
+  /** Opens a session for seatrial's own queries. Throws if Postgres refuses the connection. */
   static async open(cluster: Cluster, user: string, settings: Readonly<Record<string, string>> = {}): Promise<Backend> {
     const backend = new Backend(cluster);
     const error = errorIn(await backend.logIn(user, Object.entries(settings)));
@@ -54,7 +54,7 @@ export class Backend {
     return answer;
   }
 
-  /** Sets what the session's functions give as the time. */
+  /** Writes the virtual time and other values that this session's SQL functions return. */
   tell(facts: SessionFacts): void {
     if (this.#file !== null) writeSync(this.#file, formatSessionFile(facts), 0);
   }
@@ -63,7 +63,7 @@ export class Backend {
     this.#socket.write(joinMessages(messages));
   }
 
-  /** Waits until something arrives, or the connection ends. False if the time is over first. */
+  /** Waits until a message arrives or the connection closes. Resolves to false if `realMs` of real time pass first. */
   change(realMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, realMs, false);
@@ -74,7 +74,10 @@ export class Backend {
     });
   }
 
-  /** The answer, up to ReadyForQuery, to a request that cannot wait for another session. */
+  /**
+   * Sends a request, and returns the answer up to ReadyForQuery. Use it only for requests that cannot block on another
+   * session.
+   */
   async ask(messages: readonly Message[]): Promise<readonly Message[]> {
     this.send(messages);
     for (let seen = 0; ; ) {
@@ -88,7 +91,7 @@ export class Backend {
     }
   }
 
-  /** The rows of a query of our own. Throws if it fails. */
+  /** Runs one of seatrial's own queries, and returns its rows. Throws if the query fails. */
   async query(sql: string): Promise<Rows> {
     const answer = await this.ask([buildMessage("Q", sql)]);
     const error = errorIn(answer);
@@ -101,7 +104,7 @@ export class Backend {
     try {
       process.kill(this.pid, signal);
     } catch (error) {
-      // It has just ended, and the socket will say so.
+      // ESRCH means that the backend process has just exited. The socket will report that.
       if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
     }
   }

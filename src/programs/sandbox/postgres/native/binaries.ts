@@ -4,20 +4,29 @@ import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
 import process from "node:process";
 
-/** The first version that notifies listeners before it acknowledges the commit. */
+/**
+ * The oldest supported major version of Postgres. It is the first that notifies listeners before it acknowledges the
+ * commit.
+ */
 const VERSION_MIN = 14;
 
 export interface Installation {
   /** The directory with `postgres` and `initdb`. */
   readonly directory: string;
-  /** As `postgres --version` prints it. */
+  /** The version string, as `postgres --version` prints it. */
   readonly version: string;
   readonly major: number;
-  /** Who runs it, if we are root: Postgres refuses root. Not `postgres`, who owns the machine's real databases. */
+  /**
+   * The account that runs the server if seatrial runs as root, because Postgres refuses to run as root. Otherwise null.
+   * It is not the `postgres` account, which owns the machine's real databases.
+   */
   readonly account: { readonly uid: number; readonly gid: number } | null;
 }
 
-/** Debian and Ubuntu, the PGDG packages for Red Hat and SUSE, Alpine, Homebrew, MacPorts and Postgres.app. */
+/**
+ * The places where Postgres is installed by Debian and Ubuntu, the PGDG packages for Red Hat and SUSE, Alpine,
+ * Homebrew, MacPorts and Postgres.app.
+ */
 const PLACES: readonly (readonly [parent: string, name: RegExp, below: string])[] = [
   ["/usr/lib/postgresql", /^\d+$/, "bin"],
   ["/usr", /^pgsql-\d+$/, "bin"],
@@ -31,13 +40,16 @@ const PLACES: readonly (readonly [parent: string, name: RegExp, below: string])[
   ["/usr/local", /^pgsql$/, "bin"],
 ];
 
-/** All that Postgres gets of our environment. So no `PG*` variable reaches it. */
+/** Returns the minimal environment in which Postgres runs, so that no `PG*` variable of the user reaches it. */
 export function serverEnvironment(): NodeJS.ProcessEnv {
   const { PATH = "", LD_LIBRARY_PATH } = process.env;
   return { PATH: `/usr/bin:/bin:${PATH}`, LC_ALL: "C", TZ: "UTC", ...(LD_LIBRARY_PATH && { LD_LIBRARY_PATH }) };
 }
 
-/** Those of the environment first, then the newest of each place. */
+/**
+ * Returns the directories that may contain Postgres's binaries: first those from environment variables, then the usual
+ * install locations, each with its newest version first.
+ */
 function candidates(): readonly string[] {
   const { PATH = "", CONDA_PREFIX, SEATRIAL_POSTGRES_BIN: only } = process.env;
   if (only !== undefined) return [only];
@@ -59,7 +71,7 @@ function unprivilegedAccount(): Installation["account"] {
 
 const inspected = new Map<string, Installation | null>();
 
-/** Null if it has no server that we may run. */
+/** Returns the Postgres installation in a directory, or null if the directory has no server that seatrial can run. */
 function inspect(candidate: string): Installation | null {
   if (!isAbsolute(candidate) || !existsSync(join(candidate, "postgres"))) return null;
   const directory = dirname(realpathSync(join(candidate, "postgres")));
@@ -71,7 +83,10 @@ function inspect(candidate: string): Installation | null {
   return major >= VERSION_MIN ? { directory, version, major, account } : null;
 }
 
-/** The first installation, or the first of a major version. The server needs Unix sockets and signals. */
+/**
+ * Returns the first Postgres installation found, restricted to the version `major` if given, or null. Always null on
+ * Windows, because the server needs Unix sockets and signals.
+ */
 export function findInstallation(major?: number): Installation | null {
   if (process.platform === "win32") return null;
   for (const candidate of candidates()) {

@@ -1,32 +1,38 @@
-// What the simulated process of a real Postgres and the thread that drives the server say to each other.
+// The messages between the simulated Postgres process and the thread that drives the real server.
 import type { Rows } from "../protocol.ts";
 
-/** What has happened to the simulated process. Bytes are written as Latin-1. */
+/** An event of the simulated Postgres process, which is passed on to the real server. Bytes are encoded as Latin-1. */
 export type Event =
-  /** `isRestart`: it has run before in this run, and its data stays. */
+  /**
+   * The simulated process has started. `isRestart` is true if it has run before in this run, in which case its data is
+   * kept.
+   */
   | { readonly kind: "boot"; readonly isRestart: boolean; readonly seed: number; readonly probe: string | null }
-  /** The first bytes of a connection are its startup message or a cancel request. */
+  /**
+   * A client has opened a connection, or has sent data. The first bytes of a connection are its startup message or a
+   * cancel request.
+   */
   | { readonly kind: "open" | "data"; readonly connection: number; readonly bytes: string }
   | { readonly kind: "close"; readonly connection: number }
   | { readonly kind: "timer" };
 
 export interface Clock {
-  /** Milliseconds since some moment, and of the calendar. */
+  /** The virtual monotonic time (`nowMs`) and wall-clock time (`calendarMs`), in milliseconds. */
   readonly nowMs: number;
   readonly calendarMs: number;
 }
 
-/** What the simulated process has to do, once every session waits. */
+/** The actions that the simulated Postgres process has to take after an event, once all sessions are waiting. */
 export interface Outcome {
   readonly output: readonly { readonly connection: number; readonly bytes: string; readonly ends: boolean }[];
-  /** When it has to send a `timer`; null: never. */
+  /** The time at which the simulated process has to send a `timer` event, or null if no timer is needed. */
   readonly dueMs: number | null;
-  /** Null: there is no new result. */
+  /** The new result of the probe query, or null if there is no new result. */
   readonly probed: { readonly rows: Rows; readonly error?: string } | null;
   readonly gaps: readonly string[];
 }
 
-/** The `$resident` of that process. The result is an {@link Outcome} as JSON. */
+/** The `$resident` of the simulated process for a real Postgres. `exchange` returns an {@link Outcome} as JSON. */
 export interface NativeResident {
   exchange(event: Event, clock: Clock): string;
 }

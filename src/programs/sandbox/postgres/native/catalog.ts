@@ -6,16 +6,21 @@ import { TIME_KEYWORDS } from "../rewrite.ts";
 import { TIMEOUT_NAMES, TIMEOUT_PREFIX } from "../timeouts.ts";
 import { SESSIONS_FOLDER } from "./cluster.ts";
 
-/** It owns the database. It is no superuser, and so cannot read files, run programs or connect to other servers. */
+/**
+ * The role that owns the database. It is not a superuser, and so cannot read files, run programs or connect to other
+ * servers.
+ */
 export const OWNER = "postgres";
 
 export interface SessionFacts {
-  /** Microseconds of the calendar. */
+  /**
+   * The virtual wall-clock times, in microseconds, of the transaction's start, the statement's start, and the present.
+   */
   readonly transactionUs: number;
   readonly statementUs: number;
   readonly clockUs: number;
   readonly pid: number;
-  /** Differs each time. A change also ends `pg_sleep`. */
+  /** A random number that differs in each update. A change of it also ends `pg_sleep`. */
   readonly nonce: number;
 }
 
@@ -28,7 +33,10 @@ function define(signature: string, returns: string, traits: string, expression: 
   return `CREATE FUNCTION pg_catalog.${signature} RETURNS ${returns} LANGUAGE plpgsql ${traits} AS $f$ ${body} $f$;`;
 }
 
-/** Postgres finds built-in functions by their OIDs, so they cannot be changed. They can be renamed. */
+/**
+ * Returns SQL that replaces a built-in function by renaming it and defining a new one. Built-in functions cannot be
+ * redefined, because Postgres finds them by their OIDs.
+ */
 function replace(...definition: Parameters<typeof define>): string {
   const signature = definition[0].replace(/ = [^,)]*/g, "");
   const name = signature.slice(0, signature.indexOf("("));
@@ -80,7 +88,10 @@ const PROCESSES = [
   replace("pg_terminate_backend(int, bigint = 0)", "boolean", "STRICT", "true", request("'terminate ' || $1")),
 ];
 
-/** `random()` is seeded at the start of a session. The nonce keeps values distinct if a program calls `setseed`. */
+/**
+ * SQL that defines deterministic replacements for Postgres's random functions. `random()` is seeded at the start of a
+ * session, and the nonce keeps values distinct if a program calls `setseed`.
+ */
 const RANDOMNESS = [
   define("seatrial_hex()", "text", "", `md5(${NONCE} || ' ' || random())`),
   define(
@@ -139,7 +150,7 @@ const EXTENSIONS = [
     EXECUTE FUNCTION seatrial_seed_extensions();`,
 ];
 
-/** What a superuser runs once in a new cluster. */
+/** Returns the SQL that a superuser runs once in a new cluster to prepare it for simulation. */
 export function catalogChanges(major: number): string {
   const settable = ["session_replication_role", ...TIMEOUT_NAMES.map((name) => TIMEOUT_PREFIX + name)];
   return [

@@ -13,10 +13,16 @@ export const SUPERUSER = "seatrial";
 /** The folder of the data directory with one file for each session, named by its process id: see `catalog.ts`. */
 export const SESSIONS_FOLDER = "seatrial";
 
-/** The files of a data directory by their paths in it, parents first. Null is a directory. */
+/**
+ * A snapshot of a data directory: the content of each file by its relative path, parents first. A null value stands for
+ * a directory.
+ */
 export type Snapshot = ReadonlyMap<string, Uint8Array | null>;
 
-/** Nothing may happen by itself or by real time, and nothing listens on the network. */
+/**
+ * The settings of the Postgres server. They ensure that nothing happens in the background or depends on real time, and
+ * that the server does not listen on the network.
+ */
 const SETTINGS = {
   listen_addresses: "",
   unix_socket_permissions: "0700",
@@ -56,9 +62,10 @@ const SETTINGS = {
 };
 
 /**
- * It takes one command per line, and answers with a line. Its input ends when our thread or process ends, however that
- * happens; it then stops the server and removes the directory. Sessions that wait for a lock are suspended, and have
- * to be continued to end. $1: the programs, $2: the directory.
+ * The shell script that supervises the Postgres server. It reads one command per line, and answers each with a line.
+ * Its input closes when our thread or process ends for any reason, and it then stops the server and removes the
+ * directory. Sessions that wait for a lock are suspended, so they need SIGCONT before they can exit. $1 is the folder
+ * of Postgres's binaries, and $2 is the working directory.
  */
 const SUPERVISOR = `
 trap '' HUP INT TERM PIPE
@@ -83,7 +90,7 @@ stop QUIT insist
 cd / && rm -rf "$2"
 `;
 
-/** Neither a start nor a statement takes this long, even on a busy machine. */
+/** The real-time limit for a server start or a statement. Neither takes this long, even on a busy machine. */
 export const REAL_LIMIT_MS = 60_000;
 
 export class Cluster {
@@ -94,7 +101,7 @@ export class Cluster {
   readonly #events = new EventEmitter();
   /** The end of the server's log. */
   #log = "";
-  /** The snapshot from which the files with the time 0 come. */
+  /** The snapshot that was restored last. Files whose modification time is 0 are unchanged since then. */
   #restored: Snapshot | null = null;
 
   constructor({ directory: programs, account }: Installation) {
@@ -120,7 +127,7 @@ export class Cluster {
     });
   }
 
-  /** Creates the data directory. Text is sorted by code points, where the machine has such a locale for UTF-8. */
+  /** Creates the data directory. The database sorts text by code points if the machine has such a UTF-8 locale. */
   async initialize(): Promise<void> {
     for (const locale of ["C.UTF-8", "en_US.UTF-8", "C"]) {
       if ((await this.#command(`init ${locale}`)) !== "0") continue;
@@ -138,7 +145,11 @@ export class Cluster {
     if (isReady !== true) throw new Error(`Postgres does not start: ${this.#log.trim()}`);
   }
 
-  /** @param how `crash` writes nothing any more, and the next start recovers from the log */
+  /**
+   * Stops the server.
+   *
+   * @param how with `crash`, the server writes nothing more, and the next start recovers from the write-ahead log
+   */
   async stop(how: "shutdown" | "crash"): Promise<void> {
     await this.#command(`stop ${how === "crash" ? "QUIT" : "INT"}`);
     // The rest of this server's log must not count for the next one.
@@ -152,7 +163,7 @@ export class Cluster {
     await ended;
   }
 
-  /** The files of the stopped server. Equal files share their bytes. */
+  /** Returns a snapshot of the stopped server's files. Files with equal content share one buffer. */
   save(): Snapshot {
     const known = new Map<string, Uint8Array>();
     const read = (path: string) => {
@@ -164,7 +175,10 @@ export class Cluster {
     return new Map(this.#list("").map(([path, isDirectory]) => [path, isDirectory ? null : read(path)]));
   }
 
-  /** Puts back the files of the stopped server. A run changes only a few of them. */
+  /**
+   * Restores the stopped server's files from a snapshot. Only changed files are rewritten, because a run changes few of
+   * them.
+   */
   restore(snapshot: Snapshot): void {
     if (this.#restored !== snapshot) {
       fs.rmSync(this.#data, { recursive: true, force: true });
@@ -230,7 +244,11 @@ export class Cluster {
   }
 }
 
-/** The path of a socket has at most 103 bytes, and Postgres reads it as a list. */
+/**
+ * Returns the directory in which to create the cluster: the system's temporary directory if it is suitable, and
+ * otherwise `/tmp`. The path must be short and plain, because a socket path has at most 103 bytes, and Postgres parses
+ * it as a list.
+ */
 function parentDirectory(isForOthers: boolean): string {
   const path = fs.realpathSync(tmpdir());
   const isOpen = (at: string): boolean => (fs.statSync(at).mode & 0o1) !== 0 && (at === "/" || isOpen(dirname(at)));

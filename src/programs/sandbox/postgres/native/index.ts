@@ -11,7 +11,10 @@ import type { NativeResident } from "./calls.ts";
 import type { Call, Reply } from "./thread.ts";
 
 const cachePathOf = cacheFor(new URL("..", import.meta.url));
-/** The thread gives up much earlier, unless it has died. */
+/**
+ * The time to wait for a reply from the thread that drives Postgres. The thread's own limits are much shorter, so this
+ * one is reached only if the thread has died.
+ */
 const CALL_LIMIT_MS = 600_000;
 
 const thread = new BlockingThread<Call, Reply>(() => compileScript("../postgres/native/thread", ["", ""]));
@@ -23,7 +26,10 @@ function callThread(call: Call): string {
   return reply.result;
 }
 
-/** Makes the template of a schema, unless an earlier command has. Throws if the schema has a mistake. */
+/**
+ * Returns the resident that runs an installed Postgres with a schema. Builds the schema's template database, unless an
+ * earlier command has cached it. Throws if the schema has an error.
+ */
 export function nativeResident(installation: Installation, schema: readonly SchemaFile[]): Resident {
   const fileOf = (texts: readonly string[]) =>
     `${cachePathOf(process.version, installation.directory, installation.version, ...texts)}.cluster`;

@@ -1,4 +1,4 @@
-// Who waits for whom, as Postgres's lock manager says.
+// Finds out from Postgres's lock manager which processes wait for which.
 import type { Backend } from "./backend.ts";
 
 /** The real process ids that each process waits for. */
@@ -10,7 +10,10 @@ export async function blockersOf(monitor: Backend, pids: readonly number[]): Pro
   return new Map(rows.map(({ pid, by }) => [pid as number, (String(by).match(/\d+/g) ?? []).map(Number)]));
 }
 
-/** Each mode, and those that it conflicts with, by their places here: table 13.2 of Postgres's manual. */
+/**
+ * The lock modes, each with the modes that conflict with it, written as digits that index this list. From table 13.2 of
+ * Postgres's manual.
+ */
 const CONFLICTS = Object.entries({
   AccessShareLock: "7",
   RowShareLock: "67",
@@ -27,11 +30,11 @@ function conflict(wanted: unknown, held: unknown): boolean {
   return place !== -1 && CONFLICTS.some(([mode, others]) => mode === wanted && others.includes(String(place)));
 }
 
-/** One process waits for a lock that another one holds: a "hard edge" in Postgres's deadlock.c. */
+/** A wait of one process for a lock that another process holds. Postgres's deadlock.c calls this a "hard edge". */
 export interface LockWait {
   readonly pid: number;
   readonly holder: number;
-  /** Such as "ShareLock on transaction 735". */
+  /** A description of the lock, such as "ShareLock on transaction 735". */
   readonly lock: string;
 }
 
@@ -53,7 +56,10 @@ export async function lockWaits(monitor: Backend): Promise<readonly LockWait[]> 
     );
 }
 
-/** The edges of a cycle from a process back to it, or null. Of several, the first in the order of the edges. */
+/**
+ * Returns the edges of a wait cycle that leads from the process `start` back to it, or null if there is none. If there
+ * are several cycles, returns the first in the order of `edges`.
+ */
 export function cycleThrough<Edge extends Omit<LockWait, "lock">>(
   start: number,
   edges: readonly Edge[],

@@ -15,23 +15,31 @@ import { CANCELED, Session, type Surroundings } from "./session.ts";
 
 const CANCEL_REQUEST = 80_877_102;
 const LOCK_NOT_AVAILABLE = "55P03";
-/** date, time, timestamp, timestamptz and timetz. */
+/** The OIDs of the types date, time, timestamp, timestamptz and timetz. */
 const TIME_TYPES = [1082, 1083, 1114, 1184, 1266];
-/** We end a wait by canceling it, and these handlers of PL/pgSQL do not catch that. */
+/**
+ * Matches PL/pgSQL exception handlers that would catch a deadlock or a lock timeout in a real Postgres. They do not
+ * fire here, because seatrial ends a wait by canceling the statement.
+ */
 const HANDLER =
   /\b(when|or)\s+(others|deadlock_detected|lock_not_available|transaction_rollback|sqlstate\s*'(40P01|55P03)')/i;
-/** The process id of the first connection is one more. */
+/** The base for virtual process IDs. The first connection gets `PID_BASE + 1`. */
 const PID_BASE = 1000;
 
-/** One start of the simulated server. */
+/** Drives a real Postgres server for one start of the simulated process, letting only one session run at a time. */
 export class LockStep implements Surroundings {
   nowMs = 0;
   readonly #cluster: Cluster;
-  /** A superuser's session, which asks the lock manager. It runs nothing that a program or the probe has written. */
+  /**
+   * A superuser session that queries the lock manager. It never runs SQL that comes from a program or from the probe.
+   */
   readonly #monitor: Backend;
-  /** It reads as the owner, and gives up instead of waiting for a lock. */
+  /**
+   * The session for the probe and for type lookups. It runs as the database owner, and fails instead of waiting for a
+   * lock.
+   */
   #reader: Backend | null = null;
-  /** By their connections. */
+  /** The sessions of clients, by connection number. */
   readonly #sessions = new Map<number, Session>();
   readonly #virtualPids = new Map<number, number>();
   readonly #seed: number;
@@ -58,7 +66,11 @@ export class LockStep implements Surroundings {
     return new LockStep(cluster, monitor, seed, probe);
   }
 
-  /** @param isRecovered whether the server will start again from its log */
+  /**
+   * Stops the server as a crash would, and closes all sessions.
+   *
+   * @param isRecovered whether the server will restart and recover from its write-ahead log
+   */
   async crash(isRecovered: boolean): Promise<void> {
     try {
       // A commit writes out the whole log. Otherwise real time would decide how far sequences and ids have got.
@@ -112,7 +124,7 @@ export class LockStep implements Surroundings {
       const next = ready[ready.length === 1 ? 0 : Math.floor(this.random() * ready.length)]!;
       await next.resume();
       this.#virtualPids.set(next.backend.pid, next.pid);
-      // One that waits may have committed earlier statements of its request.
+      // A session that is now waiting for a lock or sleeping may have committed earlier statements of its request.
       if (!next.mayHaveCommitted && next.wait?.kind !== "lock" && next.wait?.kind !== "sleep") continue;
       next.mayHaveCommitted = false;
       this.#isProbeDue = true;
@@ -120,7 +132,7 @@ export class LockStep implements Surroundings {
     }
   }
 
-  /** The suspended sessions that have got their locks. */
+  /** Returns the suspended sessions whose locks have now been granted. */
   async #granted(sessions: readonly Session[]): Promise<readonly Session[]> {
     const waiting = sessions.filter(({ wait }) => wait?.kind === "lock");
     const blocked = await this.#blockedAmong(waiting);
@@ -163,7 +175,10 @@ export class LockStep implements Surroundings {
     return null;
   }
 
-  /** The probe runs while all sessions stand still, so it blocks nobody. If it would wait, it is tried again later. */
+  /**
+   * Runs the probe query if it is due, and returns its result or null. All sessions are paused meanwhile, so the probe
+   * blocks none of them. If it would have to wait for a lock, it is retried later.
+   */
   async #runProbe(): Promise<Outcome["probed"]> {
     if (this.#probe === null || !this.#isProbeDue) return null;
     const reader = await this.#openReader();
@@ -186,7 +201,10 @@ export class LockStep implements Surroundings {
     return this.#reader;
   }
 
-  /** Asks Postgres for the type of a value such as 'now'. If it cannot tell, the value counts as a time. */
+  /**
+   * Asks Postgres for the type of a value such as 'now', and reports an unsupported call if it is a date or time type,
+   * which would read the real clock. If Postgres cannot tell, the value counts as a time.
+   */
   async resolveDoubt({ sql, parameter, value }: Doubt): Promise<void> {
     const parse = buildMessage("P", "", Buffer.from(`${sql}\0\0\0`, "latin1"));
     const answer = await (await this.#openReader()).ask([parse, buildMessage("D", "S"), SYNC]);

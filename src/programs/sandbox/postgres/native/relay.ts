@@ -5,7 +5,7 @@ import type { Observers } from "../gaps.ts";
 import { encryptionAnswer, PORT, parseMessages } from "../protocol.ts";
 import type { Event, NativeResident, Outcome } from "./calls.ts";
 
-/** It is on the simulated disk once the server has run. */
+/** A marker file on the simulated disk, which exists once the server has been started. */
 const MARK = "/data/postgres.started";
 
 export function relay(resident: NativeResident, probe: string | null, { onProbe, onGap }: Observers): void {

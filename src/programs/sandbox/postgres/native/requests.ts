@@ -4,23 +4,32 @@ import { PRESENT, rewriteSql } from "../rewrite.ts";
 import { keywordOf, type Statement, splitStatements } from "../sql.ts";
 import { type Timeouts, timeoutSetBy } from "../timeouts.ts";
 
-/** What matters to us in a query or a prepared statement. */
+/** The properties of a query or prepared statement that affect how it is simulated. */
 interface Analysis {
-  /** The bytes as Latin-1, so that any encoding passes unchanged. */
+  /** The SQL's bytes decoded as Latin-1, so that any encoding passes through unchanged. */
   readonly sql: string;
   readonly gaps: readonly string[];
-  /** It may write, and means the same inside a transaction block. */
+  /** Whether the SQL may write, and would also behave the same if it were wrapped in a transaction block. */
   readonly writes: boolean;
   readonly listens: boolean;
-  /** The timeouts that it sets before anything that can wait. */
+  /** The timeouts that the SQL sets before its first statement that can wait. */
   readonly leadingTimeouts: Timeouts;
-  /** It sets one between statements that can wait, so we cannot know whether that has happened. */
+  /**
+   * Whether the SQL sets a timeout between statements that can wait. During a wait, it is then unknown whether that
+   * timeout has been set yet.
+   */
   readonly hasLateTimeout: boolean;
-  /** Statements with a string such as 'now', which is replaced by a parameter. */
+  /**
+   * The statements that contain a string such as 'now', each with that string replaced by a parameter so that its type
+   * can be looked up.
+   */
   readonly doubts: readonly Doubt[];
 }
 
-/** A value that reads the real clock if its parameter is of a type of date or time. */
+/**
+ * A value such as 'now' for a parameter of a statement. It would read the real clock if the parameter has a date or
+ * time type.
+ */
 export interface Doubt {
   readonly sql: string;
   readonly parameter: number;
@@ -29,16 +38,16 @@ export interface Doubt {
 
 export interface Request extends Omit<Analysis, "sql"> {
   readonly messages: readonly Message[];
-  /** After it, the session's timeouts may be different. */
+  /** Whether the request may change the session's timeouts. */
   readonly mentionsTimeout: boolean;
 }
 
-/** Query, Sync, FunctionCall and Terminate. */
+/** The kinds of message that end a request: Query, Sync, FunctionCall and Terminate. */
 const ENDS = new Set(["Q", "S", "F", "X"]);
-/** CopyDone, CopyFail and Terminate. */
+/** The kinds of message that end the data of a `COPY`: CopyDone, CopyFail and Terminate. */
 const COPY_ENDS = new Set(["c", "f", "X"]);
 
-/** The messages of one client. */
+/** The queue of messages that one client has sent, and that have not been executed yet. */
 export class Inbox {
   readonly #messages: Message[] = [];
   readonly #prepared = new Map<string, Analysis>();
@@ -50,12 +59,15 @@ export class Inbox {
     this.#rest = rest;
   }
 
-  /** The connection has ended. As in Postgres, what has arrived is still carried out. */
+  /**
+   * Marks the end of the connection by queuing a Terminate message. As in Postgres, messages that have already arrived
+   * are still executed.
+   */
   close(): void {
     this.#messages.push(buildMessage("X"));
   }
 
-  /** The number of messages in the next request; 0: it is not yet complete. */
+  /** Returns the number of messages in the next request, or 0 if that request is not complete yet. */
   nextLength(isCopying: boolean): number {
     const end = this.#messages.findIndex(({ kind }) => (isCopying ? COPY_ENDS : ENDS).has(kind));
     return 1 + (end !== -1 || isCopying ? end : this.#messages.findLastIndex(({ kind }) => kind === "H"));
@@ -97,7 +109,7 @@ export class Inbox {
   }
 }
 
-/** Programs send the same statements again and again. */
+/** A cache of SQL analyses, because programs send the same statements repeatedly. */
 const analyses = new Map<string, Analysis>();
 const ANALYSES_MAX = 2000;
 
@@ -128,13 +140,19 @@ function fitsInTransaction(words: readonly string[]): boolean {
   return QUERY.test(words[0]!) || (words[0] === "create" && /^(table|schema|type|extension)$/.test(words[1] ?? ""));
 }
 
-/** Keywords and common functions that write nothing. One that is missing only makes its query slower. */
+/**
+ * SQL keywords and common functions that write nothing. If a word is missing from this list, queries that use it only
+ * get slower.
+ */
 const READS_ONLY = new Set(
   `select from join lateral using on where having and or not in any all exists as by over filter union values case when
   then else array cast coalesce nullif count sum min max avg now lower upper`.split(/\s+/),
 );
 
-/** A call of any other function counts, wherever it is. A quoted name is an empty word. */
+/**
+ * Returns whether a statement may write. A call of any function outside `READS_ONLY` counts as a write, wherever it
+ * appears. In `words`, a quoted name is an empty string.
+ */
 function mayWrite(words: readonly string[]): boolean {
   const isCall = (word: string, i: number) => words[i + 1] === "(" && /^(\w|$)/.test(word) && !READS_ONLY.has(word);
   return words.some((word, i) => /^(insert|update|delete|merge|create)$/.test(word) || isCall(word, i));

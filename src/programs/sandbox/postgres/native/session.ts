@@ -1,4 +1,5 @@
-// One connection of a program. It runs only when `lockstep.ts` resumes it, and until it has to wait.
+// A program's connection to the real Postgres. The session runs only when `lockstep.ts` resumes it, and only until it
+// has to wait.
 import { gapBehind, gapName } from "../gaps.ts";
 import {
   buildMessage,
@@ -28,29 +29,35 @@ import type { Backend } from "./backend.ts";
 import { REAL_LIMIT_MS } from "./cluster.ts";
 import { type Doubt, Inbox, type Request } from "./requests.ts";
 
-/** What a session needs of the server around it. */
+/** The services that a session needs from the simulated server. */
 export interface Surroundings {
-  /** Virtual time: milliseconds since some moment. */
+  /** The virtual monotonic time, in milliseconds. */
   readonly nowMs: number;
-  /** Microseconds of the calendar. Each call gives a new value. */
+  /** Returns the virtual wall-clock time in microseconds. Each call returns a different value. */
   readCalendarUs(): number;
   random(): number;
-  /** The role as which a user is connected. */
+  /** Returns the Postgres role to use for a client that connects as `user`. */
   roleOf(user: string): Promise<string>;
   isBlocked(session: Session): Promise<boolean>;
   /** The error for a session that has waited for `deadlock_timeout`, or null if it is in no deadlock. */
   findDeadlock(session: Session): Promise<Fields | null>;
   resolveDoubt(doubt: Doubt): Promise<void>;
-  /** Reports a gap if a function in the context of an error, or a `DO` in the request, would have caught it. */
+  /**
+   * Reports an unsupported call if an exception handler would have caught the error in a real Postgres. Checks the
+   * functions named in the error's `context`, and a `DO` block in the request.
+   */
   checkHandlers(context: string, request: string): Promise<void>;
-  /** `pg_cancel_backend` and `pg_terminate_backend`. */
+  /** Interrupts the session `pid` with an error. This implements `pg_cancel_backend` and `pg_terminate_backend`. */
   interrupt(pid: number, error: Fields): void;
-  /** The process id that programs know for a real one. */
+  /** Returns the virtual process ID that programs see for a real backend process ID. */
   virtualPid(realPid: number): number;
   reportGap(name: string): void;
 }
 
-/** `commit`: a statement outside a transaction block has run, and is not yet committed. */
+/**
+ * The reason why a session is paused, and the time at which the wait ends. `commit` means that a statement outside a
+ * transaction block has run, and is not yet committed.
+ */
 export interface Wait {
   readonly kind: "client" | "lock" | "sleep" | "commit";
   readonly dueMs: number;
@@ -60,40 +67,57 @@ export const CANCELED: Fields = { C: "57014", M: "canceling statement due to use
 const TERMINATED: Fields = { S: "FATAL", C: "57P01", M: "terminating connection due to administrator command" };
 
 const NEVER = Number.POSITIVE_INFINITY;
-/** Postgres's default. Only a superuser may change it. */
+/** The value of `deadlock_timeout`. It is Postgres's default, which only a superuser may change. */
 const DEADLOCK_TIMEOUT_MS = 1000;
-/** A commit waits for the disk for up to this long. Meanwhile, other statements do not see what it has written. */
+/**
+ * The longest time that a commit waits for the disk. Until the commit completes, other statements do not see its
+ * writes.
+ */
 const COMMIT_MS_MAX = 5;
-/** Real time after which we ask whether a silent backend waits for a lock. It has no effect on a run. */
+/**
+ * The shortest and longest real time to wait before checking whether a silent backend is blocked on a lock. These
+ * values do not affect the result of a run.
+ */
 const [POLL_MS_MIN, POLL_MS_MAX] = [3, 24];
 
-/** Parse, Bind, Close, Describe and Execute each get exactly one of the second messages, unless they fail. */
+/**
+ * `ANSWERED` has the message kinds Parse, Bind, Close, Describe and Execute. Unless it fails, each such message gets
+ * exactly one reply whose kind is in `COMPLETIONS`.
+ */
 const [ANSWERED, COMPLETIONS] = [new Set("PBCDE"), new Set("123TnCIs")];
 
 export class Session {
-  /** Null: it runs, or has ended. */
+  /** The reason why the session is paused. Null if it is running or has ended. */
   wait: Wait | null = { kind: "client", dueMs: Number.NEGATIVE_INFINITY };
-  /** For its client. */
+  /** The messages to send to the session's client. */
   readonly output: Message[] = [];
   readonly inbox = new Inbox();
   readonly backend: Backend;
-  /** What programs see as its process id, and the key for cancel requests. */
+  /** The virtual process ID that programs see, and the secret key for cancel requests. */
   readonly pid: number;
   readonly key: number;
-  /** Whether it may have committed something since this was last reset. */
+  /** Whether the session may have committed something since this flag was last reset. */
   mayHaveCommitted = false;
   readonly #around: Surroundings;
-  /** Of the last ReadyForQuery: idle, in a transaction, or in a failed one. */
+  /**
+   * The transaction status from the last ReadyForQuery: `I` for idle, `T` in a transaction, `E` in a failed
+   * transaction.
+   */
   #status = "I";
-  /** The client has begun a request of the extended protocol, and has not yet sent its Sync. */
+  /** Whether the client has begun an extended-protocol request, and has not yet sent its Sync. */
   #isInRequest = false;
-  /** After an error, Postgres ignores messages up to that Sync. */
+  /**
+   * Whether messages are being skipped. After an error in an extended-protocol request, Postgres ignores messages up to
+   * the next Sync.
+   */
   #isSkipping = false;
-  /** The kind of message that began a `COPY … FROM STDIN`, while the data is due. */
+  /**
+   * The kind of message that began a `COPY … FROM STDIN` whose data is still expected. Null if there is no such `COPY`.
+   */
   #copying: "Q" | "E" | null = null;
   #listens = false;
   #timeouts: Timeouts = {};
-  /** The current transaction has touched a timeout, which its end may undo. */
+  /** Whether the current transaction may have changed a timeout setting, which the end of the transaction may undo. */
   #hasTouchedTimeouts = false;
   #request: Request | null = null;
   #transaction = { us: 0, ms: 0 };
@@ -114,14 +138,14 @@ export class Session {
       );
   }
 
-  /** Whether it can go on. For a lock that was granted, only Postgres knows. */
+  /** Whether the session can continue. This does not detect a granted lock, which only Postgres knows about. */
   get isReady(): boolean {
     if (this.wait === null) return false;
     if (this.#interruption !== null || this.wait.dueMs <= this.#around.nowMs) return true;
     return this.wait.kind === "client" && this.inbox.nextLength(this.#copying !== null) > 0;
   }
 
-  /** Runs it until it waits again, or has ended. */
+  /** Runs the session until it waits again or ends. */
   resume(): Promise<void> {
     this.wait = null;
     return new Promise((resolve, reject) => {
@@ -130,12 +154,18 @@ export class Session {
     });
   }
 
-  /** Ends its statement if that waits, or with a FATAL error its connection. */
+  /**
+   * Interrupts the session. A FATAL error closes the connection. Any other error cancels the statement, but only if it
+   * is waiting for a lock or sleeping.
+   */
   interrupt(error: Fields): void {
     if (error.S === "FATAL" || this.wait?.kind === "lock" || this.wait?.kind === "sleep") this.#interruption = error;
   }
 
-  /** Postgres signals listeners before it acknowledges a commit, and they send what they have before a ReadyForQuery. */
+  /**
+   * Forwards pending notifications to an idle, listening session. One Sync is enough to get them, because Postgres
+   * signals listeners before it acknowledges a commit, and a backend sends its notifications before ReadyForQuery.
+   */
   async collectNotifications(): Promise<void> {
     if (!this.#listens || this.wait?.kind !== "client" || this.#status !== "I" || this.#isInRequest) return;
     this.#deliver((await this.backend.ask([SYNC])).filter(({ kind }) => kind !== "Z"));
@@ -215,7 +245,11 @@ export class Session {
     this.#hasTouchedTimeouts = this.#status !== "I";
   }
 
-  /** @param commits whether the request writes in a transaction of its own */
+  /**
+   * Sends a request to the backend, and returns the answer.
+   *
+   * @param commits whether the request writes in its own implicit transaction
+   */
   async #answer(messages: readonly Message[], commits: boolean): Promise<readonly Message[]> {
     const end = messages.at(-1)!;
     if (end.kind === "Q" && commits && messages.length === 1) return this.#queryAndCommit(end);
@@ -238,7 +272,10 @@ export class Session {
     return [...answer, ...ready.filter(({ kind }) => kind !== "Z")];
   }
 
-  /** A simple query would commit at once. In a block, its commit can take time. */
+  /**
+   * Runs a simple query inside `BEGIN` and `COMMIT`, so that its commit can take virtual time. On its own, the query
+   * would commit at once.
+   */
   async #queryAndCommit(query: Message): Promise<readonly Message[]> {
     const begun = await this.#untilReady([buildMessage("Q", "BEGIN"), query], 2);
     const answer = begun.slice(begun.findIndex(({ kind }) => kind === "Z") + 1).filter(({ kind }) => kind !== "Z");
@@ -261,13 +298,17 @@ export class Session {
   }
 
   /**
-   * Sends messages, and returns the answer up to its last message, a request for the data of a `COPY`, or the end of
-   * the connection. In between, the session pauses whenever its backend waits for a lock or sleeps.
+   * Sends messages to the backend, and returns the answer. The answer ends at the message that `isLast` accepts, at a
+   * request for `COPY` data, or when the connection closes. In between, the session pauses whenever its backend waits
+   * for a lock or sleeps.
    */
   async #exchange(messages: readonly Message[], isLast: (message: Message) => boolean): Promise<readonly Message[]> {
     const { backend } = this;
     const answer: Message[] = [];
-    /** The error that the backend was signalled to send. Until then, it may still look blocked. */
+    /**
+     * The error for which the backend has been signalled, or null. Until the backend reports an error, it may still
+     * appear blocked.
+     */
     let awaited = this.#proceedBackend();
     if (awaited === null) backend.send(messages);
     let isFatal = messages[0]?.kind === "X";
@@ -298,7 +339,10 @@ export class Session {
     }
   }
 
-  /** A signal makes a backend say that it was canceled or terminated. The client gets the reason instead. */
+  /**
+   * Replaces the "canceled" or "terminated" error that a signalled backend sends by `reason`, the real cause that the
+   * client should see.
+   */
   async #replaceError({ W: context }: Fields, reason: Fields): Promise<Message> {
     // Where our `pg_sleep` is when the signal arrives depends on real time.
     if (context === undefined || context.includes("function pg_sleep(")) return errorWith(reason);
@@ -307,7 +351,10 @@ export class Session {
     return errorWith({ ...reason, W: context });
   }
 
-  /** Lets the backend go on at the present virtual time. Returns the error with which it was interrupted, or null. */
+  /**
+   * Resumes the backend at the current virtual time, or signals it if an interruption is pending. Returns the error of
+   * that interruption, or null.
+   */
   #proceedBackend(): Fields | null {
     const error = this.#interruption;
     this.#interruption = null;
@@ -320,7 +367,9 @@ export class Session {
     return error;
   }
 
-  /** Does what a function of `catalog.ts` has asked for. */
+  /**
+   * Carries out a request from one of the SQL functions of `catalog.ts`: to sleep, or to cancel or terminate a session.
+   */
   async #grant(request: string): Promise<Fields | null> {
     const [verb, argument] = request.split(" ");
     if (verb !== "sleep") {
@@ -334,7 +383,10 @@ export class Session {
     return this.#proceedBackend();
   }
 
-  /** The backend is suspended meanwhile. Otherwise all that get their locks from one commit would run at once. */
+  /**
+   * Waits until the session gets its lock, and returns null, or returns the error that ends the wait. The backend is
+   * suspended meanwhile, because otherwise all backends that one commit unblocks would run at once.
+   */
   async #awaitLock(): Promise<Fields | null> {
     const around = this.#around;
     if (this.#request?.hasLateTimeout) around.reportGap(gapName("timeout", "SET in the middle of a query that waits"));
@@ -353,7 +405,10 @@ export class Session {
     return error;
   }
 
-  /** The timeout that strikes first, of those that run since the given times and that of the transaction. */
+  /**
+   * Returns the due time and the error of the timeout that expires first. `since` gives the start time of each running
+   * timeout. The transaction timeout is also considered inside a transaction.
+   */
   #firstLimit(since: Partial<Record<TimeoutName, number>>): { readonly dueMs: number; readonly error: Fields } {
     const isInTransaction = this.#status !== "I" || this.#isInRequest;
     const running = { ...since, ...(isInTransaction && { transaction_timeout: this.#transaction.ms }) };
@@ -365,7 +420,10 @@ export class Session {
     return first;
   }
 
-  /** Gives the client an answer without real process ids, and reports what a real deployment would not refuse. */
+  /**
+   * Passes an answer to the client, with real process IDs replaced by virtual ones. Reports an unsupported call for
+   * each error that a real deployment would not give.
+   */
   #deliver(answer: readonly Message[]): void {
     const around = this.#around;
     for (const message of answer) {

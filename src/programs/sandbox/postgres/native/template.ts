@@ -15,14 +15,17 @@ import { Cluster, type Snapshot, SUPERUSER } from "./cluster.ts";
 
 export interface Template {
   readonly snapshot: Snapshot;
-  /** Those in the schema. */
+  /** The names of the unsupported calls that were found in the schema. */
   readonly gaps: readonly string[];
 }
 
 export interface TemplateOrder {
   readonly installation: Installation;
   readonly schema: readonly SchemaFile[];
-  /** The file to write, and that of the template without a schema, which takes longer to make. */
+  /**
+   * `file` is the template file to write. `emptyFile` caches the template without a schema, which is the slower part to
+   * create.
+   */
   readonly file: string;
   readonly emptyFile: string;
 }
@@ -34,7 +37,10 @@ export function readTemplate(file: string): Template {
   return deserialize(readFileSync(file));
 }
 
-/** Throws an error that names file and line if the schema has a mistake. */
+/**
+ * Builds the template database for a schema, and writes it to `file`. Throws an error that names the file and line if
+ * the schema has an error.
+ */
 export async function buildTemplate({ installation, schema, file, emptyFile }: TemplateOrder): Promise<void> {
   const cluster = new Cluster(installation);
   const build = async (to: string, work: (superuser: Backend) => Promise<readonly string[]>) => {
@@ -60,7 +66,10 @@ export async function buildTemplate({ installation, schema, file, emptyFile }: T
   }
 }
 
-/** As psql would: each file in a session of its own, statement by statement. */
+/**
+ * Runs the schema as psql would: each file in its own session, statement by statement. Returns the names of the
+ * unsupported calls that it contains.
+ */
 async function runSchema(cluster: Cluster, superuser: Backend, schema: readonly SchemaFile[]): Promise<string[]> {
   const gaps = new Set<string>();
   const nowUs = CALENDAR_START_MS * 1000;
@@ -89,14 +98,20 @@ async function runSchema(cluster: Cluster, superuser: Backend, schema: readonly 
   return [...gaps];
 }
 
-/** `CREATE EXTENSION [IF NOT EXISTS] name` or `COMMENT ON EXTENSION name`. */
+/**
+ * Returns whether a statement is `CREATE EXTENSION [IF NOT EXISTS] name` or `COMMENT ON EXTENSION name` for one of the
+ * `HARMLESS` extensions.
+ */
 function isAboutHarmlessExtension({ tokens }: Statement): boolean {
   const head = tokens.slice(0, 6).map(({ value }) => value);
   const [, name = ""] = /^(?:create|comment on) extension (?:if not exists )?(\S+)/.exec(head.join(" ")) ?? [];
   return HARMLESS.test(name);
 }
 
-/** A dump grants to roles that it does not create. Programs that name such a role are connected as the owner. */
+/**
+ * Runs a statement, creating any missing role that it names, and returns its error or null. This is needed because a
+ * dump grants to roles that it does not create. Programs that connect as such a role are connected as the owner.
+ */
 async function runCreatingRoles(backend: Backend, superuser: Backend, sql: string): Promise<Fields | null> {
   for (const created = new Set<string>(); ; ) {
     const answer = await backend.ask([buildMessage("Q", sql)]);

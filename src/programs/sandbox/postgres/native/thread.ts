@@ -11,7 +11,7 @@ export type Call =
   | { readonly kind: "build"; readonly order: TemplateOrder }
   | {
       readonly kind: "exchange";
-      /** The simulated host. Each has a server of its own. */
+      /** The name of the simulated host. Each host has its own Postgres server. */
       readonly host: string;
       readonly installation: Installation;
       readonly template: string;
@@ -36,7 +36,7 @@ async function exchange({ host, installation, template, event, clock }: Call & {
   if (isFirstBoot && !servers.has(key))
     servers.set(key, { cluster: new Cluster(installation), template: null, running: null });
   const server = servers.get(key);
-  // It has failed in this run, which was reported then.
+  // A missing server has already failed earlier in this run, and that failure was reported.
   if (server === undefined) return NOTHING;
   try {
     if (event.kind === "boot") {

@@ -21,11 +21,11 @@ import {
   textOfId,
 } from "../stream.ts";
 
-/** An entry, as Redis sends it. */
+/** Formats a stream entry as a reply: its ID and its fields. */
 export const entryReply = ({ id, fields }: StreamEntry): Reply => [textOfId(id), fields];
 export const readStreams = ({ store }: CommandCall, key: string) => store.read(key, "stream");
 
-/** A bound of a range: `(` leaves the id itself out. */
+/** Parses a bound of a range of stream IDs. A leading `(` makes the bound exclusive. */
 export function parseRangeBound(text: string, isStart: boolean): StreamId {
   const [ms, sequence] = parseStreamId(text.replace(/^\(/, ""), isStart ? 0 : LAST_SEQUENCE);
   if (!text.startsWith("(")) return [ms, sequence];
@@ -46,7 +46,10 @@ interface GroupRead {
   readonly key: string;
   readonly groupName: string;
   readonly consumer: string;
-  /** Null: entries that no consumer has got. */
+  /**
+   * The ID after which to read the consumer's pending entries, or null to read entries that no consumer has received
+   * yet.
+   */
   readonly start: StreamId | null;
   readonly count: number | undefined;
   readonly isConfirmed: boolean;
@@ -149,7 +152,10 @@ function pending(call: CommandCall): Reply {
     .map((one) => [textOfId(one.id), one.consumer, call.now - one.deliveredAt, one.deliveries]);
 }
 
-/** Gives entries that their consumer has had for long to another one. */
+/**
+ * Transfers pending entries, which another consumer has held for too long, to `consumer`. Returns the replies for the
+ * claimed entries.
+ */
 function claim(
   call: CommandCall,
   claimed: readonly PendingEntry[],
@@ -172,7 +178,10 @@ function claim(
   return items.map((item) => (justIds ? textOfId(item.id) : entryReply(item)));
 }
 
-/** Whether a claim takes an entry: it has been idle for long enough, or is no longer in the stream. */
+/**
+ * Returns a function that tests whether a pending entry can be claimed: it has been idle for at least `minimum`
+ * milliseconds, or is no longer in the stream.
+ */
 function isDue(call: CommandCall, minimum: string): (one: PendingEntry) => boolean {
   const idleMs = parseInteger(minimum);
   call.onIdleTime?.(idleMs);

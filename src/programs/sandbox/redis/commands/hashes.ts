@@ -33,7 +33,7 @@ function add(call: CommandCall, sum: (before: string) => string): string {
   return text;
 }
 
-/** Random items: each at most once, or, for a negative count, any number of times. */
+/** Returns `count` distinct random items. For a negative count, returns `-count` items that may repeat. */
 export function randomSample<T>(items: readonly T[], count: number, random: () => number): readonly T[] {
   if (count < 0)
     return items.length === 0 ? [] : Array.from({ length: -count }, () => items[Math.floor(random() * items.length)]!);

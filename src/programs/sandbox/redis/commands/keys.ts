@@ -11,7 +11,7 @@ import {
 import { ErrorReply, OK, type Reply, Status } from "../reply.ts";
 import { Stream } from "../stream.ts";
 
-/** EXPIRE and its like. */
+/** Implements EXPIRE, PEXPIRE, EXPIREAT and PEXPIREAT. */
 function expire({ args, store, now }: CommandCall, command: string, factor: number, isAbsolute: boolean): number {
   const [key, time, ...rest] = args as [string, string, ...string[]];
   const at = parseInteger(time) * factor + (isAbsolute ? 0 : now);
@@ -32,7 +32,7 @@ function expire({ args, store, now }: CommandCall, command: string, factor: numb
   return 1;
 }
 
-/** TTL and its like: -2 without a key, -1 if it does not expire. */
+/** Implements TTL and related commands. Returns -2 if the key does not exist, and -1 if it has no expiry. */
 function timeOf({ args, store, now }: CommandCall, factor: number, isAbsolute: boolean): number {
   const entry = store.find(args[0]!);
   if (entry === undefined) return -2;

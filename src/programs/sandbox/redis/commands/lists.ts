@@ -66,7 +66,10 @@ export function parseTimeout(text: string | undefined): number {
   return seconds * 1000;
 }
 
-/** BLPOP and its like: the arguments are keys and a timeout. `pop` returns null for a key without items. */
+/**
+ * Implements BLPOP and related blocking commands, whose arguments are keys followed by a timeout. `pop` returns null
+ * for a key that has no items.
+ */
 export function waitToPop({ args }: CommandCall, pop: (key: string) => readonly Reply[] | null): BlockedCommand {
   const keys = args.slice(0, -1);
   const attempt = () => {
@@ -88,14 +91,14 @@ function waitToMove(call: CommandCall, sides: readonly [Side, Side], timeout: st
   return new BlockedCommand([from], parseTimeout(timeout), () => move(call.store, from, to, sides), NULL_ARRAY);
 }
 
-/** How LMPOP or ZMPOP takes items. */
+/** Describes how LMPOP or ZMPOP pops items from a key. */
 interface Popping {
   readonly type: "list" | "zset";
   readonly sides: readonly string[];
   pop(store: Keyspace, key: string, side: string, most: number): Reply;
 }
 
-/** LMPOP or ZMPOP, and its blocking form: they pop some items from the first key that has any. */
+/** Creates the command LMPOP or ZMPOP, and its blocking form. Both pop items from the first key that has any. */
 export function poppingMany(name: string, { type, sides, pop }: Popping): Commands {
   const parse = (store: Keyspace, given: readonly string[]) => {
     const count = parseAtLeast(1, given[0], "ERR numkeys should be greater than 0");

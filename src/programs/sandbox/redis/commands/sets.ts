@@ -14,7 +14,10 @@ import { randomSample } from "./hashes.ts";
 const NONE: ReadonlySet<string> = new Set();
 const read = ({ store }: CommandCall, key: string): ReadonlySet<string> => store.read(key, "set") ?? NONE;
 
-/** Redis keeps a small set of integers sorted, and programs come to rely on it. */
+/**
+ * Returns the members of a set in the order in which Redis would. Redis keeps a small set of integers sorted, and
+ * programs come to rely on that.
+ */
 function inOrder(set: Iterable<string>): readonly string[] {
   const items = [...set];
   const areIntegers = items.length <= 512 && items.every((item) => /^(0|-?[1-9]\d{0,17})$/.test(item));

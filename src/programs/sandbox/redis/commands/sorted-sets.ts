@@ -63,7 +63,7 @@ function add({ args, store }: CommandCall): Reply {
   return added + (flags.has("CH") ? changed : 0);
 }
 
-/** A bound such as `(5` or `+inf`. */
+/** Parses a bound of a score range, such as `(5` or `+inf`. */
 function bound(text: string, message: string) {
   const isOpen = text.startsWith("(");
   return { isOpen, value: parseDouble(isOpen ? text.slice(1) : text, message) };
@@ -128,7 +128,7 @@ function rangeOf(
   return { key, from, to, by, isReversed, limit: given.get("LIMIT"), withScores };
 }
 
-/** The older commands, each of which has one kind of range. */
+/** Creates one of the older range commands, such as ZRANGEBYSCORE, each of which supports only one kind of range. */
 function oldRange(by: Range["by"], isReversed: boolean) {
   return ({ args, store }: CommandCall): Reply => {
     const [key, from, to, ...rest] = args as [string, string, string, ...string[]];
@@ -175,7 +175,10 @@ function waitForMember(call: CommandCall, isHighest: boolean) {
   return waitToPop(call, (key) => (call.store.read(key, "zset") ? flatten(pop(call.store, key, isHighest, 1)) : null));
 }
 
-/** ZUNION, ZINTER and ZDIFF. Sets take part, too: each of their members has the score 1. */
+/**
+ * Computes the result of ZUNION, ZINTER or ZDIFF. Plain sets are also accepted as input, and their members have the
+ * score 1.
+ */
 function combined(
   store: Keyspace,
   how: string,

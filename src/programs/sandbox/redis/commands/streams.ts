@@ -12,7 +12,10 @@ import { compareIds, parseStreamId, Stream, type StreamEntry, type StreamId, tex
 
 import { entryReply, groupOf, parseRangeBound, readAsGroup, readStreams } from "./groups.ts";
 
-/** MAXLEN or MINID, as options of XADD and XTRIM. Gives how many arguments they take. */
+/**
+ * Parses the MAXLEN or MINID option of XADD and XTRIM. Returns the number of arguments consumed and a function that
+ * trims a stream, or null if neither option is present.
+ */
 function trimming(args: readonly string[]): { readonly taken: number; trim(stream: Stream): number } | null {
   const kind = args[0]?.toUpperCase();
   if (kind !== "MAXLEN" && kind !== "MINID") return null;
@@ -79,7 +82,10 @@ function range(call: CommandCall, isReversed: boolean): Reply {
   return items.slice(0, most).map(entryReply);
 }
 
-/** XREAD and XREADGROUP: the new entries of several streams, or those that a consumer has not confirmed. */
+/**
+ * Implements XREAD and XREADGROUP, which read the new entries of several streams, or the entries that a consumer has
+ * not acknowledged.
+ */
 function readMany(call: CommandCall, isGrouped: boolean): Reply | BlockedCommand {
   const args = [...call.args];
   const [, groupName = "", consumer = ""] = isGrouped ? args.splice(0, 3) : [];

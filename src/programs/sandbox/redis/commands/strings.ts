@@ -12,7 +12,7 @@ import {
 import { addDecimals } from "../decimal.ts";
 import { ErrorReply, OK, type Reply } from "../reply.ts";
 
-/** When a key expires, from the options of SET and GETEX; undefined: they do not say. */
+/** Returns the expiry time that the options of SET or GETEX give a key, or undefined if they give none. */
 export function expiryOf(
   given: ReadonlyMap<string, readonly string[]>,
   now: number,
@@ -42,7 +42,7 @@ function set({ args, store, now }: CommandCall): Reply {
   return given.has("GET") ? old : OK;
 }
 
-/** Changes a text and keeps its expiry. */
+/** Applies `change` to the string value of a key, keeps the key's expiry, and returns the new value. */
 function edit({ store }: CommandCall, key: string, change: (text: string) => string): string {
   const expiresAt = store.find(key)?.expiresAt ?? null;
   const text = change(store.read(key, "string") ?? "");
@@ -82,7 +82,10 @@ function setFor({ args, store, now }: CommandCall, command: string, unit: string
   return OK;
 }
 
-/** The first and last place of a range in a string. Unlike in a list, an end before the start of the string is 0. */
+/**
+ * Returns the first and last index of a range in a string. Unlike in a list, an end index before the start of the
+ * string is clamped to 0.
+ */
 function boundsOf(length: number, start: number, end: number): readonly [number, number] {
   if (start < 0 && end < 0 && start > end) return [0, -1];
   const place = (at: number) => Math.max(0, at < 0 ? length + at : at);

@@ -51,7 +51,10 @@ function decodeJson(bytes: string): LuaValue {
   });
 }
 
-/** The start of a string, list or map: one byte up to `shortMax`, or else a tag and a length of 16 or 32 bits. */
+/**
+ * Returns the MessagePack header of a string, array or map: one byte if `length` is at most `shortMax`, and otherwise a
+ * tag followed by a 16-bit or 32-bit length.
+ */
 function headerOf(length: number, short: number, shortMax: number, long: number): string {
   if (length <= shortMax) return String.fromCharCode(short + length);
   const low = [(length >> 8) & 255, length & 255];
@@ -60,7 +63,10 @@ function headerOf(length: number, short: number, shortMax: number, long: number)
   );
 }
 
-/** The library encodes only numbers here: it cannot write strings that are not UTF-8, or keys that are numbers. */
+/**
+ * Encodes a Lua value as MessagePack. The msgpack library is used only for numbers, because it cannot write strings
+ * that are not UTF-8, or numeric map keys.
+ */
 function pack(value: LuaValue): string {
   if (typeof value === "number") {
     if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value) < 2 ** 63)
@@ -78,7 +84,10 @@ function pack(value: LuaValue): string {
   return headerOf(size, 0x80, 15, 0xde) + [...value].map(([key, item]) => pack(key) + pack(item)).join("");
 }
 
-/** Keys of maps pass through an object as JSON, so that numbers stay numbers. */
+/**
+ * The options for decoding MessagePack. The decoder returns maps as objects, so keys are stored as JSON to keep numeric
+ * keys numeric.
+ */
 const DECODING = { rawStrings: true, mapKeyConverter: (key: unknown) => JSON.stringify([key]) };
 
 function fromUnpacked(value: unknown): LuaValue {

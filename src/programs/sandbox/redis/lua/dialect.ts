@@ -5,14 +5,14 @@ import lvm from "fengari/src/lvm.js";
 import { formatLuaNumber } from "../printf.ts";
 import { bytesOf, type State, textOf } from "./stack.ts";
 
-/** One of fengari's tagged values. */
+/** A tagged value (`TValue`) of fengari, the Lua interpreter. */
 interface Value {
   readonly value: number;
   setfltvalue(value: number): void;
   setsvalue(text: unknown): void;
 }
 
-/** As `strtod` reads a whole string; null: it is no number. */
+/** Parses a whole string as C's `strtod` does. Returns null if the string is not a number. */
 function parseNumber(text: string): number | null {
   const [, sign, digits, word] =
     /^[ \t-\r]*([-+]?)(?:(0x[\da-f]+|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)|(inf(?:inity)?|nan))[ \t-\r]*$/i.exec(text) ??
@@ -62,7 +62,10 @@ export function useDoubles(): void {
 const TOKENS =
   /(?:--)?\[(=*)\[[\s\S]*?\]\1\]|--.*|("(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*')|(\/\/|<<|>>|::|[&|]|~(?!=))/g;
 
-/** A script for 5.1 as one that 5.3 reads the same way: without newer escapes, and with newer operators as errors. */
+/**
+ * Translates a Lua 5.1 script so that Lua 5.3 reads it the same way. Escape sequences that 5.1 lacks lose their
+ * backslash, and operators that 5.1 lacks become syntax errors.
+ */
 export function translateSource(source: string): string {
   return source.replace(TOKENS, (all, _level, quoted?: string, operator?: string) => {
     if (operator !== undefined) return "?";
@@ -70,7 +73,7 @@ export function translateSource(source: string): string {
   });
 }
 
-/** An error message of 5.3 in the words of 5.1. */
+/** Rewords a Lua 5.3 error message to match Lua 5.1. */
 export function translateError(message: string): string {
   return message.replace(
     /(attempt to [a-z ]+?) (an? \w+ value) \(((?:local|global|field|upvalue|method) '.*?')\)/,

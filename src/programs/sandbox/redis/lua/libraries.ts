@@ -4,7 +4,7 @@ import { type LuaFunction, numberAt, placesOf, returning, stringAt } from "./sta
 
 type Library = Readonly<Record<string, LuaFunction>>;
 
-/** A function of at least `least` numbers. */
+/** Wraps `compute` as a Lua function that takes at least `least` numeric arguments. */
 function numeric(least: number, compute: (...numbers: number[]) => number | string | number[]): LuaFunction {
   return returning((state) => {
     const count = Math.max(least, placesOf(state).length);
@@ -63,7 +63,7 @@ export const MATH: Library = {
   }),
 };
 
-/** LuaBitOp rounds to the nearest integer, and keeps its low 32 bits. */
+/** Converts a number to 32 bits as LuaBitOp does: rounds to the nearest integer, and keeps the low 32 bits. */
 function toBits(x: number): number {
   if (!Number.isFinite(x) || Number.isInteger(x)) return x | 0;
   return (Math.sign(x) * Number(divideRounding(BigInt(Math.round(Math.abs(x) * 2 ** 53)), 2n ** 53n))) | 0;

@@ -1,6 +1,6 @@
 /**
- * Turns the globals of Lua 5.3 into those of a script in Redis, and returns the script's environment. As in Redis 7,
- * scripts can change neither globals nor libraries, so all of them can share one state.
+ * Lua code that turns the globals of Lua 5.3 into those that a Redis script sees, and returns the script's environment.
+ * As in Redis 7, scripts can change neither globals nor libraries, so all scripts can share one Lua state.
  */
 export const PRELUDE = `
   local unsupported, translate, addressOf, JSON_NULL = ...

@@ -3,7 +3,10 @@ import fengari from "fengari";
 
 export const { lua, lauxlib, lualib } = fengari;
 export type State = object;
-/** Takes its arguments from the stack, and returns how many results it has pushed. */
+/**
+ * A function that Lua can call. It reads its arguments from the Lua stack, and returns the number of results that it
+ * has pushed.
+ */
 export type LuaFunction = (state: State) => number;
 
 export function bytesOf(text: string): Uint8Array {
@@ -15,14 +18,14 @@ export function bytesOf(text: string): Uint8Array {
 export const textOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 
-/** The argument at a place. Raises Lua's error if it is neither a string nor a number. */
+/** Returns the argument at stack index `at` as a string. Raises a Lua error if it is neither a string nor a number. */
 export const stringAt = (state: State, at: number): string => textOf(lauxlib.luaL_checkstring(state, at));
 export const numberAt = (state: State, at: number): number => lauxlib.luaL_checknumber(state, at);
 
-/** The places of all arguments. */
+/** Returns the stack indexes of all arguments. */
 export const placesOf = (state: State): number[] => Array.from({ length: lua.lua_gettop(state) }, (_, i) => i + 1);
 
-/** `cjson.null`, which tables can have. */
+/** Represents `cjson.null`, which can be stored in a table, unlike `nil`. */
 export const JSON_NULL = Symbol("null");
 
 /** A value of Lua; null is `nil`. A list stands for a table with the keys 1, 2, … */
@@ -55,7 +58,7 @@ export function push(state: State, value: LuaValue): void {
   }
 }
 
-/** A copy of the value at a place. Every table is a `Map`, and a function is null. */
+/** Returns a copy of the Lua value at stack index `at`. A table becomes a `Map`, and a function becomes null. */
 export function valueAt(state: State, at: number, depth = 0): LuaValue {
   switch (lua.lua_type(state, at)) {
     case lua.LUA_TSTRING:
@@ -80,7 +83,10 @@ export function valueAt(state: State, at: number, depth = 0): LuaValue {
   }
 }
 
-/** A function for Lua that returns these results. What it throws becomes an error of the script. */
+/**
+ * Wraps `results` as a Lua function that returns its values. An exception from `results` becomes a Lua error in the
+ * script.
+ */
 export function returning(results: (state: State) => readonly LuaValue[]): LuaFunction {
   return (state) => {
     let values: readonly LuaValue[];

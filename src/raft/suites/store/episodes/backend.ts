@@ -40,7 +40,7 @@ export function crashAtCommit(context: StoreEpisodeContext): Arbitrary<StoreEpis
     });
 }
 
-/** A member rewrites its backend, and crashes before it commits the next time (etcd PR 14685). */
+/** A member defragments its backend, and crashes before its next backend commit (etcd PR 14685). */
 export function defragmentedAndCrashed(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, members, electionTimeoutMs: timeout } = context;
   return fc

@@ -114,7 +114,11 @@ export function delayedReadIndex(context: StoreEpisodeContext): Arbitrary<StoreE
 
 type Recipe = "increment" | "transfer" | "set" | "queue";
 
-/** @param adds true to add an element, false to read or remove one */
+/**
+ * Returns one operation of a client recipe, such as a set or a queue.
+ *
+ * @param adds true to add an element, false to read or remove one
+ */
 function recipeOperation(
   recipe: Recipe,
   adds: boolean,
@@ -167,7 +171,9 @@ export function contention(context: StoreEpisodeContext): Arbitrary<StoreEpisode
     }));
 }
 
-/** A client dies, or is cut off, with calls under way. When it comes back, it knows nothing of them. */
+/**
+ * A client dies or is partitioned while it has calls in flight. When it comes back, it knows nothing of those calls.
+ */
 export function lostClient(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, electionTimeoutMs: timeout } = context;
   return fc

@@ -51,7 +51,7 @@ export function compactionAndCrash(context: StoreEpisodeContext): Arbitrary<Stor
     .map(({ atMs, caller, writes, ends, keep, again, crashes, reads }) => {
       const session = context.doing.as(caller);
       const workload: StoreOperation[] = Array.from({ length: writes }, (_, i) => session.put(atMs + i));
-      // This deletes the key of the last put.
+      // `remove` picks its key by time, so this deletes the key of the last put.
       if (ends === "delete") workload.push(session.remove(atMs + writes - 1));
       workload.push(session.compactTo(atMs + writes, keep));
       if (again) workload.push(session.put(atMs + writes + 80), session.compactTo(atMs + writes + 81, 0));

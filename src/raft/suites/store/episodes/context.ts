@@ -8,7 +8,7 @@ export type StoreEpisode = Episode<StoreOperation>;
 
 /** The parameters of a store's episodes. */
 export interface StoreEpisodeContext extends EpisodeContext<StoreOperation>, WorkloadScope {
-  /** Makes the operations of the episode. */
+  /** Creates the operations of the episode. */
   readonly doing: OperationMaker;
 }
 
@@ -20,7 +20,7 @@ export function episodeStart(
   return episodeStartMs(Math.max(Math.ceil(chaosMs / 2), chaosMs - durationMs), electionTimeoutMs);
 }
 
-/** When an episode begins that is of no use unless it ends before the chaos does. */
+/** Generates the start time of an episode that is only useful if it ends before the chaos phase does. */
 export function earlyEpisodeStart(
   { chaosMs, electionTimeoutMs }: StoreEpisodeContext,
   durationMs: number,

@@ -1,4 +1,7 @@
-/** Boundary values for limit ranges. The namespace has no other policy, because any other refusal hides a missing one. */
+/**
+ * Generates boundary values for LimitRanges. The namespace has no other policy, because a rejection by another policy
+ * would hide a missing rejection by the LimitRange.
+ */
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
@@ -10,10 +13,13 @@ import { namespaced } from "./policies.ts";
 const NAMESPACE = "bounded";
 const [MIN, MAX, RATIO] = [20, 60, 2];
 
-/** At each bound and just beyond it. The two in the middle do that for the ratio to the minimum. */
+/**
+ * Generates an amount exactly at or just beyond the minimum or the maximum. The two middle values do the same for the
+ * maximum ratio, relative to the minimum.
+ */
 const amount = fc.constantFrom(MIN - 1, MIN, RATIO * MIN, RATIO * MIN + 1, MAX, MAX + 1);
 
-/** A resource, and the type of object for which a range limits it. */
+/** Generates a resource, and the type of object for which a LimitRange limits it. */
 const subject = weighted(
   [3, { type: "Container", resource: "cpu", unit: "m" }],
   [2, { type: "Container", resource: "memory", unit: "Mi" }],
@@ -23,7 +29,7 @@ const subject = weighted(
 
 type Quantities = (amount: number) => Readonly<Record<string, string>>;
 
-/** The pod is gated, so nothing runs for it. */
+/** Generates the spec of a pod with boundary requests and limits. The pod has a scheduling gate, so it never runs. */
 function podBody(of: Quantities): Arbitrary<object> {
   const resources = fc.tuple(amount, amount, weighted([6, "both"], [1, "requests"], [1, "limits"]));
   return resources.map(([one, two, given]) => {

@@ -16,15 +16,25 @@ import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { joinParts } from "./policies.ts";
 
 const NAMESPACE = "checked";
-/** A run tries at most this many of the examples of new objects, evenly spaced. Each costs about 0.5 ms of CPU time. */
+/**
+ * The maximum number of example objects that one run creates as dry runs, picked at even intervals from all examples.
+ * Each costs about 0.5 ms of CPU time.
+ */
 const CREATES_MAX = 330;
-/** The same for the kinds that need CEL. Fewer runs try these, and each example is sent about as often as the others. */
+/**
+ * Like `CREATES_MAX`, for the kinds that need CEL. Fewer runs try these kinds, and this limit sends each of their
+ * examples about as often as the other examples.
+ */
 const CREATES_WITH_CEL_MAX = 85;
 const PATCHES_MAX = 24;
 
 const examples = new Map<boolean, readonly ManifestSpec[]>();
 
-/** @param needsCel whether to try the kinds that need a server with CEL, or all others */
+/**
+ * Generates dry-run creations of a sample of the example objects.
+ *
+ * @param needsCel whether to try the kinds that need a server with CEL, or all other kinds
+ */
 function creations(context: FeatureContext, needsCel: boolean): Arbitrary<ClusterPart> {
   const kinds = KINDS.filter((rules) => Boolean(rules.needsCel) === needsCel);
   const all = examples.get(needsCel) ?? kinds.flatMap((rules) => manifestsOfRules(rules, NAMESPACE));
@@ -39,14 +49,17 @@ function creations(context: FeatureContext, needsCel: boolean): Arbitrary<Cluste
   });
 }
 
-/** The dry runs for one object, without their time. */
+/** Returns the dry-run patch operations for one object, without time and session. */
 function patches(rules: KindRules, namespace: string, name: string) {
   const { name: resource, namespaced } = resourceOfRules(rules);
   const ref = objectRef(resource, namespaced ? namespace : "", name);
   return patchesOf(rules).map((one) => ({ kind: "patch", ...ref, type: "merge", ...one, dryRun: true }) as const);
 }
 
-/** The workloads of the run, what belongs to them, and a node: objects whose state changes. */
+/**
+ * Returns dry-run patches for objects whose state changes during the run: its workloads, the objects that belong to
+ * them, and a node.
+ */
 function patchesOfRun({ plans, cast }: FeatureContext) {
   const of = (kind: string, namespace: string, name: string) =>
     patches(KINDS.find((rules) => rules.kind === kind)!, namespace, name);
@@ -61,7 +74,10 @@ function patchesOfRun({ plans, cast }: FeatureContext) {
   ];
 }
 
-/** Two objects are created only to be changed. Nothing runs for them. */
+/**
+ * Generates dry-run patches of the run's objects, and of two further objects that are created only to be patched. Those
+ * two cause no pods to run.
+ */
 function changes(context: FeatureContext): Arbitrary<ClusterPart> {
   const ofRun = patchesOfRun(context);
   return fc
@@ -88,7 +104,10 @@ export function dryRuns(context: FeatureContext): Arbitrary<ClusterPart> {
   return fc.tuple(creations(context, false), changes(context)).map(joinParts);
 }
 
-/** Webhook configurations, policies and bindings, for a cluster with the default admission plugins. */
+/**
+ * Generates dry-run creations of webhook configurations, admission policies and their bindings, in a cluster with the
+ * default admission plugins.
+ */
 export function registrationDryRuns(context: FeatureContext): Arbitrary<ClusterPart> {
   const system = { config: { apiServer: { disableAdmissionPlugins: [] } } };
   return creations(context, true).map((part) => ({ ...part, system }));

@@ -1,4 +1,7 @@
-/** A list is wrong only if an object changes between two of its reads, which are a millisecond apart. */
+/**
+ * Generates lists that race with writes. A list can only be wrong if an object changes between two of its reads, which
+ * are a millisecond apart.
+ */
 
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";

@@ -8,7 +8,7 @@ import { type ClusterPart, controllerSettings } from "../feature.ts";
 
 export type Amounts = Readonly<Record<string, string>>;
 
-/** Some of these amounts, at least one. */
+/** Generates a non-empty subset of the named amounts, each with one of its listed values. */
 export function someAmounts(choices: Readonly<Record<string, readonly (string | number)[]>>): Arbitrary<Amounts> {
   return fc
     .subarray(Object.entries(choices), { minLength: 1 })
@@ -21,7 +21,10 @@ export function namespaced(kind: string, namespace: string, name: string, rest: 
   return { apiVersion: "v1", kind, metadata: { name, namespace }, ...rest };
 }
 
-/** Policy objects of one name: the first is there from the start, and users replace or delete it while it is in use. */
+/**
+ * Generates successive versions of a policy object. The first exists from the start, and users replace or delete it
+ * while it is in use.
+ */
 export function changingPolicy(
   context: ClusterEpisodeContext,
   resource: string,
@@ -93,7 +96,7 @@ export function storageClass(name: string): Arbitrary<ManifestSpec> {
   }));
 }
 
-/** Several parts as one. Their `system` is the same, or left out. */
+/** Merges several parts into one. All parts that have a `system` must have the same one. */
 export function joinParts(parts: readonly (ClusterPart | null)[]): ClusterPart {
   const system = parts.find((part) => part?.system !== undefined)?.system;
   return {

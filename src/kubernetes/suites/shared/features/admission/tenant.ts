@@ -37,7 +37,7 @@ const hard = someAmounts({
   [`${STORAGE_CLASSES[0]}.storageclass.storage.k8s.io/requests.storage`]: ["1Gi", "3Gi"],
 });
 
-/** A second quota for the same objects. It has room for all pods and claims. */
+/** Generates the limits of a second quota for the same objects, with room for all pods and claims. */
 const wide = fc
   .constantFrom("1", "1", "2")
   .map((ports) => ({ pods: "20", persistentvolumeclaims: "20", "services.nodeports": ports }));
@@ -73,7 +73,10 @@ const resources = fc.constantFrom<object[]>(
 
 const container = (name: string) => resources.map((amounts) => ({ name, image: IMAGES.job, resources: amounts }));
 
-/** Most pods are gated, which costs little. The others run and end, and so release their quota. */
+/**
+ * Generates a pod for the tenant's namespace. Most have a scheduling gate, which makes them cheap to simulate. The
+ * others run and finish, and so release their quota.
+ */
 const pod = fc
   .record({
     containers: weighted([3, ["main"]], [1, ["main", "second"]]).chain((names) => fc.tuple(...names.map(container))),
@@ -112,8 +115,8 @@ const anyObject = fc.oneof(
 );
 
 /**
- * Objects that are created, often at the same moment, and half of which are deleted again. Some creates are repeated,
- * and fail after their quota was charged.
+ * Generates operations that create objects, often at the same moment, and delete half of them again. Some creations are
+ * repeated, and then fail after their quota was charged.
  */
 function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterOperation[]> {
   const one = fc.record({

@@ -1,4 +1,7 @@
-/** Watches that end at the edges of what an API server knows: just before its list or its ring, and beyond its cache. */
+/**
+ * Generates watches that end at the edges of what an API server knows: just before its initial list or its ring buffer
+ * of events, and ahead of its cache.
+ */
 
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
@@ -9,7 +12,9 @@ import { laggingServer } from "../../episodes/watch-delays.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
 import { joinParts } from "./policies.ts";
 
-/** Quick writes of a node. Every kind of component watches them, and none has to act on them. */
+/**
+ * Generates a burst of writes to a Node. Every kind of component watches nodes, and none has to act on these writes.
+ */
 function burst(context: FeatureContext) {
   return fc
     .record({ atMs: episodeStart(context), session, node: anyNode(context), count: fc.integer({ min: 3, max: 10 }) })
@@ -19,17 +24,20 @@ function burst(context: FeatureContext) {
     });
 }
 
-/** Right before a server sends one of the events of a burst. */
+/** Returns a trigger just before an API server sends the n-th watch event of a burst. */
 function atEvent(atMs: number, nth: number) {
   return { atMs, on: { effect: "send", detail: "apiWatchEvents nodes", nth, edge: "before" } } as const;
 }
 
-/** Between one and `maxLength` tries in one run. */
+/** Repeats a part between one and `maxLength` times in one run. */
 function tries(part: Arbitrary<ClusterPart>, maxLength: number): Arbitrary<ClusterPart> {
   return fc.array(part, { minLength: 1, maxLength, size: "max" }).map(joinParts);
 }
 
-/** A kubelet misses some events, and watches again from a version that the ring may have dropped. */
+/**
+ * A kubelet misses some events, and resumes its watch from a version that the watch cache's ring buffer may already
+ * have dropped.
+ */
 function smallWatchCache(context: FeatureContext): Arbitrary<ClusterPart> {
   const { cast } = context;
   const missed = fc
@@ -49,7 +57,7 @@ function smallWatchCache(context: FeatureContext): Arbitrary<ClusterPart> {
     .map(([part, drawn]) => ({ ...part, system: { config: { apiServer: drawn } } }));
 }
 
-/** A server restarts with an event that some clients have got, and others have not. The other servers may lag. */
+/** An API server restarts after it has sent an event to some clients but not to others. The other servers may lag. */
 function restartInBurst(context: FeatureContext): Arbitrary<ClusterPart> {
   const { cast } = context;
   const restart = fc
@@ -68,7 +76,10 @@ function restartInBurst(context: FeatureContext): Arbitrary<ClusterPart> {
   return tries(restart, 2);
 }
 
-/** Watches end every few seconds. Some requests for the next one fail, so that informers list without any change. */
+/**
+ * Watches end every few seconds, and some requests to reopen them fail, so that informers relist although nothing has
+ * changed.
+ */
 function failingWatches(context: FeatureContext): Arbitrary<ClusterPart> {
   const { cast } = context;
   const client = fc.constantFrom("managerLeader", "managerLeader", "schedulerLeader", ...cast.kubelets);

@@ -1,4 +1,7 @@
-/** People who write and read the same objects at the same moment. Nothing runs for these objects, so they cost little. */
+/**
+ * Generates users who write and read the same objects at the same moment. These objects cause no pods to run, so they
+ * are cheap to simulate.
+ */
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
@@ -17,7 +20,7 @@ const labels = { app: "shared" };
 const containers = [{ name: "main", image: IMAGES.v1 }];
 const controller = (uid: string) => ({ apiVersion: "v1", kind: "ConfigMap", name: uid, uid, controller: true });
 
-/** Patches for every kind. The server must ignore or refuse those of the second half. */
+/** Patches that apply to every kind. The server must ignore or reject those in the second half of the list. */
 const PATCHES: readonly ManifestSpec[] = [
   { metadata: { labels: { tier: "a" } } },
   { metadata: { labels: { tier: null, team: "b" } } },
@@ -124,7 +127,10 @@ function listing(resource: string): Arbitrary<Timeless<ClusterOperation>> {
   });
 }
 
-/** An object is created, changed by several people at once, deleted and released. A server's cache may lag meanwhile. */
+/**
+ * Generates the life of one object: it is created, changed by several users at once, deleted, and has its finalizers
+ * removed. A server's cache may lag meanwhile.
+ */
 function life(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
   return fc.constantFrom(...Object.keys(SUBJECTS)).chain((resource) => {
     const ref = objectRef(resource, NAMESPACE, name);

@@ -1,4 +1,4 @@
-/** Features of the classes of volumes and Ingresses. */
+/** Features of the class objects for volumes and Ingresses. */
 import {
   ATTRIBUTES_CLASSES,
   DEFAULT_INGRESS_CLASS_ANNOTATION,
@@ -65,13 +65,16 @@ export function ingressClasses(context: FeatureContext): Arbitrary<ClusterPart> 
 
 const SESSION = 1;
 
-/** What the controller of these classes writes and watches. */
+/** The writes and watches of the controller that protects VolumeAttributesClasses from deletion. */
 export const PROTECTION_WORK = {
   writes: [`update ${ATTRIBUTES_CLASSES}`],
   watches: [ATTRIBUTES_CLASSES, "persistentvolumes", "persistentvolumeclaims"],
 };
 
-/** Each class is named by one field of a volume or a claim. Classes and their users are deleted and created again. */
+/**
+ * Generates VolumeAttributesClasses, each referenced by one field of a volume or a claim. The classes and the objects
+ * that use them are deleted and recreated.
+ */
 export function attributesClasses(context: FeatureContext): Arbitrary<ClusterPart> {
   const classOf = (name: string) =>
     manifest(STORAGE, "VolumeAttributesClass", "", name, { driverName: DRIVER, parameters: { iops: "100" } });

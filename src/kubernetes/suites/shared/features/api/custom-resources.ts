@@ -20,7 +20,10 @@ function definition(group: string, names: Names, spec: object = { type: "object"
   });
 }
 
-/** Dry runs of definitions ask for each name of one that exists, in each of their own names. */
+/**
+ * Generates dry-run creations of CustomResourceDefinitions that ask for the names of an existing definition, trying
+ * those names in each of their own name fields.
+ */
 export function definitionNames(context: FeatureContext): Arbitrary<ClusterPart> {
   const group = "names.seatrial.io";
   const holder = some(["bt", "bl"], 1).map((shortNames) =>
@@ -44,12 +47,15 @@ const [integer, string] = [{ type: "integer" }, { type: "string" }];
 const KEYED = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
 const slot = (size: object, more: object = {}) => objectWith({ name: string, size }, { required: ["name"], ...more });
 
-/** One or two slots, each with a size. */
+/** Generates a list of one or two slots, each with a name and a size. */
 function slotsOf(size: Arbitrary<number>): Arbitrary<readonly object[]> {
   return some(["a", "b"], 1).chain((names) => fc.tuple(...names.map((name) => size.map((size) => ({ name, size })))));
 }
 
-/** A definition gets constraints that its stored objects break, and loses them again. */
+/**
+ * Tests validation ratcheting: a CustomResourceDefinition gains constraints that its stored objects violate, and loses
+ * them again.
+ */
 export function ratchets(context: FeatureContext): Arbitrary<ClusterPart> {
   const group = "ratchets.seatrial.io";
   const dials = (ofSize: object, ofList: object, ofSpec: object) => {
@@ -96,7 +102,10 @@ export function ratchets(context: FeatureContext): Arbitrary<ClusterPart> {
 
 const ATOMIC = { "x-kubernetes-map-type": "atomic" };
 
-/** Managers create and change a custom resource by applying parts of each type of list and map. */
+/**
+ * Several field managers create and change a custom resource with server-side apply, each applying parts of every type
+ * of list and map.
+ */
 export function customApplies(context: FeatureContext): Arbitrary<ClusterPart> {
   const group = "applies.seatrial.io";
   const numbers = { type: "object", additionalProperties: integer };

@@ -1,4 +1,7 @@
-/** The rules for a Job's status depend on states that the Jobs of workloads are seldom in when a dry run meets them. */
+/**
+ * Generates dry runs for the validation of a Job's status. Those rules depend on states that the Jobs of ordinary
+ * workloads are seldom in when a dry run arrives.
+ */
 import { JOB } from "../../../../../../properties/apiserver/kinds/batch.ts";
 import { patchesOf } from "../../../../../../properties/apiserver/kinds/index.ts";
 import { JOB_STATES } from "../../../../../../properties/apiserver/kinds/job-status.ts";

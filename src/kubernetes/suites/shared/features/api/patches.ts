@@ -1,4 +1,7 @@
-/** The content of ConfigMaps, and patches of it. Few keys and values make it likely that two requests meet. */
+/**
+ * Generates the content of ConfigMaps, and patches of it. There are few keys and values, so that two requests are
+ * likely to touch the same ones.
+ */
 
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
@@ -8,7 +11,7 @@ export const LABEL_KEYS = ["tier", "rank", "example.com/team"];
 export const LABEL_VALUES = ["a", "b", "", "1", "2", "10", "2x"];
 const DATA_KEYS = ["x", "y", "z"];
 const FINALIZERS = ["example.com/a", "example.com/b", "example.com/c"];
-/** Namespaces that stay, so that the garbage collector leaves their dependents alone. */
+/** The namespaces used as owners. They are never deleted, so the garbage collector leaves their dependents alone. */
 const OWNERS = ["default", "kube-system", "verbs"];
 
 /** A map of up to two of the keys. */
@@ -16,7 +19,7 @@ function mapOf<T>(keys: readonly string[], value: Arbitrary<T>): Arbitrary<Recor
   return some(keys, 1).chain((drawn) => fc.record(Object.fromEntries(drawn.map((key) => [key, value]))));
 }
 
-/** Each of the fields in one case out of two. */
+/** Generates an object that includes each of the fields with probability 1/2. */
 export function someOf(fields: Readonly<Record<string, Arbitrary<unknown>>>): Arbitrary<ManifestSpec> {
   const entries = Object.entries(fields).map(([name, value]) =>
     fc.oneof(
@@ -54,7 +57,10 @@ export const mergePatch = someOf({
   metadata: someOf({ labels: labelChanges, finalizers: orNull(finalizers), ownerReferences: orNull(ownerReferences) }),
 });
 
-/** An order names the elements of the patch in their order, and perhaps others. */
+/**
+ * Generates a strategic merge patch of a list with a `$setElementOrder` directive. The directive names the patch's
+ * elements in their order, and perhaps others.
+ */
 const ordered = (name: string, list: Arbitrary<readonly unknown[]>, orderOf: (element: never) => unknown) =>
   list.chain((all) =>
     fc.subarray([...all]).map((given) => ({
@@ -84,7 +90,7 @@ export const strategicPatch = someOf({
   ),
 });
 
-/** Operations among some places that hold the same kind of value. */
+/** Generates a JSON patch operation on the given paths, which all hold the same kind of value. */
 function operationAt(paths: readonly string[], value: Arbitrary<unknown>, ops: readonly string[]) {
   const path = fc.constantFrom(...paths);
   return fc.constantFrom(...ops).chain((op): Arbitrary<ManifestSpec> => {
@@ -98,7 +104,10 @@ const entries = ["/data/x", "/data/y", "/metadata/labels/tier", "/metadata/label
 const indexes = ["0", "0", "1", "2", "-"];
 const inList = (name: string, rest = "") => indexes.map((index) => `/metadata/${name}/${index}${rest}`);
 
-/** Some operations fail, most of them only for some objects. No list gets an element twice. */
+/**
+ * Generates a JSON patch. Some operations fail, most of them only on some objects. No operation adds a duplicate
+ * element to a list.
+ */
 export const jsonPatch = fc
   .tuple(
     fc.option(

@@ -19,7 +19,7 @@ const ROBOT = "system:serviceaccount:east:robot";
 const user = (name: string) => ({ kind: "User", apiGroup: RBAC_GROUP, name });
 const group = (name: string) => ({ kind: "Group", apiGroup: RBAC_GROUP, name });
 
-/** An empty namespace stands for the cluster. */
+/** Returns a Role in the namespace `home`, or a ClusterRole if `home` is empty. */
 function role(home: string, name: string, content: object): ManifestSpec {
   return manifest(RBAC, home === "" ? "ClusterRole" : "Role", home, name, content);
 }
@@ -44,7 +44,10 @@ function withNames({ names, ...rest }: PolicyRule & { readonly names: readonly s
   return names.length === 0 ? rest : { ...rest, resourceNames: names };
 }
 
-/** Rules for the objects of {@link TARGETS}. A star after a resource is no wildcard. */
+/**
+ * Generates an RBAC rule for the objects of {@link TARGETS}. A star after a resource, as in `namespaces/*`, is not a
+ * wildcard.
+ */
 const rule: Arbitrary<PolicyRule> = fc
   .record({
     verbs: weighted([2, ["create"]], [2, ["patch"]], [2, ["create", "patch"]], [1, ["get"]], [2, ["*"]]),
@@ -124,7 +127,7 @@ export function authorization(context: FeatureContext): Arbitrary<ClusterPart> {
 const WRITE_ROLES: PolicyRule = { verbs: ["create", "patch"], apiGroups: [RBAC_GROUP], resources: ["*"] };
 const AGGREGATION = { aggregationRule: { clusterRoleSelectors: [{ matchLabels: { into: "gathered" } }] } };
 
-/** Few values, so that one rule often just covers another, or just fails to. */
+/** Generates an RBAC rule from a small set of values, so that one rule often just covers another, or just fails to. */
 const grant: Arbitrary<PolicyRule> = fc
   .record({
     verbs: weighted([3, ["get"]], [2, ["get", "list"]], [1, ["*"]]),
@@ -138,7 +141,10 @@ const pathGrant = fc
   .constantFrom("/logs/kernel", "/logs/*", "*")
   .map((url): PolicyRule => ({ verbs: ["get"], nonResourceURLs: [url] }));
 
-/** The verbs that lift the check, for all roles or for one. */
+/**
+ * Generates a rule with the verb `bind` or `escalate`, which lifts the privilege escalation check for all roles or for
+ * one.
+ */
 const exemption: Arbitrary<PolicyRule> = fc
   .tuple(
     fc.constantFrom("bind", "escalate"),

@@ -25,7 +25,7 @@ const ofEither = (context: object) => [ofPod(context), ofMain(context)];
 const annotated = (key: string, value: string) => ({ metadata: { annotations: { [key]: value } } });
 const sysctls = (...names: readonly string[]) => ofPod({ sysctls: names.map((name) => ({ name, value: "1" })) });
 const adding = (...add: readonly string[]) => ofMain({ capabilities: { add } });
-/** A change is a part for `overlay`, or a list of parts. */
+/** Combines several changes into one. A change is a partial object for `overlay`, or a list of them. */
 const joined = (...changes: readonly object[]): object => changes.flat();
 const changed = (base: object, ...changes: readonly object[]) => changes.flat().reduce(overlay, base);
 
@@ -50,7 +50,10 @@ const HOSTS = [{ host: "a" }, {}]
     ...["postStart", "preStop"].map((hook) => inMain({ lifecycle: { [hook]: action } })),
   ]);
 
-/** By the version that treats them differently than the one before: changes of a pod that meets the restricted standard. */
+/**
+ * Changes to a pod that meets the restricted standard, keyed by the minor version that judges them differently from the
+ * previous version.
+ */
 const BY_VERSION: ReadonlyMap<number, readonly object[]> = new Map<number, readonly object[]>([
   [8, [MAY_ESCALATE, ofMain({ allowPrivilegeEscalation: true })]],
   [
@@ -124,7 +127,10 @@ const CHANGES: readonly object[] = [
 
 const selector = { matchLabels: { app: "tried" } };
 
-/** The objects that have a pod in them. Only a pod itself can be refused. */
+/**
+ * Generates a pod with these changes, or a workload with that pod as its template. Pod Security can reject only the pod
+ * itself.
+ */
 function holderOf(changes: readonly object[]): Arbitrary<ManifestSpec> {
   const template = changed({ metadata: { labels: selector.matchLabels }, spec: RESTRICTED_SPEC }, ...changes);
   const job = { spec: { template: changed(template, inSpec({ restartPolicy: "Never" })) } };
@@ -144,7 +150,7 @@ function holderOf(changes: readonly object[]): Arbitrary<ManifestSpec> {
 
 const created = (...changes: readonly object[]) => holderOf(changes).map((object) => command.create(object));
 
-/** Null removes a label. */
+/** Returns the command that sets the namespace's Pod Security labels. A null value removes a label. */
 function labelled(modes: Readonly<Record<string, string | null>>): Command {
   const labels = Object.entries(modes).map(([name, value]) => [POD_SECURITY_LABEL_PREFIX + name, value]);
   const patch = { metadata: { labels: Object.fromEntries(labels) } };
@@ -163,7 +169,10 @@ function standardsAt(version: string | null): Arbitrary<Command> {
   );
 }
 
-/** The same pods meet a version and the one before it. The last standard stays for the other requests of the round. */
+/**
+ * Generates commands that try the same pods under one version of the standards and under the version before it. The
+ * standard that is set last stays for the other requests of the round.
+ */
 const acrossVersions = fc.constantFrom(...BY_VERSION).chain(([minor, changes]) =>
   some(changes, Math.min(changes.length, 5), Math.min(changes.length, 5))
     .chain((drawn) =>
@@ -176,7 +185,10 @@ const acrossVersions = fc.constantFrom(...BY_VERSION).chain(([minor, changes]) =
     .map(([pods, before, since, last]) => [before!, ...pods, since!, ...pods, last!, ...pods.slice(0, 1)]),
 );
 
-/** It breaks both standards, and usually exists before its namespace enforces one. It is gated, so nothing runs for it. */
+/**
+ * A pod that violates both the baseline and the restricted standard, and usually exists before its namespace enforces
+ * either. It has a scheduling gate, so it never runs.
+ */
 const RESIDENT = manifest("v1", "Pod", NAMESPACE, "resident", {
   spec: {
     schedulingGates: RESTRICTED_SPEC.schedulingGates,

@@ -1,4 +1,4 @@
-/** Features of the default plugins for pods. The pods of their requests are never stored. */
+/** Features of the default admission plugins for pods. The pods in their requests are never stored. */
 import {
   MIRROR_POD_ANNOTATION,
   MOUNTABLE_SECRETS_ANNOTATION,
@@ -21,7 +21,7 @@ function created(...parts: readonly object[]) {
   return command.create(parts.reduce<ManifestSpec>(overlay, POD));
 }
 
-/** Objects of two names, which are there from the start and change. */
+/** Generates two objects, named `one` and `two`, that exist from the start, and later changes to them. */
 function changing(versionsOf: (name: string) => Arbitrary<ManifestSpec>) {
   const versions = ["one", "two"].map(versionsOf);
   return { objects: fc.tuple(...versions), change: changeOf(fc.oneof(...versions)) };
@@ -31,7 +31,9 @@ const named = (...names: readonly string[]) => names.map((name) => ({ name }));
 const inMain = (container: object) => ({ containers: [{ name: "main", ...container }] });
 const inInit = (container: object) => ({ initContainers: [{ name: "init", image: IMAGES.job, ...container }] });
 
-/** The ways in which a pod names a Secret, or has a say about its token. */
+/**
+ * Returns the pod variants that refer to the Secret `name`, or that affect the mounting of the service account token.
+ */
 function accountUses(name: string): readonly object[] {
   const env = [{ name: "KEY", valueFrom: { secretKeyRef: { name, key: "key" } } }];
   const envFrom = [{ secretRef: { name } }];
@@ -84,7 +86,7 @@ export function serviceAccounts(context: FeatureContext): Arbitrary<ClusterPart>
   return inRounds(context, { ...changing(account), request, count: 10 });
 }
 
-/** Some include others. */
+/** Example tolerations, some of which are supersets of others. */
 const TOLERATIONS: readonly object[] = [
   { key: "sandbox", operator: "Exists" },
   { key: "sandbox", operator: "Exists", effect: "NoSchedule" },
@@ -94,7 +96,10 @@ const TOLERATIONS: readonly object[] = [
   { key: "sandbox", operator: "Exists", effect: "NoExecute", tolerationSeconds: 10 },
 ];
 
-/** A class cannot have two that differ only in their duration. */
+/**
+ * The example tolerations for pods. Unlike those for a RuntimeClass, they may include two that differ only in their
+ * duration.
+ */
 const TOLERATIONS_OF_PODS: readonly object[] = [
   ...TOLERATIONS,
   ...[5, 20].map((tolerationSeconds) => ({ ...TOLERATIONS.at(-1), tolerationSeconds })),
@@ -148,7 +153,7 @@ export function placedPods(context: FeatureContext): Arbitrary<ClusterPart> {
   const containersWith = (cpu: string, memory: string) => [
     { name: "main", image: IMAGES.job, resources: { requests: { cpu, memory } } },
   ];
-  // It ends at once, because the kubelets here cannot resize a container that runs.
+  // The pod finishes immediately, because the simulated kubelets cannot resize a running container.
   const resident = barePod(
     { name: "resident" },
     {

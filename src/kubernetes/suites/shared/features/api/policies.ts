@@ -27,7 +27,7 @@ const CONFIG_MAPS = {
   resources: ["configmaps"],
   operations: ["CREATE", "UPDATE"],
 };
-/** Only the namespaces of this feature have the label. */
+/** Match constraints that select only this feature's namespaces, which are the only ones with the label `zone`. */
 const POLICED = { namespaceSelector: { matchExpressions: [{ key: "zone", operator: "Exists" }] } };
 
 export function policyOf(phase: Phase, name: string, hasParams: boolean, more: object): ManifestSpec {
@@ -43,7 +43,7 @@ export function bindingOf(phase: Phase, name: string, policyName: string, more: 
   return manifest(VERSION, `${phase}AdmissionPolicyBinding`, "", name, { spec: { policyName, ...more } });
 }
 
-/** Ways to match fewer writes. */
+/** Generates match constraints that narrow down the writes to which a policy applies. */
 const narrowing = weighted<object>(
   [6, {}],
   [1, { namespaceSelector: { matchLabels: { zone: "policed" } } }],
@@ -120,7 +120,10 @@ const configMap = (namespace: string, name: string, rest: object = {}) =>
 const parameter = (name: string, values: readonly string[]) =>
   fc.constantFrom(...values).map((most) => configMap(PARAMETERS, name, { data: { most } }));
 
-/** Values for which the expressions are true, false, or fail. Null: the key is missing. */
+/**
+ * Generates ConfigMap content for which the policies' expressions are true, false, or fail. A null value means that the
+ * key is missing.
+ */
 const content = fc.record({
   metadata: fc.record({ labels: fc.record({ checked: fc.constantFrom("yes", "no") }) }),
   data: fc.record({
@@ -172,7 +175,10 @@ export function admissionPolicies(context: FeatureContext): Arbitrary<ClusterPar
   });
 }
 
-/** A policy without a binding gets expressions that fit its kind or do not, also in quick succession. */
+/**
+ * An admission policy without a binding gets expressions that do or do not type-check against its kind, sometimes in
+ * quick succession.
+ */
 export function typeChecks(context: FeatureContext): Arbitrary<ClusterPart> {
   const policy = fc
     .tuple(some([...MISTYPED, ...CONDITIONS.keys()], 1, 3), weighted([4, "v1"], [1, "*"]))
@@ -213,7 +219,10 @@ function gaugeDefinition(ofSpec: readonly string[], ofStatus: readonly string[])
 
 const gauge = (name: string, spec: object) => manifest("example.com/v1", "Gauge", "default", name, { spec });
 
-/** A definition gets new rules, which its stored objects may break or be unable to evaluate. */
+/**
+ * A CustomResourceDefinition gets new CEL rules, which its stored objects may violate, or which may fail to evaluate on
+ * them.
+ */
 export function validationRules(context: FeatureContext): Arbitrary<ClusterPart> {
   const rules = [...RULES.keys()];
   const definition = fc.tuple(some(rules, 1), some(rules, 0, 1)).map((drawn) => gaugeDefinition(...drawn));

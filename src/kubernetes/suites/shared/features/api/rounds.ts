@@ -1,4 +1,7 @@
-/** The form of most features of the API: objects that decide about requests change while such requests are made. */
+/**
+ * The common structure of most API features: objects that govern requests, such as roles or policies, change while
+ * those requests are made.
+ */
 
 import { resourceOfKind } from "../../../../../../models/machinery/resources.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
@@ -21,7 +24,7 @@ export type Command = ClusterOperation extends infer One
 interface Options {
   readonly as?: string;
   readonly subresource?: "status" | "resize" | "approval";
-  /** Default: true. */
+  /** Whether the request is a dry run. Defaults to true. */
   readonly dryRun?: boolean;
 }
 
@@ -74,7 +77,7 @@ export function some<T>(values: readonly T[], minLength = 0, maxLength = 2): Arb
 }
 
 interface Rounds {
-  /** The first objects. */
+  /** The objects that exist from the start. */
   readonly objects: Arbitrary<readonly ManifestSpec[]>;
   readonly change: Arbitrary<readonly Command[]>;
   readonly request: Arbitrary<Command>;
@@ -84,7 +87,7 @@ interface Rounds {
 
 const ROUNDS = 4;
 
-/** A fault that begins with a round. */
+/** Generates the faults, if any, that begin with a round at `atMs`. */
 export function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<readonly Fault[]> {
   return fc
     .tuple(fc.integer({ min: 100, max: 2500 }), fc.integer({ min: 1, max: 6 }))
@@ -97,7 +100,10 @@ export function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<read
     );
 }
 
-/** In each round, a change is followed by requests in its session, or races with those of another. */
+/**
+ * Generates several rounds, each with one change and some requests. The requests either follow the change in the same
+ * session, or race with it from another session.
+ */
 export function inRounds(context: FeatureContext, { objects, change, request, count }: Rounds): Arbitrary<ClusterPart> {
   const round = episodeStart(context, 1000).chain((atMs) =>
     fc

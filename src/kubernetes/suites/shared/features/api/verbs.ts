@@ -18,7 +18,9 @@ import {
 } from "./patches.ts";
 import { type Command, faultsOf, manifest, some } from "./rounds.ts";
 
-/** One name begins with the other, and so do their keys in the store. */
+/**
+ * Two namespaces, of which one name is a prefix of the other, so that their keys in the store share that prefix too.
+ */
 const NAMESPACES = ["verbs", "verbs-2"] as const;
 const NAMES = ["a", "ab", "b"];
 const ROUNDS = 3;
@@ -130,7 +132,10 @@ function reads(resource: string): Arbitrary<Command> {
   );
 }
 
-/** Mostly none. The others are right at first, but may be out of date when the request arrives. */
+/**
+ * Generates the preconditions of a request, which are usually empty. Preconditions that are correct when they are
+ * looked up may be out of date when the request arrives.
+ */
 function preconditions(target: Target): Arbitrary<object> {
   return weighted<object>(
     [6, {}],
@@ -144,7 +149,9 @@ function preconditions(target: Target): Arbitrary<object> {
 
 const dryRun = weighted([6, {}], [1, { dryRun: true }]);
 
-/** With `fieldValidation`, the server decodes the object as it does over http. */
+/**
+ * Generates the options of a write request. With `fieldValidation`, the server decodes the object as it does over HTTP.
+ */
 const writing = fc
   .tuple(fc.constantFrom("one", "two", "three"), weighted([2, {}], [1, { fieldValidation: "Strict" }]), dryRun)
   .map(([fieldManager, ...more]) => Object.assign({ fieldManager }, ...more));
@@ -204,12 +211,12 @@ const podWrites = targetOf("pods").chain((target) => {
 const IDLE = { namespace: NAMESPACES[0], name: "idle" };
 const selector = { matchLabels: { app: "idle" } };
 const template = { metadata: { labels: selector.matchLabels }, spec: POD_SPEC };
-/** It is paused, and so has no pods whatever its scale. */
+/** A Deployment that is paused, and so has no pods whatever its replica count. */
 const DEPLOYMENT = manifest("apps/v1", "Deployment", IDLE.namespace, IDLE.name, {
   spec: { replicas: 0, paused: true, selector, template },
 });
 
-/** A budget cannot be updated without a version. */
+/** Returns a PodDisruptionBudget, as an example of a kind that cannot be updated without a resourceVersion. */
 function budget(maxUnavailable: number): ManifestSpec {
   return manifest("policy/v1", "PodDisruptionBudget", IDLE.namespace, IDLE.name, {
     spec: { selector, maxUnavailable },
@@ -239,7 +246,7 @@ const anyRequest = anyOf(
   [2, others()],
 );
 
-/** Watch caches that soon have to grow, shrink and drop events. */
+/** Generates settings for small watch caches, which soon have to grow, shrink and drop events. */
 const watchCache = fc.record({
   ringEventsMin: fc.constantFrom(2, 3, 8),
   ringEventsMax: fc.constantFrom(8, 12, 16, 400),

@@ -11,10 +11,16 @@ import { inTurn, SETTLE, type Step } from "./steps.ts";
 const seconds = (min: number, max: number) => fc.integer({ min, max });
 const micros = (min: number, max: number) => seconds(min, max).map((drawn) => drawn * 1_000_000);
 
-/** A pod requests 100m and 64Mi. Some loads are just within or beyond a tolerance. */
+/**
+ * Generates a load as millicores of CPU and MiB of memory. A pod requests 100m and 64Mi, so some loads are just within
+ * or just beyond the autoscaler's tolerance.
+ */
 const usualLoad = fc.tuple(fc.constantFrom(30, 95, 108, 115, 170, 215, 330, 900), fc.constantFrom(30, 130, 260));
 
-/** Loads beyond all limits at once, so that it matters which limit wins. */
+/**
+ * Generates a CPU and memory load that is beyond all of an autoscaler's limits at once, so that it matters which limit
+ * takes precedence.
+ */
 const extremeLoad = weighted<readonly [number, number]>([3, [3000, 2000]], [1, [1, 1]]);
 
 function loadOf([cpu, memory]: readonly [number, number]) {
@@ -34,7 +40,7 @@ const source = fc.oneof(
   { weight: 1, arbitrary: fc.record({ name: fc.constant("memory"), target: fc.oneof(utilization, average("64Mi")) }) },
 );
 
-/** No adapter serves these, so they are invalid. */
+/** The source of a custom metric. No metrics adapter serves it, so the autoscaler treats it as invalid. */
 const CUSTOM = { metric: { name: "requests" }, target: { type: "AverageValue", averageValue: "10" } };
 
 const metric = fc.oneof(
@@ -79,7 +85,9 @@ const settings = fc.record({
   tolerance: fc.constantFrom(0.1, 0.05),
 });
 
-/** Policies that allow less than a load asks for, with periods that span several syncs. */
+/**
+ * Generates scaling policies that allow smaller steps than the load calls for, with periods that span several syncs.
+ */
 const slowRules = fc.record({
   stabilizationWindowSeconds: fc.constant(0),
   selectPolicy: fc.constantFrom("Max", "Min"),
@@ -92,7 +100,10 @@ const slowRules = fc.record({
   ),
 });
 
-/** A sidecar counts for the requests of its pod, but not for those of the main container. */
+/**
+ * Generates the pod's additional resource requests. A sidecar counts towards the requests of its pod, but not towards
+ * those of the main container.
+ */
 const requests = weighted<ManifestSpec>(
   [4, {}],
   [
@@ -127,7 +138,10 @@ function patching(plan: WorkloadPlan, patches: Arbitrary<ManifestSpec>): Arbitra
   return patches.map((patch) => (atMs, session) => kubectl.patch(atMs, session, refOf(plan), patch));
 }
 
-/** Any metrics and behavior, while the load and the limits change. For a while, the target may have two autoscalers. */
+/**
+ * Generates an autoscaler with arbitrary metrics and behavior, while the load and its replica limits change. For a
+ * while, the target may have two autoscalers.
+ */
 function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
   const change = patching(
     plan,
@@ -155,7 +169,10 @@ function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
   };
 }
 
-/** The load is far beyond one limit and then beyond the other, so that only the policies decide each step. */
+/**
+ * Generates an autoscaler whose load is far beyond one replica limit and then beyond the other, so that only the
+ * scaling policies decide each step.
+ */
 function limitedRate(plan: WorkloadPlan, context: FeatureContext) {
   const [high, low] = [loadOf([3000, 2000]), loadOf([1, 1])];
   const [first, second] = plan.replicas > 3 ? [low, high] : [high, low];
@@ -170,7 +187,7 @@ function limitedRate(plan: WorkloadPlan, context: FeatureContext) {
 export const AUTOSCALER_FEATURES: FeatureTable = {
   autoscaler: {
     kinds: ["Deployment", "ReplicaSet", "StatefulSet"],
-    // One feature stands for a whole controller.
+    // The weight is high because this single feature covers a whole controller.
     weight: 1.5,
     groups: ["replicas"],
     forWorkload: (plan, context) =>

@@ -8,7 +8,10 @@ import { failPod, inTurn, patchSpec, rollout, SETTLE, type Step, slowRollout } f
 
 const kinds = ["DaemonSet"] as const;
 
-/** Exactly one of the two must be 0. With two to four nodes, 60 % gives another number if it is rounded down. */
+/**
+ * Generates a DaemonSet's rolling update strategy. Exactly one of `maxSurge` and `maxUnavailable` must be 0. The value
+ * 60 % is included because, with two to four nodes, rounding it down gives a different number than rounding it up.
+ */
 const bounds = fc
   .tuple(
     weighted([2, true], [3, false]),
@@ -17,7 +20,7 @@ const bounds = fc
   .map(([surges, most]) => ({ maxSurge: surges ? most : 0, maxUnavailable: surges ? 0 : most }))
   .map((rollingUpdate) => ({ updateStrategy: { type: "RollingUpdate", rollingUpdate } }));
 
-/** The label and the taint by which nodes choose their daemons. */
+/** The key of the node label and the taint that decide which nodes run a DaemonSet's pods. */
 const KEY = "example.com/daemons";
 
 const requiring = (operator: string) => {
@@ -29,7 +32,7 @@ const backoff = fc
   .integer({ min: 2, max: 3 })
   .map((seconds) => controllerSettings({ daemonset: { failedPodsBackoffUs: seconds * 1_000_000 } }));
 
-/** Long enough for three failures and their backoffs. */
+/** How long the DaemonSet whose pods keep exiting exists: long enough for three failures and their backoffs. */
 const ENDING_MS = 13_000;
 
 function endingDaemonSet(node: string, image: string) {
@@ -60,7 +63,7 @@ export const DAEMONSET_FEATURES: FeatureTable = {
     },
   },
 
-  /** The labels of nodes change, and the template may drop or get its selector. */
+  /** The labels of nodes change, and the DaemonSet's template may gain or lose its node selector. */
   daemonNodes: {
     kinds,
     weight: 1.5,
@@ -95,8 +98,8 @@ export const DAEMONSET_FEATURES: FeatureTable = {
   },
 
   /**
-   * For a while, one node has a daemon whose program ends and is not restarted, so that each of its pods fails or
-   * succeeds. It is a set of its own, because each change of a set begins a new backoff.
+   * For a while, one node runs a DaemonSet whose program exits and is not restarted, so that each of its pods fails or
+   * succeeds. The feature uses a separate DaemonSet, because every change of a DaemonSet starts a new backoff.
    */
   endingDaemon: {
     weight: 0.7,
@@ -122,7 +125,10 @@ export const DAEMONSET_FEATURES: FeatureTable = {
         })),
   },
 
-  /** A copy of a set is deleted without its dependents. The set adopts them, and has two revisions of one template. */
+  /**
+   * A copy of a DaemonSet is deleted without its dependents. The original adopts them, and then has two revisions of
+   * the same template.
+   */
   daemonCopy: {
     weight: 0.5,
     forCluster: (context) => {
@@ -143,7 +149,10 @@ export const DAEMONSET_FEATURES: FeatureTable = {
     forWorkload: (_plan, context) => fc.record({ pod: fc.record({ nodeName: anyNode(context) }) }),
   },
 
-  /** Nodes get taints, of which the template tolerates some. A time limit for an unhealthy node has no effect. */
+  /**
+   * Nodes get taints, some of which the DaemonSet's template tolerates. A `tolerationSeconds` for the not-ready taint
+   * has no effect on a DaemonSet.
+   */
   daemonTaints: {
     kinds,
     weight: 1.5,

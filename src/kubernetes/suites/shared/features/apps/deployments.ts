@@ -21,7 +21,10 @@ const RECREATE = { strategy: { type: "Recreate", rollingUpdate: null } };
 
 const FULL_SURGE = { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: "100%", maxUnavailable: 0 } } };
 
-/** The API refuses two zeros, but a small percentage may round to 0. */
+/**
+ * Generates a Deployment's rolling update strategy. The API rejects 0 for both `maxSurge` and `maxUnavailable`, but a
+ * small percentage may still round to 0.
+ */
 const rolling = fc
   .record({
     maxSurge: fc.constantFrom<(number | string)[]>(0, "0%", 1, 3, "10%", "60%", "100%"),
@@ -30,7 +33,7 @@ const rolling = fc
   .filter(({ maxSurge, maxUnavailable }) => maxUnavailable !== 0 || (maxSurge !== 0 && maxSurge !== "0%"))
   .map((rollingUpdate) => ({ strategy: { type: "RollingUpdate", rollingUpdate } }));
 
-/** The largest 32-bit integer turns the deadline off. */
+/** The value of `progressDeadlineSeconds` that disables the deadline: the largest 32-bit integer. */
 const NO_DEADLINE = 2 ** 31 - 1;
 
 function pause(plan: WorkloadPlan, paused: boolean) {
@@ -71,7 +74,7 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
     },
   },
 
-  /** Two or three sets have replicas when the size changes. */
+  /** A Deployment is scaled during a rollout, while two or three of its ReplicaSets have replicas. */
   scaledInRollout: {
     kinds,
     weight: 1.5,
@@ -100,7 +103,7 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
     },
   },
 
-  /** The API demands a deadline above minReadySeconds. */
+  /** Sets a Deployment's `progressDeadlineSeconds`, which the API requires to be greater than `minReadySeconds`. */
   progressDeadline: {
     kinds,
     weight: 1.5,

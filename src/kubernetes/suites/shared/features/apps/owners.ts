@@ -21,8 +21,8 @@ import {
 } from "./steps.ts";
 
 /**
- * A pod that is there before its workload, which adopts it, and whose program ends. The pods of the workload's own
- * template restart, and so never get the phase Succeeded.
+ * Generates a pod that exists before its workload, is adopted by it, and whose program exits. The workload's own pods
+ * cannot serve this purpose: they restart, and so never reach the phase Succeeded.
  */
 function endingPod({ kind, name, namespace }: WorkloadPlan, context: ClusterEpisodeContext) {
   return fc.tuple(anyNode(context), weighted([3, IMAGES.job], [1, IMAGES.failingJob])).map(([nodeName, image]) => ({
@@ -35,7 +35,7 @@ function endingPod({ kind, name, namespace }: WorkloadPlan, context: ClusterEpis
 
 /** Features that several kinds of workload share. */
 export const OWNER_FEATURES: FeatureTable = {
-  /** The fields that have a default are left out. */
+  /** Omits the workload's fields that have a default, so that the API server fills them in. */
   defaults: {
     kinds: SERVING_KINDS,
     weight: 0.4,
@@ -159,7 +159,10 @@ export const OWNER_FEATURES: FeatureTable = {
     forWorkload: (plan, context) => fc.record({ objects: fc.tuple(endingPod(plan, context)) }),
   },
 
-  /** A DaemonSet keeps a pod of another template only with OnDelete. */
+  /**
+   * A DaemonSet adopts an existing pod that does not match its template. The DaemonSet starts with the strategy
+   * OnDelete, because only then does it keep such a pod.
+   */
   inheritedDaemonPod: {
     kinds: ["DaemonSet"],
     weight: 0.6,
@@ -192,14 +195,14 @@ export const OWNER_FEATURES: FeatureTable = {
     },
   },
 
-  /** Pods of different ages and costs, of which some then have to go. */
+  /** Pods get different ages and deletion costs, and the workload is then scaled down. */
   deletionCost: {
     kinds: ["Deployment", "ReplicaSet"],
     forWorkload: (plan, context) => {
       const cost = fc
         .constantFrom("-5", "-5", "0", "7", "7")
         .map((cost) => ({ annotations: { [DELETION_COST_ANNOTATION]: cost } }));
-      // Each step down is a choice of its own.
+      // Scale down one replica at a time, so that each step makes the controller choose a pod.
       const to = (replicas: number) => scale(plan, fc.constant(replicas));
       const costs = patchPod(plan, cost);
       return fc.record({ workload: inTurn(context, to(4), SETTLE, costs, to(3), to(2), costs, to(1), scale(plan)) });

@@ -15,7 +15,10 @@ const retention = fc
   })
   .map((policy) => ({ persistentVolumeClaimRetentionPolicy: policy }));
 
-/** Claims that are deleted need new volumes, so this class has a provisioner. */
+/**
+ * A StorageClass for StatefulSets. It has a provisioner, because claims that are deleted and recreated need new
+ * volumes.
+ */
 const PROVISIONED = {
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
@@ -46,7 +49,10 @@ export const STATEFULSET_FEATURES: FeatureTable = {
     },
   },
 
-  /** A person replaces pods, and may return to rolling updates. */
+  /**
+   * The workload uses the strategy OnDelete: a user deletes pods to update them, and may later switch back to rolling
+   * updates.
+   */
   onDelete: {
     kinds: ["StatefulSet", "DaemonSet"],
     groups: ["strategy"],
@@ -59,7 +65,9 @@ export const STATEFULSET_FEATURES: FeatureTable = {
     },
   },
 
-  /** The controller has the gate MaxUnavailableStatefulSet. */
+  /**
+   * Sets a StatefulSet's `maxUnavailable`, with the feature gate MaxUnavailableStatefulSet enabled in the controller.
+   */
   maxUnavailable: {
     kinds,
     weight: 0.6,
@@ -74,7 +82,10 @@ export const STATEFULSET_FEATURES: FeatureTable = {
       }),
   },
 
-  /** Only a parallel set comes to its update while a pod is not available. It updates all pods but the first. */
+  /**
+   * Rolls out a StatefulSet with the policy Parallel, updating all pods but the first. Only such a StatefulSet proceeds
+   * with an update while a pod is unavailable.
+   */
   parallelUpdate: {
     kinds,
     groups: ["minReadySeconds"],

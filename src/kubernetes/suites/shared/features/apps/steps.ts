@@ -1,4 +1,4 @@
-/** The operations that features of workloads bring. */
+/** Generators for the operations that workload features add to a run. */
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
@@ -12,15 +12,21 @@ import { IMAGES } from "../../workloads.ts";
 /** An operation, given its time and its session. */
 export type Step = (atMs: number, session: number) => ClusterOperation;
 
-/** From within one sync up to the start of a few pods. */
+/**
+ * Generates the time between two steps: from less than one controller sync up to the time that a few pods take to
+ * start.
+ */
 const gapMs = fc.oneof(fc.integer({ min: 1, max: 100 }), ...[1500, 6000].map((max) => fc.integer({ min: 300, max })));
 
-/** Among steps: the next one waits until pods have had the time to start or to end. */
+/** A marker between steps: the next step waits until pods have had time to start or terminate. */
 export const SETTLE = "settle";
 
 const settlingMs = fc.integer({ min: 2000, max: 4000 });
 
-/** The steps in their order, in one session. They move closer together if the fault phase is too short for them. */
+/**
+ * Generates the operations of these steps, in order and in one session. The gaps between them shrink if the fault phase
+ * is too short.
+ */
 export function inTurn(
   context: ClusterEpisodeContext,
   ...parts: (Arbitrary<Step> | typeof SETTLE)[]
@@ -40,7 +46,9 @@ export function inTurn(
   });
 }
 
-/** Mostly one that the workload has not had, so that it gets a new revision. */
+/**
+ * Generates the image for a rollout: mostly one that the workload has not used before, so that it gets a new revision.
+ */
 const nextImage = fc.oneof(goodImage, fc.constantFrom("app:v3", "app:v4", "app:v5"));
 
 /** Sets an image whose pods get ready. */
@@ -60,7 +68,7 @@ export function undo(plan: WorkloadPlan): Arbitrary<Step> {
     .map((toRevision) => (atMs, session) => ({ kind: "rolloutUndo", atMs, session, ...workloadRef(plan), toRevision }));
 }
 
-/** Mostly few, because each pod costs events. */
+/** Generates a replica count. It is mostly small, because each pod costs simulation events. */
 const anySize = weighted([2, 0], [3, 1], [3, 2], [3, 3], [2, 4], [1, 5], [1, 6]);
 
 export function scale(plan: WorkloadPlan, replicas: Arbitrary<number> = anySize): Arbitrary<Step> {
@@ -71,7 +79,10 @@ export function patchSpec(plan: WorkloadPlan, spec: Arbitrary<ManifestSpec>): Ar
   return spec.map((spec) => (atMs, session) => kubectl.patch(atMs, session, workloadRef(plan), { spec }));
 }
 
-/** One of the pods of a workload. Only those of a StatefulSet have known names; of others it is the first. */
+/**
+ * Generates a reference to one of a workload's pods. Only the pods of a StatefulSet have predictable names; for other
+ * workloads, the reference selects the first pod.
+ */
 export function anyPod({ kind, name, namespace, replicas }: WorkloadPlan) {
   const suffix = kind === "StatefulSet" ? fc.nat(replicas - 1).map(String) : fc.constant("*");
   return suffix.map((suffix) => objectRef("pods", namespace, `${name}-${suffix}`));
@@ -103,7 +114,10 @@ export function breakPod(plan: WorkloadPlan): Arbitrary<Step> {
   }));
 }
 
-/** Something happens to a workload shortly before or during a rollout. */
+/**
+ * Generates a step that disturbs a workload shortly before or during a rollout: a pod fails or is deleted, or a slow
+ * rollout starts.
+ */
 export function disturbance(plan: WorkloadPlan): Arbitrary<Step> {
   return fc.oneof(failPod(plan), failPod(plan), deletePod(plan), slowRollout(plan));
 }

@@ -13,7 +13,10 @@ import { heldRequests } from "./disturbances.ts";
 
 const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", "34%", "50%", "67%", "75%", "100%");
 
-/** As a patch, each limit removes the other one. */
+/**
+ * Generates the limit of a disruption budget. The other of `minAvailable` and `maxUnavailable` is null, so that a patch
+ * with this value removes it.
+ */
 const limit: Arbitrary<ManifestSpec> = fc.oneof(
   { weight: 6, arbitrary: amount.map((minAvailable) => ({ minAvailable, maxUnavailable: null })) },
   { weight: 6, arbitrary: amount.map((maxUnavailable) => ({ minAvailable: null, maxUnavailable })) },
@@ -32,10 +35,13 @@ const lenientLimit = fc.constantFrom<ManifestSpec[]>(
   { minAvailable: null, maxUnavailable: "34%" },
 );
 
-/** The kinds whose size a budget can know. */
+/** The workload kinds whose expected replica count the disruption controller can look up. */
 const SCALED_KINDS: readonly WorkloadKind[] = ["Deployment", "ReplicaSet", "StatefulSet"];
 
-/** These outlast a restart of the manager, so that its timers have to end them. */
+/**
+ * Shortened timeouts for the disruption controller. They are still longer than a restart of the controller manager, so
+ * that its timers have to handle their expiry.
+ */
 const SHORT_TIMEOUTS = controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 10_000_000 } });
 
 const READINESS_PROBE = { httpGet: { path: "/", port: 80 }, periodSeconds: 2 };
@@ -82,7 +88,7 @@ export const BUDGET_FEATURES: FeatureTable = {
       });
     },
   },
-  // Its pods may belong to several workloads, and have a budget of their own.
+  // A budget whose pods may belong to several workloads, and may also be covered by a budget of their own.
   sharedBudget: {
     weight: 0.5,
     forCluster(context) {
@@ -109,7 +115,7 @@ export const BUDGET_FEATURES: FeatureTable = {
         .map((workload) => ({ workload, system: SHORT_TIMEOUTS }));
     },
   },
-  // Whoever evicts pods dies before it has deleted them.
+  // A client that evicts pods dies before it has deleted them.
   abandonedEvictions: {
     forCluster: (context) =>
       fc
@@ -146,7 +152,10 @@ function budgetOf({ name, namespace }: WorkloadPlan, fields: ManifestSpec): Mani
   return { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name, namespace }, spec };
 }
 
-/** A drain that gives up soon, because a budget may never allow it. */
+/**
+ * Returns the operations that drain a node and uncordon it. The drain times out soon, because a budget may never allow
+ * it.
+ */
 function drain(atMs: number, session: number, node: string): readonly ClusterOperation[] {
   return [
     { kind: "drain", atMs, session, node, gracePeriodSeconds: -1, timeoutMs: 3000 },

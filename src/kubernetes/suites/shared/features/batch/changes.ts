@@ -5,10 +5,13 @@ import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts
 import { kubectl, objectRef, session } from "../../episode.ts";
 import type { FeatureContext } from "../feature.ts";
 
-/** The time between two steps of a feature: within one sync, within one batch of changes, or long after it. */
+/**
+ * Generates the time between two steps of a feature: within one controller sync, within one batch of changes, or long
+ * after it.
+ */
 export const pauseMs = fc.constantFrom(20, 300, 1100, 2500, 4000, 7000);
 
-/** A time from which on the first Jobs of a run have pods, and before most of them have finished. */
+/** Generates a time at which the first Jobs of a run already have pods, but most of them have not finished. */
 export function whileJobsRun({ chaosMs }: FeatureContext): Arbitrary<number> {
   return fc
     .constantFrom(7000, 14_000)
@@ -33,12 +36,12 @@ export function specChanges(
     );
 }
 
-/** Up to this many values. */
+/** Generates an array of `minLength` to `maxLength` values. */
 export function upTo<T>(maxLength: number, value: Arbitrary<T>, minLength = 0): Arbitrary<T[]> {
   return fc.array(value, { minLength, maxLength, size: "max" });
 }
 
-/** Turns `suspend` over several times, beginning with the opposite of its first value. */
+/** Generates a series of spec patches that toggle `suspend`, starting with the opposite of `isSuspended`. */
 export function suspensions(isSuspended: boolean): Arbitrary<readonly ManifestSpec[]> {
   const counts = isSuspended ? fc.constantFrom(0, 1, 1, 1, 3) : fc.constantFrom(1, 2, 2, 2, 4);
   return counts.map((length) => Array.from({ length }, (_, i) => ({ suspend: (i % 2 === 1) === isSuspended })));

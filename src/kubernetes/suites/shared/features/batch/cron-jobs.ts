@@ -13,10 +13,10 @@ import { anyRule, atRule, heldRequests, lateEvents } from "./disturbances.ts";
 
 const CRON_JOBS = ["CronJob"] as const;
 
-/** Runs begin on Thursday, 1 January, at midnight. These fire within minutes. */
+/** Cron schedules that fire within minutes of the start of a run, which is Thursday, 1 January, at midnight. */
 const SOON = ["* * * * *", "1-3 0 * jan *", "*/2 * 1 * mon", "* * 15 * thu"];
 
-/** One field of each keeps it from firing. */
+/** Cron schedules that do not fire during a run. In each of them, a single field prevents it. */
 const LATER = ["@hourly", "* 1 * * *", "* * 2 * *", "* * * feb *", "* * * * fri"];
 
 const historyLimits = fc.record({
@@ -25,8 +25,8 @@ const historyLimits = fc.record({
 });
 
 /**
- * Features of CronJobs. A Job is named after the minute of its run, so a short interval gives another Job only if the
- * last one is gone, or a minute has begun.
+ * Features of CronJobs. A Job is named after the minute of its scheduled time, so an interval below a minute creates
+ * another Job only if the previous one is gone or a new minute has begun.
  */
 export const CRON_JOB_FEATURES: FeatureTable = {
   cronInterval: {
@@ -72,7 +72,7 @@ export const CRON_JOB_FEATURES: FeatureTable = {
         const limit = (i: number, spec: ManifestSpec) => kubectl.patch(timeOf(i), session, workloadRef(plan), { spec });
         const runs = steps.flatMap(({ limits, succeeds }, i) => [
           ...limits.map((spec) => limit(i, spec)),
-          // Their names are not in the order of their start.
+          // Number the Jobs so that their name order differs from their start order.
           kubectl.apply(timeOf(i), session, [manualRun(plan, (i * 3) % 5, succeeds)]),
         ]);
         // Without a history, each interval would start a Job with pods.
@@ -180,7 +180,7 @@ function clockJumps({ cast }: FeatureContext, start: Trigger, byMs: number): rea
   return cast.masters.map((target) => ({ kind: "clockJump", ...start, target, byMs }));
 }
 
-/** A Job of the CronJob that ends before it has a pod. */
+/** Returns a manually created Job that the CronJob owns, and that finishes before it has a pod. */
 function manualRun({ name, namespace }: WorkloadPlan, number: number, succeeds: boolean): ManifestSpec {
   const uid = `uidOf/cronjobs/${namespace}/${name}`;
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];

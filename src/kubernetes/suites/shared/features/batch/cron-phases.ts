@@ -11,7 +11,10 @@ import { EACH_MINUTE } from "../../workloads.ts";
 
 const INTERVAL = "@every 7s";
 
-/** A CronJob with a calendar schedule from a feature keeps it, and goes on while the run settles. */
+/**
+ * Makes a scenario's CronJobs fire within seconds, and suspends them when the fault phase ends. A CronJob that got a
+ * calendar schedule from a feature keeps it, and keeps firing while the run settles.
+ */
 export function withCronJobsInFaultPhase(scenario: ClusterScenario): ClusterScenario {
   const objects = scenario.system.objects.map(withInterval);
   const workload = scenario.workload.map((one) =>

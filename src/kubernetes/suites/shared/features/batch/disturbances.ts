@@ -1,4 +1,7 @@
-/** Faults that wait for a rule of a controller. Jobs work for a few seconds only, so a random time seldom meets them. */
+/**
+ * Faults that are triggered when a controller applies one of its rules. Jobs are active for only a few seconds, so a
+ * fault at a random time would seldom affect them.
+ */
 import type { Note } from "../../../../../../models/kernel/index.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { outage, type Trigger } from "../../../../../engine/generators/episode.ts";
@@ -8,18 +11,21 @@ import type { ClusterOperation } from "../../../../cluster/scenario/operations.t
 import { delayedWatchEvents, laggingServer } from "../../episodes/watch-delays.ts";
 import type { FeatureContext } from "../feature.ts";
 
-/** The `nth` time after `atMs` that a rule applies. The request of the rule comes after that. */
+/**
+ * Returns a trigger for the `nth` time after `atMs` that a controller rule applies. The trigger fires before the rule's
+ * request is sent.
+ */
 export function atRule({ name }: Note, nth = 1, atMs = 0): Required<Trigger> {
   return { atMs, on: { effect: "note", detail: name, nth, edge: "after" } };
 }
 
-/** One of the first times that one of these rules applies. */
+/** Generates a trigger for one of the first few times that one of these rules applies. */
 export function anyRule(...rules: readonly Note[]): Arbitrary<Required<Trigger>> {
   const nth = weighted([5, 1], [2, 2], [1, 3], [1, 4], [1, 6]);
   return fc.tuple(fc.constantFrom(...rules), nth).map(([rule, nth]) => atRule(rule, nth));
 }
 
-/** Requests of the leading manager, such as `create pods`, are late. */
+/** Returns faults that delay the active controller manager's requests of one kind, such as `create pods`. */
 export function heldRequests(
   { cast }: Pick<FeatureContext, "cast">,
   request: string,
@@ -30,7 +36,10 @@ export function heldRequests(
   return cast.apiServers.map((to) => ({ kind: "clog", ...start, durationMs, from: "managerLeader", to, messages }));
 }
 
-/** In one case of four, these requests of the manager time out from one of the operations on, and take effect later. */
+/**
+ * Generates the operations, and in one case out of four also a fault. Starting at one of the operations, the fault
+ * delays one kind of the controller manager's `requests` so that they time out, but still take effect later.
+ */
 export function withTimeouts(
   context: FeatureContext,
   requests: readonly string[],
@@ -45,7 +54,9 @@ export function withTimeouts(
     }));
 }
 
-/** One of these informers lags for longer than a controller collects changes. */
+/**
+ * Generates faults that delay the watch events of one of these resources for longer than a controller batches changes.
+ */
 export function lateEvents({ cast }: FeatureContext, start: Arbitrary<Trigger>, ...resources: readonly string[]) {
   return fc
     .tuple(fc.constantFrom(...resources), start, fc.constantFrom(1500, 2500, 4500, 6000))

@@ -88,7 +88,7 @@ function isJob({ kind }: WorkloadPlan): boolean {
   return kind === "Job" || kind === "CronJob";
 }
 
-/** These faults, if the run has Jobs. */
+/** Returns a cluster part with these faults, or null if the run has no Jobs. */
 function withJobs({ plans }: FeatureContext, faults: Arbitrary<readonly (readonly Fault[])[]>) {
   return plans.some(isJob) ? faults.map((drawn) => ({ faults: drawn.flat() })) : null;
 }

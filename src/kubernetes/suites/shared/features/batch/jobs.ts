@@ -16,7 +16,7 @@ const JOBS = ["Job", "CronJob"] as const;
 
 const int = (min: number, max: number) => fc.integer({ min, max });
 
-/** Programs that end at once. Most other Jobs succeed, so most of these fail. */
+/** Generates the behaviour of a program that exits quickly. Most of these fail, because most other Jobs succeed. */
 const quickProgram = weighted<ManifestSpec & { readonly image: string }>(
   [1, { image: "batch-quick:v1", exitsAfterMs: 500 }],
   [2, { image: "batch-exit-42:v1", exitsAfterMs: 1500, exitCode: 42 }],
@@ -32,10 +32,13 @@ const slowProgram = weighted<ManifestSpec & { readonly image: string }>(
 
 const OVERRUNNING = { image: "batch-overrunning:v1", exitsAfterMs: 30_000 };
 
-/** A shorter backoff would be over before the controller has noticed the failure. */
+/**
+ * Job controller settings with a pod backoff that is long enough to observe. A shorter one would be over before the
+ * controller has noticed the failure.
+ */
 const VISIBLE_BACKOFF = controllerSettings({ job: { podBackoffUs: 2_500_000, podBackoffMaxUs: 7_000_000 } });
 
-/** A Job that ignores failures may retry for ever, so it needs a deadline. */
+/** A deadline for a Job that ignores failures, which could otherwise retry forever. */
 const LAST_RESORT = { activeDeadlineSeconds: 18 };
 
 /** Features of Jobs, and of the Jobs of CronJobs. */
@@ -249,8 +252,8 @@ function withChanges(
 }
 
 /**
- * A work queue gets more pods in two steps, and then loses them one by one. They differ in their age, readiness and
- * restarts, so that it matters which one goes.
+ * A work queue Job raises its parallelism in two steps, and then lowers it one pod at a time. The pods differ in age,
+ * readiness and restarts, so that it matters which one is deleted.
  */
 function shrinking(plan: WorkloadPlan, context: FeatureContext) {
   const image = weighted([3, OVERRUNNING.image], [1, IMAGES.flaky], [1, IMAGES.slow]);
@@ -279,7 +282,10 @@ function shrinking(plan: WorkloadPlan, context: FeatureContext) {
   }));
 }
 
-/** An indexed Job gets room for another pod while one terminates. The policy decides whether that index is free. */
+/**
+ * An indexed Job gets room for another pod while one is terminating. Its pod replacement policy decides whether that
+ * pod's index is free.
+ */
 function interruptedIndex(plan: WorkloadPlan, context: FeatureContext) {
   const { name, namespace } = plan;
   return fc
@@ -314,8 +320,9 @@ function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureCon
 }
 
 /**
- * A further Job is deleted while its controller still collects the changes of a pod that was deleted before. Mostly the
- * controller learns of that only when the pod has stopped.
+ * Creates an extra Job, deletes one of its pods, and then deletes the Job while the controller is still batching that
+ * pod's changes. In most cases the Job's events are delayed, so the controller learns of its deletion only after the
+ * pod has stopped.
  */
 function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
   const plan = { ...original, name: `brief-${original.name}` };
@@ -333,7 +340,10 @@ function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
     }));
 }
 
-/** For some seconds, a quota refuses some creations of a sync. Only pods with a deadline are in its scope. */
+/**
+ * For some seconds, a quota rejects some of the pod creations in a sync of the Job. The quota's scope covers only pods
+ * with a deadline.
+ */
 function podsRefused({ name, namespace }: WorkloadPlan, context: FeatureContext) {
   const quota = objectRef("resourcequotas", namespace, `pods-of-${name}`);
   return fc.tuple(int(0, 2), whileJobsRun(context), session).map(([pods, atMs, session]) => ({
@@ -350,7 +360,9 @@ function podsRefused({ name, namespace }: WorkloadPlan, context: FeatureContext)
   }));
 }
 
-/** The rules are valid from three completions on. */
+/**
+ * Generates a rule for a Job's success policy. All of these rules are valid if the Job has at least three completions.
+ */
 const successRule = fc.constantFrom<ManifestSpec[]>(
   { succeededCount: 1 },
   { succeededCount: 2 },
@@ -370,7 +382,10 @@ const indexedSpec: Arbitrary<ManifestSpec> = fc
     ...(rules !== null && completions >= 3 && { successPolicy: { rules } }),
   }));
 
-/** Programs end with 1 or 42, with 143 after SIGTERM, and with 137 when they are killed. */
+/**
+ * Generates the matching part of a pod failure policy rule: pod conditions or exit codes. Programs exit with 1 or 42,
+ * with 143 after SIGTERM, and with 137 when they are killed.
+ */
 const failureCause = fc.constantFrom<ManifestSpec[]>(
   { onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
   {

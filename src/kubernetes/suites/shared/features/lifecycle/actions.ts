@@ -1,4 +1,4 @@
-/** Builds the random sequences of operations that features bring. */
+/** Builds the random sequences of operations that features add to a run. */
 
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
@@ -10,13 +10,16 @@ import type { ClusterPart, Feature, FeatureContext, FeatureTable } from "../feat
 
 export type ObjectRef = ReturnType<typeof objectRef>;
 
-/** Operations that a person gives at a time. */
+/** A user's action: returns its operations, given the time at which it starts. */
 export type Action = (atMs: number) => readonly ClusterOperation[];
 
-/** Some actions race with the controllers' reaction to the one before, and others find it finished. */
+/**
+ * Generates the time between two actions. After a short gap, an action races with the controllers' reaction to the
+ * previous one; after a long gap, that reaction has finished.
+ */
 const gapMs = fc.constantFrom(0, 5, 30, 300, 1000, 1000, 2500, 5000);
 
-/** The actions one after another. */
+/** Generates the operations of these actions, in order and with random gaps, starting at `startMs`. */
 export function sequence(startMs: number, actions: readonly Action[]): Arbitrary<readonly ClusterOperation[]> {
   return fc.tuple(...actions.map(() => gapMs)).map((gaps) => {
     let atMs = startMs;
@@ -37,7 +40,9 @@ export function timeline(
   return fc.tuple(episodeStart(context, count * 1500), actions).chain(([startMs, drawn]) => sequence(startMs, drawn));
 }
 
-/** All of these parts in one. They must have no settings. */
+/**
+ * Merges the objects, operations and faults of several parts into one part. The parts must not have `system` settings.
+ */
 export function joined(parts: readonly Arbitrary<ClusterPart>[]): Arbitrary<ClusterPart> {
   return fc.tuple(...parts).map((drawn) => ({
     objects: drawn.flatMap(({ objects = [] }) => objects),
@@ -46,7 +51,7 @@ export function joined(parts: readonly Arbitrary<ClusterPart>[]): Arbitrary<Clus
   }));
 }
 
-/** What the controller manager writes, as verb and resource, and what it watches. */
+/** The controller manager's writes, each as verb and resource, and the resources that it watches. */
 interface ControllerWork {
   readonly writes: readonly string[];
   readonly watches: readonly string[];
@@ -54,7 +59,10 @@ interface ControllerWork {
 
 const OF_MANAGER = PERTURBATION_KINDS.filter((kind) => kind !== "nodeRestart" && kind !== "runtimeRestart");
 
-/** Adds up to two perturbations of the controller manager to each feature of a cluster, together with its actions. */
+/**
+ * Wraps each cluster feature so that it also gets up to two perturbations of the controller manager, timed to coincide
+ * with the feature's actions.
+ */
 export function perturbed(work: ControllerWork, features: FeatureTable): FeatureTable {
   const withFaults = (part: ClusterPart, context: FeatureContext): Arbitrary<ClusterPart> => {
     const { workload = [], faults = [] } = part;
@@ -79,7 +87,7 @@ export function perturbed(work: ControllerWork, features: FeatureTable): Feature
   );
 }
 
-/** The finalizer of a controller that the cluster does not have. A person removes it. */
+/** A finalizer that no controller in the cluster handles. A user removes it. */
 export const HOLD = "example.com/hold";
 
 export function hold(atMs: number, session: number, object: ObjectRef): ClusterOperation {

@@ -22,10 +22,10 @@ const CONTENTS: readonly (readonly [resource: string, manifest: ManifestSpec])[]
   ["leases", { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: {} }],
 ];
 
-/** Settings of the namespace controller: the resources that optional controllers fill. */
+/** Settings that make the namespace controller also delete the resources that optional controllers create. */
 export const OTHER_CONTENTS = { customResources: ["serviceaccounts", "endpoints"] };
 
-/** Requests that are held up until the controller manager has given them up. */
+/** Generates a kind of request that is delayed until the controller manager's timeout for it has expired. */
 const failingRequest = fc.constantFrom(
   "list pods",
   "list secrets",
@@ -39,7 +39,10 @@ function namespaceWith(finalizers: readonly string[]): ManifestSpec {
 
 /** Features of namespaces, and of what is in them. */
 export const NAMESPACE_FEATURES: FeatureTable = {
-  /** A namespace is deleted with its objects. Finalizers hold some of them, and one comes at the last moment. */
+  /**
+   * A namespace is deleted with its objects. Finalizers block some of them, and one object is created at the last
+   * moment.
+   */
   namespaceDeletion: {
     weight: 1.5,
     forCluster: (context) =>
@@ -98,7 +101,7 @@ export const NAMESPACE_FEATURES: FeatureTable = {
         "root-ca-certificate-publisher": { authority: "certificate" },
         namespace: OTHER_CONTENTS,
       });
-      // Each change stands alone for a while, because the next one may cause its repair.
+      // Leave time after each change, because the next change could trigger its repair and so hide a bug.
       return fc
         .tuple(episodeStart(context, 10_000), actions)
         .map(([atMs, drawn]) => ({ system, workload: drawn.flatMap((act, i) => act(atMs + i * 4000)) }));

@@ -17,10 +17,16 @@ const SESSION = 2;
 
 const nodeRef = (name: string) => objectRef("nodes", "", name);
 
-/** From a little less than a node may be silent, to long enough for its pods to be evicted. */
+/**
+ * Generates how long a node is lost: from somewhat less than the node grace period, to long enough for its pods to be
+ * evicted.
+ */
 const lostMs = ({ graceMs }: FeatureContext) => fc.integer({ min: Math.floor(graceMs / 2), max: 3 * graceMs });
 
-/** A node that goes until the end of the faults would hide other features, so it goes late. */
+/**
+ * Generates a start time late in the fault phase, for the loss of a node that lasts until the faults end. An earlier
+ * loss would hide the effects of other features.
+ */
 const lateStart = (context: FeatureContext, forMs = 12_000) =>
   episodeStart(context, forMs, Math.max(3000, context.chaosMs - 20_000));
 
@@ -48,7 +54,10 @@ function unattendedNode(name: string, zone: string) {
     }));
 }
 
-/** Thresholds at which a zone with so many nodes is just partially disrupted or just not, and just large or just small. */
+/**
+ * Generates node controller thresholds at the boundaries for a zone of `size` nodes, `lost` of which are down: the zone
+ * is just partially disrupted or just not, and just large or just small.
+ */
 function thresholdsNear(lost: number, size: number) {
   const percent = Math.floor((100 * lost) / size);
   return fc.record({
@@ -94,7 +103,10 @@ function unscheduledPod(context: FeatureContext, name: string): Arbitrary<Cluste
   }));
 }
 
-/** A pod names a node that does not exist. That may come near the end of its quarantine, and the informer may lag. */
+/**
+ * A pod is bound to a node that does not exist. The node may be created near the end of the pod garbage collector's
+ * quarantine period, while the node informer lags.
+ */
 function podOfAbsentNode(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
   const { cast, chaosMs, graceMs } = context;
   const node = { apiVersion: "v1", kind: "Node", metadata: { name: "absent" } };
@@ -132,8 +144,8 @@ export const NODE_FEATURES: FeatureTable = {
   },
 
   /**
-   * A node with a pod reports that it is not ready, because its runtime is down. Mostly it also falls silent: before
-   * that, or as soon as its kubelet has made a pod ready again.
+   * A node with a pod reports that it is not ready, because its runtime is down. In most cases it also stops sending
+   * heartbeats: either before that, or as soon as its kubelet has made a pod ready again.
    */
   runtimeDown: {
     weight: 2,
@@ -167,7 +179,10 @@ export const NODE_FEATURES: FeatureTable = {
     },
   },
 
-  /** Nodes without a kubelet join the first zone and a new one, and so disrupt them at little cost. They go later. */
+  /**
+   * Nodes without a kubelet join the first zone and a new zone, which disrupts those zones at little simulation cost.
+   * The nodes are deleted later.
+   */
   unattendedNodes: {
     weight: 2,
     forCluster: (context) =>
@@ -194,7 +209,7 @@ export const NODE_FEATURES: FeatureTable = {
       }),
   },
 
-  /** Some nodes do not count for the state of their zone. */
+  /** Some nodes are labelled so that they do not count towards the disruption state of their zone. */
   excludedNodes: {
     weight: 0.4,
     forCluster: ({ cast }) =>
@@ -224,7 +239,10 @@ export const NODE_FEATURES: FeatureTable = {
         .map((drawn) => outOfService(context, ...drawn)),
   },
 
-  /** Few finished pods are kept. Other pods name a node that does not exist, or are deleted before they have one. */
+  /**
+   * Exercises the pod garbage collector. Its threshold for finished pods is low, and other pods are bound to a node
+   * that does not exist, or are deleted before they are scheduled.
+   */
   podCollection: {
     weight: 1.2,
     forCluster: (context) =>

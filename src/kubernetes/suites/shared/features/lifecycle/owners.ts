@@ -17,7 +17,7 @@ export interface Member {
   readonly manifest: ManifestSpec & { readonly apiVersion: string; readonly kind: string };
 }
 
-/** Holds and their releases share a session, so that they stay in order. */
+/** The kubectl session for adding and removing finalizers. Sharing one keeps those operations in order. */
 const SESSION = 0;
 
 function member(kind: string, namespace: string, name: string, fields: ManifestSpec = {}): Member {
@@ -36,8 +36,8 @@ const UNUSED_VOLUME = {
 };
 
 /**
- * Mostly a ConfigMap, or a Secret for a root; otherwise an object of another namespace, or of the cluster. Few have a
- * finalizer that chooses their propagation policy.
+ * Generates an object for an ownership graph: mostly a ConfigMap, or a Secret for the root; occasionally an object in
+ * another namespace, or a cluster-scoped one. A few have a finalizer that determines their propagation policy.
  */
 function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
   const plain = weighted(
@@ -58,8 +58,9 @@ function referenceTo({ ref: { resource, namespace, name }, manifest: { apiVersio
 }
 
 /**
- * Mostly the member before it in the list, so that chains are long, and perhaps a second one. Few references close a
- * cycle, have the UID of a member under a wrong name, or its name with the UID of an earlier object.
+ * Generates the owner references of the member at index `at`: mostly the previous member, so that chains are long, and
+ * perhaps a second owner. A few references close a cycle, have a member's UID with a wrong name, or have a member's
+ * name with the UID of an earlier object.
  */
 function ownersFor(members: readonly Member[], at: number): Arbitrary<readonly ManifestSpec[]> {
   const to = (owners: readonly Member[]) =>
@@ -109,7 +110,9 @@ function graphAction(members: readonly Member[]): Arbitrary<Action> {
   });
 }
 
-/** Somebody changes an object while the collector's request to delete it is on its way. */
+/**
+ * Generates a race in which a user changes an object while the garbage collector's request to delete it is in flight.
+ */
 function rivalOf({ cast }: FeatureContext, members: readonly Member[]) {
   const change = fc.tuple(fc.constantFrom(...members), fc.boolean());
   return change.map(([owner, adopts]) => (atMs: number) => {
@@ -129,7 +132,10 @@ function rivalOf({ cast }: FeatureContext, members: readonly Member[]) {
   });
 }
 
-/** The collector sees the dependents of one kind late, or their owners. Or it restarts, and sees them in any order. */
+/**
+ * Generates faults in the garbage collector's view: it sees the dependents of one kind or their owners late, or it
+ * restarts and sees them in any order.
+ */
 function viewFaults({ cast }: FeatureContext, atMs: number): Arbitrary<readonly Fault[]> {
   const late = (resource: string) => delayedWatchEvents(cast, resource, { atMs }, 1800);
   return weighted<readonly Fault[]>(
@@ -140,7 +146,10 @@ function viewFaults({ cast }: FeatureContext, atMs: number): Arbitrary<readonly 
   );
 }
 
-/** Four objects get their owners, and finalizers hold some. Then one of the first is deleted, perhaps twice. */
+/**
+ * Generates four objects that own each other, some of them blocked by finalizers. Then one of the first two is deleted,
+ * perhaps twice.
+ */
 export function family(context: FeatureContext, name: string, draw = anyMember): Arbitrary<ClusterPart> {
   const anyMembers = fc.tuple(...[1, 2, 3, 4].map((number) => draw(`${name}-${number}`, number === 1)));
   return fc
@@ -185,7 +194,7 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
     });
 }
 
-/** Objects of different scopes come in any order, and name the same owner, which has never existed. */
+/** Objects of different scopes are created in any order, and all refer to the same owner, which has never existed. */
 function strays(context: FeatureContext): Arbitrary<ClusterPart> {
   const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name: "absent", uid: "absent-owner" }];
   const members = [
@@ -212,7 +221,10 @@ export const OWNER_FEATURES: FeatureTable = {
       joined([...["a", "b", "c", "d"].map((name) => family(context, `part-${name}`)), strays(context)]),
   },
 
-  /** Pods get a finalizer from their template. It is one of the collector's, which removes it when they are deleted. */
+  /**
+   * Pods get a finalizer from their template. It is one of the garbage collector's finalizers, so the collector removes
+   * it when the pods are deleted.
+   */
   podFinalizers: {
     kinds: WORKLOAD_KINDS,
     weight: 0.4,

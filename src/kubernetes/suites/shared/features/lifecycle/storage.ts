@@ -58,7 +58,10 @@ function defined(fields: ManifestSpec): ManifestSpec {
 const POOL_CLAIMS = ["pooled-1", "pooled-2", "pooled-3", "pooled-4"];
 const POOL_VOLUMES = ["pool-1", "pool-2", "pool-3", "pool-4", "pool-5", "pool-6"];
 
-/** Fields that claims and volumes share. Most values are the usual ones, so that several volumes suit a claim. */
+/**
+ * Generators for the fields that claims and volumes have in common. They mostly give the usual values, so that several
+ * volumes match a claim.
+ */
 const shared = {
   storageClassName: weighted([8, "static"], [1, "dynamic"], [1, "delayed"]),
   volumeMode: rarely(fc.constantFrom("Block", "Filesystem")),
@@ -95,7 +98,7 @@ const remove =
   (object: ObjectRef): Action =>
   (atMs) => [kubectl.delete(atMs, SESSION, object)];
 
-/** The object is there from the start, or comes later. */
+/** Adds an object to the run: from the start, or by a later operation if `isLate` is set. */
 function arrival(context: FeatureContext, object: ManifestSpec, isLate: boolean): Arbitrary<ClusterPart> {
   if (!isLate) return fc.constant({ objects: [object] });
   return episodeStart(context, 3000, Math.floor(context.chaosMs / 2)).map((atMs) => ({
@@ -103,7 +106,10 @@ function arrival(context: FeatureContext, object: ManifestSpec, isLate: boolean)
   }));
 }
 
-/** A volume comes, perhaps reserved for a claim. Few are deleted, or get another reclaim policy. */
+/**
+ * A volume is created, perhaps reserved for a claim. In a few cases it is later deleted, or gets another reclaim
+ * policy.
+ */
 function volumeLife(context: FeatureContext, name: string, isLate: boolean): Arbitrary<ClusterPart> {
   const namespace = weighted([2, "default"], [1, "kube-public"]);
   const reserved = rarely(fc.record({ namespace, name: fc.constantFrom(...POOL_CLAIMS) }).map((ref) => ({ ...ref })));
@@ -120,7 +126,10 @@ function volumeLife(context: FeatureContext, name: string, isLate: boolean): Arb
   ]);
 }
 
-/** A volume is restored from a backup. It names its claim by UID, which may have got another volume meanwhile. */
+/**
+ * A volume is restored from a backup. It refers to its claim by UID, but that claim may have been bound to another
+ * volume meanwhile.
+ */
 function restoredVolume(context: FeatureContext, claim: string): Arbitrary<ClusterPart> {
   const claimRef = { namespace: "default", name: claim, uid: `uidOf/persistentvolumeclaims/default/${claim}` };
   return fc
@@ -129,7 +138,7 @@ function restoredVolume(context: FeatureContext, claim: string): Arbitrary<Clust
     .chain((volume) => arrival(context, volume, true));
 }
 
-/** A claim comes. It may be deleted, and another one may take its name. */
+/** A claim is created. It may be deleted, and then recreated under the same name. */
 function claimLife(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
   const creation = poolClaim(name).map(create);
   return fc
@@ -182,7 +191,10 @@ function retiredNode({ graceMs }: FeatureContext, node: string, atMs: number): C
   };
 }
 
-/** What happens to the node that has a disk, before its pod is deleted. */
+/**
+ * Generates what happens to the node that has a disk attached, before its pod is deleted: nothing, a partition, or a
+ * shutdown after which the node is declared out of service or deleted.
+ */
 function nodeLoss(context: FeatureContext, node: string, atMs: number): Arbitrary<ClusterPart> {
   return weighted<ClusterPart>(
     [3, {}],

@@ -10,7 +10,10 @@ const SESSION = 3;
 const KEYS = ["example.com/repair", "example.com/reserved"] as const;
 const value = fc.constantFrom("a", "a", "b");
 
-/** A toleration of one key, of a key with one value, or of all NoExecute taints. Null seconds mean for ever. */
+/**
+ * Generates a toleration for one key, for a key with one value, or for all NoExecute taints. If `seconds` gives null,
+ * the toleration has no time limit.
+ */
 function tolerationOf(key: string, seconds: Arbitrary<number | null>) {
   const match = fc.oneof(
     { weight: 4, arbitrary: fc.constant({ key, operator: "Exists" }) },
@@ -32,7 +35,10 @@ function taint(atMs: number, node: string, key: string, taintValue: string | nul
   return { kind: "taint", atMs, session: SESSION, node, ...fields };
 }
 
-/** A NoExecute taint comes, and goes after some seconds. Another one with the same key changes its value. */
+/**
+ * Generates an action that adds a NoExecute taint, and removes it after some seconds. Adding a taint with the same key
+ * again changes its value.
+ */
 function taintAction({ chaosMs }: FeatureContext, node: Arbitrary<string>): Arbitrary<Action> {
   return fc
     .tuple(node, fc.constantFrom(...KEYS), value, fc.integer({ min: 500, max: 12_000 }))
@@ -44,7 +50,10 @@ function taintAction({ chaosMs }: FeatureContext, node: Arbitrary<string>): Arbi
 
 /** Features of NoExecute taints, and of the tolerations that delay evictions. */
 export const TAINT_FEATURES: FeatureTable = {
-  /** Pods tolerate taints for a while. The scheduler may send their successors to the same node, so never for 0 s. */
+  /**
+   * Pods tolerate taints for a limited time. That time is never 0 s, because the scheduler may place the replacement
+   * pods on the same node.
+   */
   timedTolerations: {
     kinds: WORKLOAD_KINDS,
     weight: 0.7,
@@ -57,7 +66,10 @@ export const TAINT_FEATURES: FeatureTable = {
     },
   },
 
-  /** Pods with all kinds of tolerations share a node whose taints overlap. They are replaced, and their times change. */
+  /**
+   * Pods with all kinds of tolerations share a node whose taints overlap. The pods are replaced, and their toleration
+   * times change.
+   */
   taintedNode: {
     forCluster: (context) => {
       const seconds = fc.constantFrom(null, null, -1, 0, 1, 3, 3, 6, 10);
@@ -112,7 +124,10 @@ export const TAINT_FEATURES: FeatureTable = {
   },
 };
 
-/** Tolerations cannot be removed, so a new list must have those that admission may have added. */
+/**
+ * Adds the default tolerations that admission may have given the pod. An updated list must include them, because
+ * tolerations cannot be removed.
+ */
 function withDefaults(tolerations: readonly object[]): readonly object[] {
   const added = [NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({
     key,

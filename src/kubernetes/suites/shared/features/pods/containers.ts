@@ -6,7 +6,10 @@ import { commandHook, hooks, probeFailures, probes, RARE_IMAGES, readinessProbe,
 import { IMAGES } from "../../workloads.ts";
 import { type FeatureTable, SERVING_KINDS } from "../feature.ts";
 
-/** Longer than any program of a generated workload takes to start. */
+/**
+ * How long probes wait for a program before they kill it: longer than any program of a generated workload takes to
+ * start.
+ */
 const PATIENCE_SECONDS = 3;
 
 const resources = fc.constantFrom("10m", "50m", "200m").map((cpu) => ({ requests: { cpu, memory: "32Mi" } }));
@@ -15,14 +18,14 @@ function isJob({ kind }: WorkloadPlan): boolean {
   return kind === "Job" || kind === "CronJob";
 }
 
-/** One or two containers, named `<prefix>-1` and `<prefix>-2`. */
+/** Generates one or two containers, named `<prefix>-1` and `<prefix>-2`. */
 function oneOrTwo(prefix: string, container: Arbitrary<ManifestSpec>): Arbitrary<readonly ManifestSpec[]> {
   return fc
     .array(container, { minLength: 1, maxLength: 2 })
     .map((list) => list.map((one, i) => ({ name: `${prefix}-${i + 1}`, ...one })));
 }
 
-/** Probes as a patch: their handlers replace those of the probes that a workload may have already. */
+/** Turns probes into a patch whose handlers replace those of any probes that the workload already has. */
 function replacing(drawn: ManifestSpec): ManifestSpec {
   return Object.fromEntries(
     Object.entries(drawn).map(([name, probe]) => [name, { httpGet: null, ...(probe as object) }]),
@@ -38,15 +41,16 @@ const sidecar = fc
   .map((parts) => Object.assign({ restartPolicy: "Always" }, ...parts));
 
 /**
- * Features of the containers of a pod. With any of them, the pod still gets ready, or ends. Those that add containers
- * have low weights: every pod of a workload repeats the same starts, and pods without a workload have them too.
+ * Features of a pod's containers. With any of them, the pod still becomes ready or finishes. Features that add
+ * containers have low weights, because every pod of a workload repeats the same starts, and pods without a workload
+ * cover them too.
  */
 export const CONTAINER_FEATURES: FeatureTable = {
   initContainers: {
     kinds: WORKLOAD_KINDS,
     weight: 0.6,
     forWorkload(plan) {
-      // Each new pod of a Job would fail again.
+      // Jobs get no flaky init container, because each new pod of the Job would fail again.
       const image = fc.constantFrom(
         IMAGES.v1,
         IMAGES.v1,

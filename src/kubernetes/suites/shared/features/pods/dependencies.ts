@@ -28,9 +28,9 @@ function references(kind: Kind, name: string, optional: boolean): readonly Workl
   ];
 }
 
-/** What a kubelet must find on its node, or in the API, before it starts a pod. */
+/** Features of the dependencies that a kubelet must find on its node or in the API before it starts a pod. */
 export const DEPENDENCY_FEATURES: FeatureTable = {
-  /** The Secret or ConfigMap of a pod comes late, lacks a key, or is deleted. In most runs it is right in the end. */
+  /** A pod's Secret or ConfigMap is created late, lacks a key, or is deleted. In most runs it is correct in the end. */
   requiredSecret: {
     kinds: WORKLOAD_KINDS,
     weight: 0.5,
@@ -68,7 +68,10 @@ export const DEPENDENCY_FEATURES: FeatureTable = {
         }),
   },
 
-  /** Pods that name their node ask for the same host port, or for another address or protocol. Some share its network. */
+  /**
+   * Pods bound to the same node ask for the same host port, or for that port with another address or protocol. Some use
+   * the host network.
+   */
   takenHostPort: {
     weight: 0.5,
     forCluster: (context) =>

@@ -57,7 +57,7 @@ export const NODE_FEATURES: FeatureTable = {
         syncBackoffMs: fc.constantFrom(500, 4000),
       }).map((kubelet) => ({ system: { config: { kubelet } } })),
   },
-  /** Calls take so long that deletions and faults meet them. */
+  /** Runtime calls are slow, so that deletions and faults happen while they are in progress. */
   slowRuntime: {
     forCluster() {
       const ms = fc.constantFrom(0, 300, 1500);
@@ -78,7 +78,7 @@ export const NODE_FEATURES: FeatureTable = {
   },
 };
 
-/** Nodes restart. One of them has had a pod with probes from the beginning, which is ready or is not. */
+/** Nodes restart. One of them has run a pod with probes from the start, which may or may not be ready. */
 function restartsBesideOldPod(context: FeatureContext): Arbitrary<ClusterPart> {
   const image = fc.constantFrom(IMAGES.v1, IMAGES.broken, IMAGES.broken);
   return fc
@@ -96,7 +96,7 @@ const RESIDENT_IMAGES = [
   { image: "resident-large:v1", memoryMi: 96, stopsAfterMs: 1500 },
 ] as const;
 
-/** A pod that stops slowly, and uses less than it requests, just as much, or more. */
+/** Generates a pod that stops slowly, and whose memory usage is below, equal to or above its request. */
 const resident = fc
   .tuple(
     fc.constantFrom(...RESIDENT_IMAGES),
@@ -117,8 +117,9 @@ const latecomer = fc
   .map((spec) => shapeOf(IMAGES.v1, {}, spec));
 
 /**
- * For some seconds, a pod takes so much of a node's memory that only a few others fit beside it, or none. If it is
- * critical, the kubelet evicts those instead. Afterwards, a person may restart a workload, whose evicted pods remain.
+ * For some seconds, a pod uses so much of a node's memory that few other pods or none fit beside it. If that pod is
+ * critical, the kubelet evicts the other pods instead. Afterwards, a user may restart a workload whose evicted pods
+ * still exist.
  */
 function memoryPressure(context: FeatureContext): Arbitrary<ClusterPart> {
   const { cast, system, chaosMs } = context;

@@ -30,7 +30,10 @@ const PLAIN_FIELDS = {
 
 /** Features of a pod as a whole, and operations on the pods of a workload. */
 export const SPEC_FEATURES: FeatureTable = {
-  /** Programs use 32 MiB, so the last two requests are below and at their use. */
+  /**
+   * Varies the pod's QoS class through its requests and limits. Programs use 32 MiB, so the last two choices request
+   * less than that usage and exactly that usage.
+   */
   qosClass: {
     kinds: WORKLOAD_KINDS,
     groups: ["resources"],
@@ -71,7 +74,10 @@ export const SPEC_FEATURES: FeatureTable = {
         .integer({ min: 1, max: 8 })
         .map((activeDeadlineSeconds) => ({ pod: { activeDeadlineSeconds }, job: { backoffLimit: 2 } })),
   },
-  /** Nothing in a run writes conditions of its own, so the gate is a condition that the kubelet writes. */
+  /**
+   * Gives pods a readiness gate. The gate is a condition that the kubelet writes, because nothing else in a run writes
+   * pod conditions of its own.
+   */
   readinessGate: {
     kinds: SERVING_KINDS,
     weight: 0.3,
@@ -87,7 +93,7 @@ export const SPEC_FEATURES: FeatureTable = {
     forWorkload: () => fc.constant({ pod: { hostNetwork: true } }),
   },
   plainFields: { kinds: WORKLOAD_KINDS, weight: 0.2, forWorkload: () => fc.constant(PLAIN_FIELDS) },
-  /** A person gives a running pod a deadline. It fails and stays, and its workload needs another. */
+  /** A user gives a running pod a deadline. The pod fails but is not deleted, and its workload needs a replacement. */
   podsFail: {
     kinds: WORKLOAD_KINDS,
     forWorkload: ({ name, namespace }, context) =>

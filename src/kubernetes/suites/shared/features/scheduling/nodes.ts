@@ -33,7 +33,7 @@ const rack = weighted([2, "1"], [2, "2"], [1, "3"], [1, null]);
 const taintValue = fc.constantFrom("", "a", "b");
 const taintEffect = fc.constantFrom("NoSchedule", "PreferNoSchedule");
 
-/** In bytes. */
+/** The base amount of a node's ephemeral storage, in bytes. */
 const EPHEMERAL_STORAGE = 2 ** 30;
 
 const nodePlan: Arbitrary<NodePlan> = fc

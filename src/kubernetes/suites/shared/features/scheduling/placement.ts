@@ -2,20 +2,20 @@ import type { Arbitrary } from "../../../../../engine/harness/fast-check.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 
-/** The pods for which a placement is drawn, and what they can refer to. */
+/** The pods for which placement fields are generated, and the pods and nodes that those fields can refer to. */
 export interface PlacementSubject {
-  /** Their label `app`. */
+  /** The value of the pods' `app` label. */
   readonly app: string;
-  /** The labels `app` of all pods of the run, theirs included. */
+  /** The values of the `app` label of all pods in the run, including these pods. */
   readonly apps: readonly string[];
   readonly nodes: readonly string[];
 }
 
 /** Fields of a pod that the scheduler reads. Both workloads and pods without an owner can have them. */
 export interface Placement {
-  /** Whether it often leaves pods without a node. */
+  /** Whether the placement often leaves pods unschedulable. */
   readonly blocks: boolean;
-  /** As the groups of a feature. */
+  /** Exclusion groups, as for a feature: placements that share a group are never combined. */
   readonly groups?: readonly string[];
   draw(subject: PlacementSubject): Arbitrary<WorkloadPatch>;
   /** The objects and nodes that the fields refer to. */

@@ -1,4 +1,7 @@
-/** What pods take on their node: resources and host ports. Priorities decide who gets them. */
+/**
+ * Generates the resources and host ports that pods occupy on their node, and the priorities that decide which pods get
+ * them.
+ */
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
@@ -22,7 +25,7 @@ export const PRIORITY_CLASSES: readonly ManifestSpec[] = Object.entries(PRIORITI
 
 export const anyPriority = weighted<Priority>([2, "low"], [2, "high"], [1, "urgent"], [1, "patient"]);
 
-/** Most of these amounts add up to exactly the size of a node. */
+/** Generates a CPU request. Most of these amounts add up to exactly the capacity of a node. */
 const cpu = weighted([1, "100m"], [2, "300m"], [3, "500m"], [1, "800m"], [2, "1"]);
 const memory = weighted([2, "32Mi"], [2, "128Mi"], [2, "512Mi"], [1, "1Gi"]);
 
@@ -30,7 +33,10 @@ export function requesting(requests: object): WorkloadPatch {
   return { container: { resources: { requests } } };
 }
 
-/** An extended resource needs a limit that equals its request. */
+/**
+ * Returns a patch that requests `count` GPUs. It also sets the limit, because an extended resource needs a limit that
+ * equals its request.
+ */
 export function requestingGpus(count: number): WorkloadPatch {
   return { container: { resources: { requests: { [GPU]: count }, limits: { [GPU]: count } } } };
 }
@@ -56,7 +62,10 @@ function sidecarOrInit(name: string, isSidecar: boolean, more: object) {
   return { name, ...(isSidecar ? { image: IMAGES.v1, restartPolicy: "Always" } : { image: "init:v1" }), ...more };
 }
 
-/** The port of an init container that is no sidecar is free again when the pod runs. */
+/**
+ * Generates host ports for the main container, a sidecar or an init container. The port of an ordinary init container
+ * is free again once the pod runs.
+ */
 export const hostPorts: Arbitrary<WorkloadPatch> = fc
   .tuple(oneOrTwo(port), weighted([3, "main"], [3, "sidecar"], [1, "init"]))
   .map(([drawn, owner]) => {
@@ -66,7 +75,10 @@ export const hostPorts: Arbitrary<WorkloadPatch> = fc
   });
 
 export const RESOURCE_PLACEMENTS: PlacementTable = {
-  /** `null` removes a request, for which scores then assume a default. */
+  /**
+   * Varies the CPU and memory requests. `null` removes a request, for which the scheduler's scoring then assumes a
+   * default.
+   */
   requests: {
     blocks: true,
     groups: ["resources"],
@@ -79,7 +91,10 @@ export const RESOURCE_PLACEMENTS: PlacementTable = {
     draw: () => anyPriority.map((priorityClassName) => ({ pod: { priorityClassName } })),
     needs: () => ({ objects: PRIORITY_CLASSES }),
   },
-  /** Their order matters: an init container runs beside the sidecars before it. */
+  /**
+   * Adds init containers and sidecars with requests. Their order matters, because an init container runs alongside the
+   * sidecars listed before it.
+   */
   initRequests: {
     blocks: true,
     groups: ["podResources"],
@@ -92,7 +107,7 @@ export const RESOURCE_PLACEMENTS: PlacementTable = {
         },
       })),
   },
-  /** They must be at least those of the containers. */
+  /** Sets pod-level resource requests, which must be at least the total of the containers' requests. */
   podLevelRequests: {
     blocks: true,
     groups: ["podResources", "resources"],

@@ -52,7 +52,7 @@ function labelSelector({ app, apps }: PlacementSubject): Arbitrary<object> {
 
 const labelKeys = fc.constantFrom([TIER], [POD_TEMPLATE_HASH_LABEL]);
 
-/** `fields` in one case out of `cases`. */
+/** Generates `fields` in one case out of `cases`, and an empty object otherwise. */
 function oneIn(cases: number, fields: Arbitrary<object>): Arbitrary<object> {
   return fc.oneof({ weight: cases - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: fields });
 }
@@ -77,7 +77,10 @@ export function affinityTerm(subject: PlacementSubject): Arbitrary<object> {
   );
 }
 
-/** Two constraints with the same action must have different keys. */
+/**
+ * Generates topology spread constraints with this `whenUnsatisfiable`. Two constraints with the same action must have
+ * different topology keys.
+ */
 function spreadConstraints(subject: PlacementSubject, whenUnsatisfiable: string): Arbitrary<WorkloadPatch> {
   const policy = fc.constantFrom("Honor", "Ignore");
   const constraint = (key: string) =>
@@ -96,7 +99,7 @@ function spreadConstraints(subject: PlacementSubject, whenUnsatisfiable: string)
     .map(spreadPods);
 }
 
-/** Pods with terms may have the label that `matchLabelKeys` names. */
+/** Extends a patch so that the pods sometimes get the label that `matchLabelKeys` refers to. */
 function withTier(patch: Arbitrary<WorkloadPatch>): Arbitrary<WorkloadPatch> {
   return fc
     .tuple(patch, fc.constantFrom(null, "x", "y"))

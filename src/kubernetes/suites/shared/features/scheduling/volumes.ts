@@ -10,9 +10,9 @@ import type { FeatureTable } from "../feature.ts";
 import type { PlacementTable } from "./placement.ts";
 
 /**
- * Storage classes. Volumes of `zonal` exist, each in one zone, and are bound when the pod has a node. Volumes of `made`
- * are provisioned when the pod has a node, and those of `confined` only in the first zone. Volumes of `instant` exist,
- * and are bound at once.
+ * The names of the storage classes. `zonal`: its volumes already exist, each in one zone, and are bound once the pod
+ * has a node. `made`: its volumes are provisioned once the pod has a node. `confined`: the same, but only in the first
+ * zone. `instant`: its volumes already exist, and are bound immediately.
  */
 export const ZONAL_CLASS = "zonal";
 export const PROVISIONED_CLASS = "made";
@@ -87,7 +87,7 @@ export function claimSpec(storageClassName: string) {
   return { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
 }
 
-/** Fields of a claim's spec that make it choosy. */
+/** Generates fields of a claim's spec that restrict which volumes match it. */
 export const claimDemand: Arbitrary<object> = weighted<object>(
   [6, {}],
   [2, { resources: { requests: { storage: "2Gi" } } }],
@@ -110,7 +110,9 @@ export function claimTemplates(specs: readonly object[]): WorkloadPatch {
   return { spec: { volumeClaimTemplates } };
 }
 
-/** A disk that pods on one node can only share if both may read it. */
+/**
+ * Generates an inline disk volume. Pods on the same node can share such a disk only if all of them mount it read-only.
+ */
 export const inlineDisk: Arbitrary<WorkloadPatch> = fc
   .tuple(weighted([3, "a"], [1, "b"]), fc.boolean())
   .chain(([name, readOnly]) =>
@@ -127,7 +129,7 @@ export const VOLUME_PLACEMENTS: PlacementTable = {
   inlineDisk: { blocks: true, draw: () => inlineDisk },
 };
 
-/** Says how many volumes of each driver a node can attach. */
+/** Returns a CSINode, which states how many volumes of each driver a node can attach. */
 export function csiNode(name: string, count: number, driverNames: readonly string[] = [DRIVER]): ManifestSpec {
   const drivers = driverNames.map((driver) => ({ name: driver, nodeID: name, allocatable: { count } }));
   return { apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name }, spec: { drivers } };
@@ -135,7 +137,7 @@ export function csiNode(name: string, count: number, driverNames: readonly strin
 
 /** Features that bring their own claims and volumes. All of them may leave pods without a node. */
 export const CLAIM_FEATURES: FeatureTable = {
-  /** Each pod has one or two claims of its own. There may be too few volumes for them. */
+  /** Gives each pod of a StatefulSet one or two claims of its own. There may be too few volumes for them. */
   placedClaims: {
     kinds: ["StatefulSet"],
     forWorkload: ({ name }, { system }) =>
@@ -151,7 +153,7 @@ export const CLAIM_FEATURES: FeatureTable = {
         },
       ),
   },
-  /** Each node can attach only a few provisioned volumes. Later, one of them can attach more. */
+  /** Limits each node to a few attached provisioned volumes. Later, the limit of one node is raised. */
   volumeLimits: {
     forCluster: (context) => {
       const { nodes } = context.cast;

@@ -1,10 +1,10 @@
 import type { FunctionDeclaration } from "../source.ts";
 
 /**
- * A body for a function that cannot be simulated. It records a gap, and then returns an error, or panics if the
- * function has no way to return one.
+ * Returns a Go body for a function that cannot be simulated. The body reports an unsupported call, and then returns an
+ * error, or panics if the function cannot return one.
  *
- * @param gap an expression that records the gap, and whose value is the error
+ * @param gap a Go expression that reports the unsupported call and evaluates to the error
  */
 export function gapBody({ results }: FunctionDeclaration, gap: string): string {
   const [isError, name] = /^(?:(\S+)\s+)?error$/.exec(results.at(-1) ?? "") ?? [];

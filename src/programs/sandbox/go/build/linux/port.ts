@@ -22,7 +22,7 @@ const UNIX_BODIES: Readonly<Record<string, string>> = {
   vgetrandom: "{ return 0, false }",
 };
 
-/** The name of the file that each ported package gains. */
+/** The name of the support file that is added to each ported package. */
 export const SUPPORT_FILE = "seatrial_support.go";
 
 export function supportFileFor(packageName: string): string {
@@ -36,7 +36,10 @@ var seatrialSyscall = seatrialLinux.Syscall
 `;
 }
 
-/** A name that does not restrict the file to a system: `lock_linux_.go` for `lock_linux.go`. */
+/**
+ * Returns a file name whose suffix no longer restricts the file to Linux or amd64: `lock_linux_.go` for
+ * `lock_linux.go`.
+ */
 export function portedName(name: string): string {
   return name.replace(/^([^.]*_(?:linux|amd64))\./, "$1_.");
 }
@@ -52,7 +55,7 @@ export function portFile(importPath: string, source: string): string {
     if (one.bodyStart !== one.end || (linked.has(one.name) && importPath !== UNIX)) continue;
     const body = importPath === UNIX && Object.hasOwn(UNIX_BODIES, one.name) ? UNIX_BODIES[one.name]! : null;
     edits.push(body === null ? replaceByGap(importPath, one) : { start: one.end, end: one.end, text: body });
-    // These directives are only allowed without a body.
+    // Go allows `//go:noescape` and `//go:linkname` only on functions without a body.
     const comment = /(?:^\/\/.*\n)*$(?![\s\S])/m.exec(source.slice(Math.max(0, one.start - 2000), one.start))![0];
     const directives = comment.matchAll(/^\/\/go:(?:noescape|linkname).*/gm);
     for (const { 0: directive, index } of directives) {
@@ -79,15 +82,15 @@ function replaceByGap(importPath: string, one: FunctionDeclaration): Edit {
   return { start: one.bodyStart, end: one.end, text: gapBody(one, `seatrialUnsupported(${JSON.stringify(name)})`) };
 }
 
-/** An error of the compiler in a known file. */
+/** A compiler error in a file that the caller already knows, so only the line is recorded. */
 export interface LineError {
   readonly line: number;
   readonly message: string;
 }
 
 /**
- * Makes a gap of each function that has one of the errors, and disarms the imports that only such functions used.
- * Other errors stay.
+ * Replaces the body of each function that has one of the compiler errors by a stub that reports an unsupported call.
+ * Imports that only those functions used become blank imports. Other errors are not fixed.
  */
 export function replaceFailingFunctions(importPath: string, source: string, errors: readonly LineError[]): string {
   const functions = functionsIn(source);

@@ -21,32 +21,39 @@ import {
   simulatedCalls,
 } from "./syscall-package.ts";
 
-/** They compile for WebAssembly, but x/sys/unix is empty there, and fsnotify only returns errors. */
+/**
+ * Packages that are always ported from Linux. They compile for WebAssembly, but x/sys/unix is empty there, and fsnotify
+ * only returns errors.
+ */
 const ALWAYS_PORTED = [UNIX, "github.com/fsnotify/fsnotify", "gopkg.in/fsnotify.v1"];
 
-/** The usual tags that replace assembly by Go. */
+/** The common build tags that select Go implementations instead of assembly. */
 const WITHOUT_ASSEMBLY = ["purego", "noasm"];
 
-/** An error about a type that has fewer fields than on Linux. */
+/** Matches a compiler error about a `syscall` type that has fewer fields in WebAssembly than on Linux. */
 const ABOUT_SHARED_TYPE = /syscall"?\.(Stat_t|SysProcAttr|WaitStatus|Rusage)\b/;
 
-/** Where modules of the module cache appear to be, from the folder of go.mod or go.work. Nothing is written there. */
+/**
+ * The virtual folder in which modules of the module cache are mirrored, relative to the folder of go.mod or go.work.
+ * Nothing is written there on disk.
+ */
 const MIRRORS = "./.seatrial-modules";
 
 type SourceReader = (one: GoPackage, name: string) => string;
 
 /**
- * Makes packages compile that were not written for WebAssembly. Such a package gets the files that it has on Linux, and
- * a package `syscall` that looks like Linux's. A function that still does not compile becomes a gap.
+ * Ports Go packages that were not written for WebAssembly, so that they compile. A ported package gets the files that
+ * it has on Linux, and a `syscall` package that looks like Linux's. A function that still does not compile is replaced
+ * by a stub that reports an unsupported call.
  */
 export class Porter {
   readonly #go: Toolchain;
   readonly #overlay: Overlay;
   readonly #sourceOf: SourceReader;
   readonly #ported = new Set<string>();
-  /** The place of each mirrored module, by its folder in the module cache. */
+  /** The mirror folder of each mirrored module, by the module's folder in the module cache. */
   readonly #mirrors = new Map<string, string>();
-  /** The user's file that each ported one was made from. */
+  /** The path of the user's original file, by the path of the ported file. */
   readonly #origins = new Map<string, string>();
   #renumber: ((source: string) => string) | null = null;
 
@@ -56,19 +63,24 @@ export class Porter {
     this.#sourceOf = sourceOf;
   }
 
-  /** The file on the disk that a file of the build was made from. */
+  /** Returns the original file on disk for a ported file. Any other path is returned unchanged. */
   originOf(file: string): string {
     return this.#origins.get(file) ?? file;
   }
 
-  /** Ports the packages of which it is known without the compiler that they need it. Returns whether there were any. */
+  /**
+   * Ports the packages that are known to need porting without running the compiler. Returns whether any package was
+   * ported.
+   */
   portEvident(packages: readonly GoPackage[]): boolean {
     const isEvident = ({ ImportPath, Error: error }: GoPackage) =>
       ALWAYS_PORTED.includes(ImportPath) || error?.Err.includes("build constraints exclude all Go files") === true;
     return this.#port(packages.filter(isEvident));
   }
 
-  /** Takes the next step for each package that does not compile. Returns the failures for which none is left. */
+  /**
+   * Tries the next fix for each package that does not compile. Returns the failures for which no fix is left to try.
+   */
   repair(failures: readonly PackageFailure[], packages: readonly GoPackage[]): readonly PackageFailure[] {
     const portedBefore = new Set(this.#ported);
     const byPath = new Map(packages.map((one) => [one.ImportPath, one]));
@@ -83,7 +95,10 @@ export class Porter {
     });
   }
 
-  /** The imported packages in which the compiler misses a name. They may have it on Linux. */
+  /**
+   * Returns the imported packages in which the compiler could not find a name. Their Linux versions may define that
+   * name.
+   */
   #incompleteImports(
     { Imports = [] }: GoPackage,
     { errors }: PackageFailure,
@@ -114,7 +129,10 @@ export class Porter {
     return hasChanged;
   }
 
-  /** Skips the packages for which Linux makes no difference. Returns whether any was ported. */
+  /**
+   * Ports the candidate packages, except those that would be no different on Linux. Returns whether any package was
+   * ported.
+   */
   #port(candidates: readonly GoPackage[]): boolean {
     const fresh = candidates.filter((one) => one.Standard !== true && !this.#ported.has(one.ImportPath));
     if (fresh.length === 0) return false;
@@ -157,8 +175,9 @@ export class Porter {
   }
 
   /**
-   * Go allows no overlay in its module cache. So the module appears in another folder, and a `replace` directive names
-   * that folder. Its path is relative, because the binary records it.
+   * Returns a folder in which the overlay may change the package's files. Go allows no overlay in its module cache, so
+   * a cached module is mirrored to another folder, which a `replace` directive names. The directive's path is relative,
+   * because the binary records it.
    */
   #changeableFolderOf({ Dir, Module }: GoPackage): string {
     const { GOMOD, GOWORK, GOMODCACHE } = this.#go.settings;

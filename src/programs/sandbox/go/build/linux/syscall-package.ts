@@ -3,16 +3,22 @@ import { readFileSync } from "node:fs";
 import { declarationsIn, type FunctionDeclaration, functionsIn } from "../source.ts";
 import { gapBody } from "./gaps.ts";
 
-/** Its import path. It is added to the standard library, so that every module can import it. */
+/**
+ * The import path of the `syscall` package that imitates Linux's. The package is added to the standard library, so that
+ * every module can import it.
+ */
 export const LINUX_SYSCALL = "seatrial/linux/syscall";
 
-/** The files that are written by hand, by name: the system calls that are simulated. */
+/** Returns the name and source of the hand-written Go files that implement the simulated system calls. */
 export function simulatedCalls(): readonly (readonly [name: string, source: string])[] {
   const read = (name: string) => readFileSync(new URL(`./${name}.txt`, import.meta.url), "utf8");
   return ["system-calls.go", "polling.go"].map((name) => [name, read(name)]);
 }
 
-/** Types that the standard library hands out or takes. They have to stay the ones of WebAssembly. */
+/**
+ * The `syscall` types that the standard library returns or accepts. These must keep their WebAssembly definitions
+ * instead of getting Linux's.
+ */
 const SHARED_TYPES = "Conn Errno ProcAttr RawConn Signal Stat_t SysProcAttr Timespec Timeval WaitStatus".split(" ");
 
 /** The files of Go's package `syscall` for each system, by name. */
@@ -24,7 +30,10 @@ export interface SyscallSources {
 const isExported = (name: string) => /^[A-Z]/.test(name);
 const needsAnotherPackage = (code: string) => /\b(?!unsafe\.)\w+\.[A-Za-z]/.test(code);
 
-/** Returns a function that replaces Linux's error numbers in a file by those of WASI, which Go's library compares. */
+/**
+ * Returns a function that replaces Linux's error numbers in a Go source by WASI's, because Go's standard library
+ * compares errors against WASI's numbers.
+ */
 export function errorRenumbering({ linux, wasi }: SyscallSources): (source: string) => string {
   const numbersIn = (files: ReadonlyMap<string, string>, pattern: RegExp) =>
     [...[...files.values()].join("\n").matchAll(pattern)].map(([, name, n]): [string, number] => [name!, Number(n)]);
@@ -40,8 +49,9 @@ export function errorRenumbering({ linux, wasi }: SyscallSources): (source: stri
 }
 
 /**
- * The generated part of the package. It has Linux's constants and types. A function is the one of WebAssembly if that
- * works. Otherwise it makes its system call if it is a mere wrapper, and is a gap if not.
+ * Generates the source of the Linux-like `syscall` package, apart from its hand-written files. The package has Linux's
+ * constants and types. Each function uses its WebAssembly version if that works. Otherwise, a function that only wraps
+ * a system call makes that call, and any other function reports an unsupported call.
  */
 export function generateSyscallPackage(sources: SyscallSources): string {
   const renumber = errorRenumbering(sources);
