@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { cacheDirectory } from "../src/system/cache-directory.ts";
 import type { Figure } from "./benchmarks.ts";
 import { cpuMs, recordedHistory, textCalls, wholeStore } from "./linearizability.ts";
 import { raftCommit } from "./raft-commit.ts";
@@ -22,7 +22,7 @@ interface Checked {
 
 /** The same jobs done by seatrial and by other tools, in turn. Needs Go, and the modules that `peers/go.mod` names. */
 export function besidePeers(): Measured[] {
-  const program = join(tmpdir(), "seatrial-bench-peers");
+  const program = join(cacheDirectory("bench"), "peers");
   const built = spawnSync("go", ["build", "-o", program, "."], { cwd: PROGRAMS, encoding: "utf8" });
   if (built.status !== 0) {
     const why = built.error === undefined ? built.stderr.trim() : "there is no Go";

@@ -2,6 +2,7 @@ import process from "node:process";
 import { CommanderError } from "commander";
 import { printableLines } from "../engine/narration/text.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
+import { NoCacheError } from "../system/cache-directory.ts";
 import { EXIT, type ExitStatus } from "./exit.ts";
 import { createProgram } from "./program.ts";
 
@@ -23,8 +24,8 @@ export async function main(args: readonly string[]): Promise<ExitStatus> {
     return status;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.holds : EXIT.usage;
-    if (error instanceof UsageError) {
-      process.stderr.write(`${printableLines(error.lines.join("\n"))}\n`);
+    if (error instanceof UsageError || error instanceof NoCacheError) {
+      process.stderr.write(`${printableLines(error.message)}\n`);
       return EXIT.usage;
     }
     process.stderr.write(`seatrial: internal error:\n${(error as Error)?.stack ?? String(error)}\n`);

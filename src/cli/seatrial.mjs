@@ -8,8 +8,13 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.stderr.write(`seatrial needs Node.js 20.19 or newer; this is ${process.versions.node}\n`);
   process.exit(2);
 }
-// Newer versions of Node.js start faster from their cache of compiled code.
-/** @type {{ enableCompileCache?: () => void }} */ (module).enableCompileCache?.();
+// Newer versions of Node.js start faster from their cache of compiled code. Its default place is open to all users.
+const { enableCompileCache } = /** @type {{ enableCompileCache?: (directory: string) => void }} */ (module);
+if (enableCompileCache !== undefined) {
+  const { lastingCacheDirectory } = await import("../system/private-directory.mjs");
+  const directory = lastingCacheDirectory("node");
+  if (directory !== null) enableCompileCache(directory);
+}
 const { acceptOwnSources, isCheckout } = await import("../runner/loader/hooks/typescript.mjs");
 if (isCheckout) {
   await import("../runner/loader/hooks/packages.mjs");

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import {
   appendFileSync,
   closeSync,
@@ -124,9 +125,9 @@ export function warn(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-/** The temporary name of a file that is not yet complete. */
+/** The temporary name of a file that is not yet complete. In a shared folder, other users must not guess it. */
 export function temporaryPathOf(file: string): string {
-  return `${file}.${process.pid}.part`;
+  return `${file}.${randomBytes(6).toString("hex")}.part`;
 }
 
 /**

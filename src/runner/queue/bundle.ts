@@ -6,14 +6,11 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
-  renameSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { isBuiltin } from "node:module";
-import { tmpdir, userInfo } from "node:os";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { deserialize, serialize } from "node:v8";
@@ -22,6 +19,7 @@ import type { ProgramShipment } from "../../engine/harness/sandbox.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { displayPath } from "../../os/files.ts";
 import { foldersUpFrom, packageNameOf, packageRootOf } from "../../os/packages.ts";
+import { cacheDirectory, cachedFolder } from "../../system/cache-directory.ts";
 import { followImports } from "../loader/imports.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
@@ -110,26 +108,19 @@ export async function packBundle(
 
 /** Unpacks a bundle, unless that was done before. Returns the folder that takes the place of its base. */
 export function unpackBundle(hash: string, bytes: Buffer): string {
-  const folder = join(tmpdir(), `seatrial-parcels-${userInfo().uid}`, hash);
-  if (existsSync(folder)) return folder;
-  const part = `${folder}.${process.pid}`;
-  const { files, links } = deserialize(gunzipSync(bytes)) as Content;
-  const place = (path: string) => {
-    const file = join(part, path);
-    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    return file;
-  };
-  for (const [path, content] of files) writeFileSync(place(path), content);
-  for (const [path, target] of links) symlinkSync(relative(dirname(path), target), place(path), "dir");
-  symlinkSync(PROJECT_ROOT, place("node_modules/seatrial"), "dir");
-  try {
-    renameSync(part, folder);
-  } catch (error) {
-    // The rename fails if another worker has unpacked the same bundle first.
-    rmSync(part, { recursive: true });
-    if (!existsSync(folder)) throw error;
-  }
-  return folder;
+  // The folder links to this installation of seatrial.
+  const name = createHash("sha256").update(`${hash} ${PROJECT_ROOT}`).digest("hex").slice(0, 24);
+  return cachedFolder(join(cacheDirectory("bundles"), name), (draft) => {
+    const { files, links } = deserialize(gunzipSync(bytes)) as Content;
+    const place = (path: string) => {
+      const file = join(draft, path);
+      mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+      return file;
+    };
+    for (const [path, content] of files) writeFileSync(place(path), content);
+    for (const [path, target] of links) symlinkSync(relative(dirname(path), target), place(path), "dir");
+    symlinkSync(PROJECT_ROOT, place("node_modules/seatrial"), "dir");
+  });
 }
 
 /** The user's own files that some modules import, and the packages, each with the folder of its importer. */

@@ -273,6 +273,9 @@ test("own simulations travel with the packages that they import", async () => {
   expect(await suitesIn(suites[0]!)).toEqual([{ name: "own", limit: 3 }]);
   expect(readdirSync(folder)).not.toContain("reports");
   expect(readdirSync(join(folder, "node_modules")).sort()).toEqual(["deeper", "linked", "seatrial"]);
+  // A cleaner removes a single file.
+  rmSync(suites[0]!);
+  expect(readdirSync(unpackBundle(parcel!.hash, parcel!.bytes))).toContain("simulation.js");
   // The same files have the same name, so that a command that starts again finds its campaign.
   expect((await packUserCode(own)).parcel!.hash).toBe(parcel!.hash);
   rmSync(folder, { recursive: true });

@@ -1,13 +1,14 @@
-import { existsSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { instrumentedSource } from "../../../instrumentation/counters.ts";
 import { packageRootOf } from "../../../os/packages.ts";
-import { cacheFor, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
+import { createAtomically, useEntry } from "../../../system/cache-directory.ts";
+import { cacheFor, SOURCE_EXTENSION } from "./modules/cache.ts";
 import { Program } from "./modules/program.ts";
 
-export { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
+export { SOURCE_EXTENSION } from "./modules/cache.ts";
 
 const FOLDER = new URL(".", import.meta.url);
 
@@ -26,7 +27,7 @@ export const cachePathOf = cacheFor(new URL("..", FOLDER));
  */
 export function compileScript(module: string, around: readonly [string, string]): string {
   const file = `${cachePathOf(module, ...around)}.script.cjs`;
-  if (existsSync(file)) return file;
+  if (useEntry(file)) return file;
   const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
   const entryPoints = [fileURLToPath(FOLDER) + module + SOURCE_EXTENSION];
   const [banner, footer] = around.map((js) => ({ js }));

@@ -52,7 +52,7 @@ function runOnChangedNode(change: string) {
     pathOf("../../../../examples/replicated-table/simulation.ts"),
   ];
   // An empty directory has no mark of an earlier self-test.
-  const env = { ...process.env, TMPDIR: directory };
+  const env = { ...process.env, XDG_CACHE_HOME: directory };
   const options = { encoding: "utf8", cwd: directory, env } as const;
   return spawnSync(process.execPath, ["--require", preload, ...args, "--runs", "1", "--workers", "1"], options);
 }

@@ -1,7 +1,9 @@
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
-import { BUNDLE_DIRECTORY, cachePathOf } from "./bundle.ts";
+import { useEntry } from "../../../system/cache-directory.ts";
+import { cachePathOf } from "./bundle.ts";
 import { PLATFORM_FAILURES } from "./platform.ts";
 import { runUntilIdle } from "./standalone.ts";
 
@@ -38,7 +40,7 @@ let hasPassed = false;
 export function checkPlatform(): void {
   if (hasPassed) return;
   const mark = `${cachePathOf(process.version, process.execPath)}.platform`;
-  const failure = PLATFORM_FAILURES[0] ?? (existsSync(mark) ? null : runSelfTest(mark));
+  const failure = PLATFORM_FAILURES[0] ?? (useEntry(mark) ? null : runSelfTest(mark));
   if (failure !== null)
     throw new Error(
       `programs cannot be simulated on Node ${process.versions.node}; seatrial is tested with Node ${TESTED}. ` +
@@ -52,11 +54,10 @@ export function checkPlatform(): void {
  * if the test passes.
  */
 function runSelfTest(mark: string): string | null {
-  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
   const program = `${mark}-${process.pid}-${threadId}.cjs`;
   writeFileSync(program, PROGRAM);
   try {
-    const { printed, state, obstacle } = runUntilIdle({ program, root: BUNDLE_DIRECTORY, env: {} }, 60_000);
+    const { printed, state, obstacle } = runUntilIdle({ program, root: dirname(mark), env: {} }, 60_000);
     if (obstacle?.kind === "gap") return `${obstacle.name} is missing`;
     if (printed !== "works\n" || state.exitCode !== 0) return printed.split("\n")[0] || "it does not come to its end";
   } catch (error) {

@@ -1,12 +1,13 @@
 // The engine PGlite, as the thread of a simulation sees it.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "../node/bundle.ts";
+import { createAtomically, useEntry } from "../../../system/cache-directory.ts";
+import { bundleDirectory, SOURCE_EXTENSION } from "../node/modules/cache.ts";
 import { loadResident, type Resident } from "../node/resident.ts";
 import type { EmbeddedResident } from "./embedded-server.ts";
 import { REQUEST_CODE } from "./protocol.ts";
@@ -69,13 +70,14 @@ function templateOf(library: string, schema: readonly SchemaFile[], calendarMs: 
   const hash = createHash("sha256")
     .update(readFileSync(TEMPLATE))
     .update(readFileSync(join(library, "pglite.wasm")));
-  const empty = join(BUNDLE_DIRECTORY, `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
+  const empty = join(bundleDirectory(), `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
   hash.update(JSON.stringify([calendarMs, SLEEP, ...schema.map(({ sql }) => sql)]));
-  const file = join(BUNDLE_DIRECTORY, `${hash.digest("hex").slice(0, 24)}.postgres`);
-  if (existsSync(file)) return file;
+  const file = join(bundleDirectory(), `${hash.digest("hex").slice(0, 24)}.postgres`);
+  if (useEntry(file)) return file;
   const files = [...schema, { path: "pg_sleep", sql: SLEEP }].map(({ path, sql }) => {
     return { path, sql, statements: splitStatements(sql).map(({ start, end }) => [start, end]) };
   });
+  useEntry(empty);
   createAtomically(file, (draft) => {
     const options = { encoding: "utf8", input: JSON.stringify(files) } as const;
     const { status, stderr, error } = spawnSync(

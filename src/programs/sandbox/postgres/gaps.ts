@@ -5,7 +5,8 @@ import type { Fields, Rows } from "./protocol.ts";
 const PREFIX = "postgres.";
 
 export const INSTALL_HINT =
-  "Install Postgres 14 or later (apt install postgresql, dnf install postgresql-server, brew install postgresql)";
+  "Install Postgres 14 or later (apt install postgresql, dnf install postgresql-server, brew install postgresql) " +
+  "and run as a user with a passwd entry";
 
 const GAPS = {
   concurrentTransactions:

@@ -2,8 +2,12 @@
 // compatibility modules from compat.json.
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+import { checkoutCache } from "./cache.mjs";
 
 const TOP = new URL("../../../../", import.meta.url);
+/** The folder of the generated modules in the cache of the checkout. */
+const GENERATED = "seatrial-released-paths";
 
 /**
  * Maps each import path of an earlier release to the files that now have its exports, each with its export clauses. The
@@ -56,7 +60,7 @@ export function withReleasedNames(url) {
   );
   if (isUnchanged && propertyListsOf(path).length === 0) return url;
   const today = existsSync(new URL(url)) ? `export * from ${JSON.stringify(url)};\n` : "";
-  const generated = new URL(`node_modules/.cache/seatrial/compat/${path}.mjs`, TOP);
+  const generated = new URL(`${pathToFileURL(checkoutCache()).href}/${GENERATED}/${path}.mjs`);
   const draft = new URL(randomUUID(), generated);
   mkdirSync(new URL(".", generated), { recursive: true });
   writeFileSync(draft, today + renderReleasedModule(path, (file) => new URL(file, TOP).href, "js"));
@@ -72,5 +76,6 @@ export function withReleasedNames(url) {
  * @param {string} url the module's URL
  */
 export function isOwnImporter(url) {
+  if (url.includes(`/${GENERATED}/`)) return true;
   return url.startsWith(TOP.href) && /^(?:models|properties|src|node_modules)\//.test(url.slice(TOP.href.length));
 }

@@ -3,17 +3,25 @@
 // tsx compiles users' TypeScript, but not seatrial's: its output sets the name of a closure each time one is created,
 // which takes about 5 % of the time of a run.
 import { createHash, randomUUID } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const TOP = new URL("../../../../", import.meta.url).href;
-const CACHE = fileURLToPath(new URL("node_modules/.cache/seatrial/", TOP));
 const require = createRequire(import.meta.url);
 const COMPILER = require("esbuild/package.json").version;
 
 /** @type {(file: string, source: string) => string} */
 let transform = (_file, source) => source;
+
+/** @type {string | null} */
+let cache = null;
+
+/** @param {string | null} directory a private directory for compiled sources */
+export function initialize(directory) {
+  cache = directory;
+}
 
 /**
  * Sets a function that transforms each unedited source of seatrial before it is compiled.
@@ -46,24 +54,25 @@ export function isOwnSource(url) {
 async function compiled(source, file) {
   const options = { loader: "ts", format: "esm", sourcefile: file, sourcemap: "inline", sourcesContent: false };
   const key = createHash("sha256").update(COMPILER).update(JSON.stringify(options)).update(source).digest("hex");
+  const compile = async () => (await require("esbuild").transform(source, options)).code;
+  if (cache === null) return compile();
   try {
-    return readFileSync(CACHE + key, "utf8");
+    return readFileSync(join(cache, key), "utf8");
   } catch {
-    const { code } = await require("esbuild").transform(source, options);
-    keep(key, code);
+    const code = await compile();
+    keep(join(cache, key), code);
     return code;
   }
 }
 
-/** @type {(key: string, code: string) => void} */
-function keep(key, code) {
+/** @type {(file: string, code: string) => void} */
+function keep(file, code) {
   try {
-    mkdirSync(CACHE, { recursive: true });
     // Write a temporary file and rename it, so that other threads never read half a file.
-    const draft = CACHE + randomUUID();
+    const draft = `${file}-${randomUUID()}`;
     writeFileSync(draft, code);
-    renameSync(draft, CACHE + key);
+    renameSync(draft, file);
   } catch {
-    // Ignore the error: a read-only checkout is simply compiled at each start.
+    // The disk is full or the cache was removed, so the next start compiles the source again.
   }
 }

@@ -5,6 +5,7 @@ import module from "node:module";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { checkoutCache, guardTsxCache } from "./cache.mjs";
 
 /** The path of seatrial's own tsconfig.json. It exists in a checkout, but not in the published package. */
 const OWN_TSCONFIG = fileURLToPath(new URL("../../../../tsconfig.json", import.meta.url));
@@ -26,6 +27,7 @@ let hasHooks = false;
  * @param {import("node:module").RegisterOptions<unknown>} [options]
  */
 export function registerHooks(file, options) {
+  guardTsxCache();
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {
@@ -39,7 +41,16 @@ export function registerHooks(file, options) {
 export function acceptOwnSources() {
   if (!isCheckout) return;
   process.setSourceMapsEnabled(true);
-  registerHooks("./source-hooks.mjs");
+  registerHooks("./source-hooks.mjs", { data: sourceCache() });
+}
+
+/** The folder for compiled sources. Without one, the checkout is compiled at each start. */
+function sourceCache() {
+  try {
+    return checkoutCache();
+  } catch {
+    return null;
+  }
 }
 
 /** Loads the package's main entry point, which nearly every module of a user imports. That is faster without hooks. */
@@ -71,6 +82,7 @@ export async function acceptProjectOf(file) {
  */
 async function register(tsconfig) {
   if (tsconfig === registered) return;
+  guardTsxCache();
   const tsx = await import("tsx/esm/api");
   await unregister?.();
   unregister = tsx.register({ tsconfig });

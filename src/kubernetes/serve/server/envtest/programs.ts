@@ -1,13 +1,13 @@
 /** Writes the programs that envtest looks for in KUBEBUILDER_ASSETS. */
 import { createHash } from "node:crypto";
 import { lstatSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
-import { isAbsolute, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import process from "node:process";
 import { describeFsError } from "../../../../os/files.ts";
 import { PROJECT_ROOT, VERSION } from "../../../../runner/loader/project.ts";
 import { UsageError } from "../../../../runner/loader/usage-error.ts";
 import { writeAtomically } from "../../../../runner/loader/writing.ts";
+import { lastingCacheDirectory } from "../../../../system/cache-directory.ts";
 
 /** Only a file that begins like this is ever replaced. */
 const MARK = "# Written by seatrial envtest.";
@@ -39,10 +39,16 @@ function quoted(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** Where the programs and the last error are kept. */
+/**
+ * Where the programs and the last error are kept.
+ *
+ * @throws UsageError if no private folder outlasts this process
+ */
 export function cacheFolder(): string {
-  const { XDG_CACHE_HOME: cache = "" } = process.env;
-  return join(isAbsolute(cache) ? cache : join(homedir(), ".cache"), "seatrial", "envtest");
+  const folder = lastingCacheDirectory("envtest");
+  if (folder === null)
+    throw new UsageError("there is no private cache directory for the programs: set XDG_CACHE_HOME, or name a --dir");
+  return folder;
 }
 
 /**

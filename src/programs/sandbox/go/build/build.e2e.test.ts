@@ -267,6 +267,7 @@ describe("a Go package is refused", () => {
     const settings = {
       GOVERSION: "go1.99",
       GOROOT: root,
+      GOCACHE: "off",
       GOMODCACHE: "/none",
       GOMOD: `${app}/go.mod`,
       GOWORK: "",

@@ -1,24 +1,11 @@
 // The cache of built modules. Threads and processes share it.
 import { createHash, randomUUID } from "node:crypto";
-import {
-  existsSync,
-  linkSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { linkSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { uptime } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { BUNDLE_DIRECTORY, createAtomically } from "../../node/modules/cache.ts";
+import { cacheDirectory, cachedFolder } from "../../../../system/cache-directory.ts";
 
-const FOLDER = join(BUNDLE_DIRECTORY, "go");
-
-/** Cache entries that have not been used for this long are removed. */
-const UNUSED_MS_MAX = 7 * 24 * 3600 * 1000;
 const LOCK_POLL_MS = 200;
 
 export function sha256(content: string | Uint8Array): string {
@@ -26,32 +13,13 @@ export function sha256(content: string | Uint8Array): string {
 }
 
 export function cachePath(name: string): string {
-  mkdirSync(FOLDER, { recursive: true, mode: 0o700 });
-  return join(FOLDER, name);
+  return join(cacheDirectory("go"), name);
 }
 
-/** Returns whether `path` exists in the cache. If so, updates its timestamps to mark it as recently used. */
-export function use(path: string): boolean {
-  if (!existsSync(path)) return false;
-  utimesSync(path, new Date(), new Date());
-  return true;
-}
-
-export function removeUnused(): void {
-  for (const path of readdirSync(FOLDER).map(cachePath)) {
-    const usedMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
-    if (Date.now() - usedMs > UNUSED_MS_MAX) rmSync(path, { recursive: true, force: true });
-  }
-}
-
-/**
- * Returns the path of the cached folder whose key is `inputs`. If the folder does not exist yet, calls `fill` to create
- * its contents.
- */
-export function cachedFolder(inputs: readonly string[], fill: (draft: string) => void): string {
-  const folder = cachePath(sha256(JSON.stringify(inputs)));
-  exclusively(folder, () => use(folder) || createAtomically(folder, fill));
-  return folder;
+/** Returns the cached folder whose key is `inputs`. Calls `fill` if the folder is missing or incomplete. */
+export function folderFor(inputs: readonly string[], fill: (draft: string) => void): string {
+  const entry = cachePath(sha256(JSON.stringify(inputs)));
+  return exclusively(entry, () => cachedFolder(entry, fill));
 }
 
 /** Runs `work` while holding a lock on a cache path. The lock excludes all other threads and processes. */
@@ -75,7 +43,9 @@ function holderOf(lock: string): number | null {
   try {
     const pid = Number(readFileSync(lock, "utf8"));
     process.kill(pid, 0);
-    return pid;
+    // The cache outlasts a restart of the machine or of a container, after which the same pids are used again.
+    const runningMs = 1000 * (pid === process.pid ? process.uptime() : uptime());
+    return Date.now() - statSync(lock).mtimeMs > runningMs ? null : pid;
   } catch {
     return null;
   }

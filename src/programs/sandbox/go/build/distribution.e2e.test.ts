@@ -30,11 +30,11 @@ simulate("app", { program: new URL(".", import.meta.url), nodes: 2, properties: 
     expect(resultOf("merged.json", "report", "1.json", "2.json", "--format", "json", "--out")).toEqual(whole);
 
     const redis = await TestRedis.start();
-    // Built modules are cached in the temporary directory.
+    // The worker has a cache of its own, without the built module.
     project.write("other-machine/.keep", "");
     const cwd = project.at("other-machine");
     const args = [project.at("node_modules", ".bin", "seatrial"), "worker", redis.url, "--workers", "1"];
-    const worker = spawn(process.execPath, args, { cwd, env: { PATH: "", TMPDIR: cwd }, stdio: "ignore" });
+    const worker = spawn(process.execPath, args, { cwd, env: { PATH: "", XDG_CACHE_HOME: cwd }, stdio: "ignore" });
     onTestFinished(async () => {
       worker.kill("SIGKILL");
       await redis.remove();

@@ -12,9 +12,10 @@ import { basename, dirname } from "node:path";
 import process from "node:process";
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
 import { printable } from "../../../../engine/narration/text.ts";
-import { cacheFor, createAtomically } from "../../node/modules/cache.ts";
+import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
+import { cacheFor } from "../../node/modules/cache.ts";
 import { Build, shortened } from "./build.ts";
-import { cachePath, exclusively, removeUnused, sha256, use } from "./cache.ts";
+import { cachePath, exclusively, sha256 } from "./cache.ts";
 import { countersSource } from "./instrument.ts";
 import { libraryHash } from "./library.ts";
 import { simulatedCalls } from "./linux/syscall-package.ts";
@@ -102,8 +103,8 @@ function buildUnlessCached(folder: string, options: GoOptions): GoProgram {
   );
   const label = `Building ${printable(shortened(folder))}`;
   const update = (): GoProgram => {
-    const last = use(entryFile) ? (JSON.parse(readFileSync(entryFile, "utf8")) as CacheEntry) : null;
-    if (last !== null && isUnchanged(last.stamps) && use(last.program.file)) return last.program;
+    const last = useEntry(entryFile) ? (JSON.parse(readFileSync(entryFile, "utf8")) as CacheEntry) : null;
+    if (last !== null && isUnchanged(last.stamps) && useEntry(last.program.file)) return last.program;
     tell(`${label} with ${settings.GOVERSION}`);
     const scratch = mkdtempSync(cachePath("build-"));
     try {
@@ -129,10 +130,7 @@ function store(origin: string, module: Buffer, root: string): GoProgram {
   const info = readBuildInfo(origin, module);
   const hash = sha256(module);
   const file = cachePath(`${hash}.wasm`);
-  if (!use(file)) {
-    createAtomically(file, (draft) => writeFileSync(draft, module));
-    removeUnused();
-  }
+  if (!useEntry(file)) createAtomically(file, (draft) => writeFileSync(draft, module));
   return { file, root, hash, info };
 }
 

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { createAtomically } from "../../node/modules/cache.ts";
-import { cachePath, sha256, use } from "./cache.ts";
+import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
+import { cachePath, sha256 } from "./cache.ts";
 import type { Overlay } from "./overlay.ts";
 import { BuildRefusal } from "./refusal.ts";
 import { applyEdits, blankOut, functionsIn, packageClauseIn } from "./source.ts";
@@ -107,7 +107,7 @@ func init() { seatrialCover.Register(${id}, ${variable}.Count[:]) }
   /** The output of `cover`. It is empty for a file with a syntax error, which the compiler reports later. */
   #cover(name: string, source: string, variable: string): string {
     const cached = cachePath(`${sha256([this.#go.settings.GOVERSION, variable, source].join("\n"))}.go`);
-    if (use(cached)) return readFileSync(cached, "utf8");
+    if (useEntry(cached)) return readFileSync(cached, "utf8");
     this.#tool ??= this.#go.run(["tool", "-n", "cover"]).trim();
     const input = this.#overlay.save("input.go", source);
     const { status, stdout, stderr } = spawnSync(this.#tool, ["-mode=count", `-var=${variable}`, input], OUTPUT);

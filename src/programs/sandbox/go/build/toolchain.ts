@@ -1,11 +1,22 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, cpSync, readdirSync } from "node:fs";
-import { join, sep } from "node:path";
+import { accessSync, chmodSync, constants, cpSync, existsSync, readdirSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import process from "node:process";
-import { cachedFolder } from "./cache.ts";
+import { cacheDirectory } from "../../../../system/cache-directory.ts";
+import { folderFor } from "./cache.ts";
 import { BuildRefusal } from "./refusal.ts";
 
-const SETTINGS = ["GOVERSION", "GOROOT", "GOMODCACHE", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT", "GOWASM"] as const;
+const SETTINGS = [
+  "GOVERSION",
+  "GOROOT",
+  "GOCACHE",
+  "GOMODCACHE",
+  "GOMOD",
+  "GOWORK",
+  "GOFLAGS",
+  "GOEXPERIMENT",
+  "GOWASM",
+] as const;
 
 /** The settings that `go env` reports in the folder of a package. */
 export type GoSettings = Readonly<Record<(typeof SETTINGS)[number], string>>;
@@ -49,6 +60,9 @@ const FIELDS = "ImportPath,Name,Dir,Standard,Module,GoFiles,CgoFiles,SFiles,Embe
  */
 const OWN_TAGS = ["timetzdata", "enable_antithesis_sdk"];
 
+/** The folder of our cache that takes the place of a missing module cache. */
+const OWN_MODULE_CACHE = "seatrial-go-modules";
+
 export const WASI = { GOOS: "wasip1", GOARCH: "wasm", CGO_ENABLED: "0" };
 export const LINUX = { GOOS: "linux", GOARCH: "amd64", CGO_ENABLED: "0" };
 
@@ -74,7 +88,14 @@ export function readSettings(folder: string): GoSettings {
   const settings = JSON.parse(stdout) as GoSettings;
   if (!settings.GOMOD.endsWith("go.mod"))
     throw new BuildRefusal(folder, 'is in no Go module: create a go.mod with "go mod init NAME"');
-  return { ...settings, GOWORK: settings.GOWORK === "off" ? "" : settings.GOWORK };
+  const { GOCACHE, GOMODCACHE, GOWORK } = settings;
+  return {
+    ...settings,
+    // Go builds nothing without its caches, and has none for a user without a home directory.
+    GOCACHE: canCreate(GOCACHE) ? GOCACHE : cacheDirectory("go-build"),
+    GOMODCACHE: existsSync(GOMODCACHE) || canCreate(GOMODCACHE) ? GOMODCACHE : cacheDirectory(OWN_MODULE_CACHE),
+    GOWORK: GOWORK === "off" ? "" : GOWORK,
+  };
 }
 
 /** The go command, as it runs in the folder of one package. */
@@ -88,17 +109,28 @@ export class Toolchain {
   readonly #env: NodeJS.ProcessEnv;
 
   constructor(folder: string, settings: GoSettings, { tags = [] }: GoOptions) {
-    const root = isBelow(settings.GOROOT, settings.GOMODCACHE) ? copyOf(settings) : settings.GOROOT;
+    const { GOCACHE, GOMODCACHE } = settings;
+    const root = isBelow(settings.GOROOT, GOMODCACHE) ? copyOf(settings) : settings.GOROOT;
     const flag = (name: string) => new RegExp(`.*(?:^|\\s)--?${name}=(\\S*)`).exec(settings.GOFLAGS)?.[1];
     // Other flags are meant for native builds, and -mod=mod would change the user's go.mod.
     const mode = flag("mod")?.replace(/^mod$/, "readonly");
     const flags = ["-buildvcs=false", ...(mode === undefined ? [] : [`-mod=${mode}`])];
+    // Go makes its modules read-only, and our cache must stay removable.
+    if (basename(GOMODCACHE) === OWN_MODULE_CACHE) flags.push("-modcacherw");
     this.folder = folder;
     this.settings = settings;
     this.library = join(root, "src");
     this.command = join(root, "bin", "go");
     this.tags = [...new Set([...(flag("tags")?.split(",") ?? []), ...tags, ...OWN_TAGS])].sort();
-    this.#env = { ...process.env, GOROOT: root, GOTOOLCHAIN: "local", GOFLAGS: flags.join(" "), PWD: folder };
+    this.#env = {
+      ...process.env,
+      GOCACHE,
+      GOMODCACHE,
+      GOROOT: root,
+      GOTOOLCHAIN: "local",
+      GOFLAGS: flags.join(" "),
+      PWD: folder,
+    };
   }
 
   env(target: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
@@ -120,12 +152,25 @@ export class Toolchain {
   }
 }
 
+/** Whether we may write to a folder, or to the nearest one above it that exists. */
+function canCreate(folder: string): boolean {
+  if (!isAbsolute(folder)) return false;
+  try {
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch (error) {
+    return (
+      (error as NodeJS.ErrnoException).code === "ENOENT" && dirname(folder) !== folder && canCreate(dirname(folder))
+    );
+  }
+}
+
 /**
  * Returns the path of a cached, writable copy of GOROOT. The copy is needed because Go keeps a downloaded toolchain in
  * the module cache, where it allows no overlay.
  */
 function copyOf({ GOROOT, GOVERSION }: GoSettings): string {
-  return cachedFolder([GOROOT, GOVERSION], (draft) => {
+  return folderFor([GOROOT, GOVERSION], (draft) => {
     cpSync(GOROOT, draft, { recursive: true });
     chmodSync(draft, 0o755);
     for (const entry of readdirSync(draft, { recursive: true, withFileTypes: true }))

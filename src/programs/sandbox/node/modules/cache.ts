@@ -1,11 +1,16 @@
-import { createHash, randomUUID } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, renameSync } from "node:fs";
-import { tmpdir, userInfo } from "node:os";
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { cacheDirectory } from "../../../../system/cache-directory.ts";
+
+/** Coverage reports and users' coverage settings find this folder by the pattern `seatrial-programs-*`. */
+const BUNDLE_FOLDER_NAME = "seatrial-programs-cache";
 
 /** The directory of everything that is compiled for the sandbox. All workers share it. */
-export const BUNDLE_DIRECTORY = join(tmpdir(), `seatrial-programs-${userInfo().uid}`);
+export function bundleDirectory(): string {
+  return cacheDirectory(BUNDLE_FOLDER_NAME);
+}
 
 /**
  * The extension of seatrial's own source files: they are TypeScript in a checkout, and JavaScript in the published
@@ -32,17 +37,6 @@ export function cacheFor(...folders: readonly URL[]): (...inputs: readonly strin
       .map((file) => readFileSync(folder + file, "utf8"));
   return (...inputs) => {
     sourceHash ??= hashOf(folders.flatMap((folder) => sourcesIn(fileURLToPath(folder))));
-    return join(BUNDLE_DIRECTORY, hashOf([sourceHash, ...inputs]));
+    return join(bundleDirectory(), hashOf([sourceHash, ...inputs]));
   };
-}
-
-/**
- * Creates a file in the bundle directory by writing it under a temporary name and then renaming it, so that other
- * workers never read a partial file.
- */
-export function createAtomically(file: string, write: (draft: string) => void): void {
-  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
-  const draft = `${file}-${randomUUID()}`;
-  write(draft);
-  renameSync(draft, file);
 }

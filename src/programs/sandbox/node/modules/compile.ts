@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire, SourceMap, type SourceMapPayload } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { decode, type SourceMapMappings, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
@@ -6,9 +6,10 @@ import type { TsConfigJson } from "get-tsconfig";
 import { applyInsertions, type Insertion, sourceMapComment } from "../../../../instrumentation/insertions.ts";
 import { sourceMapOf } from "../../../../instrumentation/source-map.ts";
 import { parseSyntax, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
+import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
 import type { ModuleShape } from "../instrument/es-module.ts";
 import { type StaticRequest, wrapModule } from "../instrument/wrap.ts";
-import { cacheFor, createAtomically } from "./cache.ts";
+import { cacheFor } from "./cache.ts";
 import { TYPESCRIPT_FILE } from "./resolver.ts";
 import { becomesCommonJs, SourceError, transpile } from "./typescript.ts";
 
@@ -53,7 +54,7 @@ export function compileModule(source: ModuleSource): CompiledModule {
   const require = createRequire(import.meta.url);
   compilerVersions ??= ["esbuild", "oxc-transform"].map((name) => require(`${name}/package.json`).version).join();
   const cacheFile = `${cachePathOf(compilerVersions, JSON.stringify(settings), text)}.cjs`;
-  if (!existsSync(cacheFile)) {
+  if (!useEntry(cacheFile)) {
     const made = compile(source);
     createAtomically(cacheFile, (draft) => writeFileSync(draft, made));
   }

@@ -1,6 +1,7 @@
 // Finds an installed Postgres. Only its programs are used: never its servers, data or configuration.
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { userInfo } from "node:os";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
 import process from "node:process";
 
@@ -69,6 +70,16 @@ function unprivilegedAccount(): Installation["account"] {
   return { uid: idOf("-u"), gid: idOf("-g") };
 }
 
+/** initdb refuses a user without a passwd entry, as under `docker run --user`. */
+function hasPasswdEntry(): boolean {
+  try {
+    userInfo();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 const inspected = new Map<string, Installation | null>();
 
 /** Returns the Postgres installation in a directory, or null if the directory has no server that seatrial can run. */
@@ -88,7 +99,7 @@ function inspect(candidate: string): Installation | null {
  * Windows, because the server needs Unix sockets and signals.
  */
 export function findInstallation(major?: number): Installation | null {
-  if (process.platform === "win32") return null;
+  if (process.platform === "win32" || !hasPasswdEntry()) return null;
   for (const candidate of candidates()) {
     if (!inspected.has(candidate)) inspected.set(candidate, inspect(candidate));
     const found = inspected.get(candidate)!;

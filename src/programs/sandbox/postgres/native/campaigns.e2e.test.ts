@@ -1,14 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { hasPostgres } from "../../../../../test/postgres.ts";
 import { runBatch, runNumbersOf, scenarioOf } from "../../../../engine/harness/campaign.ts";
 import type { AnySuite } from "../../../../engine/harness/suite.ts";
-import { BUNDLE_DIRECTORY } from "../../node/bundle.ts";
 
 const SIMULATION = new URL("../../../../../test/fixtures/postgres/simulation.ts", import.meta.url);
 const SEATRIAL = fileURLToPath(new URL("../../../../cli/seatrial.mjs", import.meta.url));
@@ -47,7 +46,6 @@ describe.skipIf(!hasPostgres)("a campaign with a real Postgres", () => {
       onTestFinished(() => fs.rmSync(temporary, { recursive: true, force: true }));
       fs.chmodSync(temporary, 0o1777);
       await loadSuites();
-      fs.symlinkSync(BUNDLE_DIRECTORY, join(temporary, basename(BUNDLE_DIRECTORY)));
       const nowhere = join(temporary, "nowhere");
       const env = { ...process.env, TMPDIR: temporary, PGHOST: nowhere, PGDATA: nowhere, PGPORT: "none" };
       const args = ["run", "fixed", "--suites", fileURLToPath(SIMULATION), "--workers", "1", "--runs", "100000"];

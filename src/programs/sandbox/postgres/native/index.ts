@@ -1,6 +1,7 @@
 // The engine that drives an installed Postgres, as the thread of a simulation sees it.
-import { existsSync } from "node:fs";
+
 import process from "node:process";
+import { useEntry } from "../../../../system/cache-directory.ts";
 import { BlockingThread } from "../../node/blocking-thread.ts";
 import { compileScript } from "../../node/bundle.ts";
 import { cacheFor } from "../../node/modules/cache.ts";
@@ -34,7 +35,7 @@ export function nativeResident(installation: Installation, schema: readonly Sche
   const fileOf = (texts: readonly string[]) =>
     `${cachePathOf(process.version, installation.directory, installation.version, ...texts)}.cluster`;
   const template = fileOf(schema.map(({ sql }) => sql));
-  if (!existsSync(template))
+  if (!useEntry(template))
     callThread({ kind: "build", order: { installation, schema, file: template, emptyFile: fileOf([]) } });
   return (host): NativeResident => ({
     exchange: (event, clock) => callThread({ kind: "exchange", host, installation, template, event, clock }),

@@ -1,8 +1,8 @@
 // The files of a database with a schema. Every run starts from them, and so with the same OIDs and transaction ids.
 
-import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
+import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
 import { CALENDAR_START_MS } from "../../calendar.ts";
 import { buildMessage, errorIn, type Fields, SYNC, statusOf } from "../protocol.ts";
 import { rewriteSql } from "../rewrite.ts";
@@ -49,13 +49,10 @@ export async function buildTemplate({ installation, schema, file, emptyFile }: T
     const gaps = await work(superuser).finally(() => superuser.dispose());
     await cluster.stop("shutdown");
     const template: Template = { snapshot: cluster.save(), gaps };
-    // Other workers must never read half of it.
-    const draft = `${to}-${randomUUID()}`;
-    writeFileSync(draft, serialize(template));
-    renameSync(draft, to);
+    createAtomically(to, (draft) => writeFileSync(draft, serialize(template)));
   };
   try {
-    if (existsSync(emptyFile)) cluster.restore(readTemplate(emptyFile).snapshot);
+    if (useEntry(emptyFile)) cluster.restore(readTemplate(emptyFile).snapshot);
     else {
       await cluster.initialize();
       await build(emptyFile, (superuser) => superuser.query(catalogChanges(installation.major)).then(() => []));

@@ -1,0 +1,31 @@
+// The places where module hooks keep code that they have compiled or generated.
+import { createHash } from "node:crypto";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { cacheDirectory, privateDirectory } from "../../../system/private-directory.mjs";
+
+/**
+ * The cache of a checkout: in its node_modules or, if that is read-only or unsafe, in the user's cache.
+ *
+ * @throws NoCacheError
+ */
+export function checkoutCache() {
+  const packages = fileURLToPath(new URL("../../../../node_modules", import.meta.url));
+  return (
+    privateDirectory(join(packages, ".cache", "seatrial"), packages) ??
+    cacheDirectory(`checkout-${createHash("sha256").update(packages).digest("hex").slice(0, 12)}`)
+  );
+}
+
+/**
+ * tsx runs the code in `tsx-UID` in the temporary directory without checking who wrote it, and fails if it cannot create
+ * that folder. This turns its cache off unless the folder is private. The thread of the hooks copies the environment
+ * when it starts, so call this before any hooks are registered.
+ */
+export function guardTsxCache() {
+  const uid = process.geteuid?.();
+  if (uid !== undefined && privateDirectory(resolve(tmpdir(), `tsx-${uid}`)) === null)
+    process.env["TSX_DISABLE_CACHE"] = "1";
+}
