@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { cacheDirectory } from "../src/system/cache-directory.ts";
+import { cacheDirectory } from "../src/os/cache-directory.ts";
 import type { Figure } from "./benchmarks.ts";
 import { cpuMs, recordedHistory, textCalls, wholeStore } from "./linearizability.ts";
 import { raftCommit } from "./raft-commit.ts";

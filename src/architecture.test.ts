@@ -11,7 +11,7 @@ const top = fileURLToPath(new URL("..", import.meta.url));
  */
 const PARTS: Record<string, { paths: string[]; imports: string[] }> = {
   kernel: { paths: ["models/kernel/"], imports: [] },
-  os: { paths: ["src/os/", "src/system/"], imports: [] },
+  os: { paths: ["src/os/"], imports: [] },
   engine: { paths: ["src/engine/"], imports: ["kernel"] },
   instrumentation: { paths: ["src/instrumentation/"], imports: [] },
   runner: { paths: ["src/runner/"], imports: ["engine", "instrumentation", "os"] },
@@ -47,7 +47,6 @@ const LIBRARIES = ["kernel", "machinery"];
 /** Where clocks, randomness, the environment and Node's modules may be used. Everything else also runs in a browser. */
 const IMPURE = [
   "src/os/",
-  "src/system/",
   "src/instrumentation/",
   "src/programs/sandbox/",
   "src/kubernetes/cluster/manifests/files.ts",

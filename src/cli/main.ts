@@ -1,8 +1,8 @@
 import process from "node:process";
 import { CommanderError } from "commander";
 import { printableLines } from "../engine/narration/text.ts";
+import { NoCacheError } from "../os/cache-directory.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
-import { NoCacheError } from "../system/cache-directory.ts";
 import { EXIT, type ExitStatus } from "./exit.ts";
 import { createProgram } from "./program.ts";
 

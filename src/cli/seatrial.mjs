@@ -11,7 +11,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
 // Newer versions of Node.js start faster from their cache of compiled code. Its default place is open to all users.
 const { enableCompileCache } = /** @type {{ enableCompileCache?: (directory: string) => void }} */ (module);
 if (enableCompileCache !== undefined) {
-  const { lastingCacheDirectory } = await import("../system/private-directory.mjs");
+  const { lastingCacheDirectory } = await import("../os/private-directory.mjs");
   const directory = lastingCacheDirectory("node");
   if (directory !== null) enableCompileCache(directory);
 }

@@ -3,8 +3,8 @@ import { createRequire } from "node:module";
 import { dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { instrumentedSource } from "../../../instrumentation/counters.ts";
+import { createAtomically, useEntry } from "../../../os/cache-directory.ts";
 import { packageRootOf } from "../../../os/packages.ts";
-import { createAtomically, useEntry } from "../../../system/cache-directory.ts";
 import { cacheFor, SOURCE_EXTENSION } from "./modules/cache.ts";
 import { Program } from "./modules/program.ts";
 

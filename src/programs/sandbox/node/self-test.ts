@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
-import { useEntry } from "../../../system/cache-directory.ts";
+import { useEntry } from "../../../os/cache-directory.ts";
 import { cachePathOf } from "./bundle.ts";
 import { PLATFORM_FAILURES } from "./platform.ts";
 import { runUntilIdle } from "./standalone.ts";

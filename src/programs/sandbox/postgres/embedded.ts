@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { createAtomically, useEntry } from "../../../system/cache-directory.ts";
+import { createAtomically, useEntry } from "../../../os/cache-directory.ts";
 import { bundleDirectory, SOURCE_EXTENSION } from "../node/modules/cache.ts";
 import { loadResident, type Resident } from "../node/resident.ts";
 import type { EmbeddedResident } from "./embedded-server.ts";

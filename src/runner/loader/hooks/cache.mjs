@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { cacheDirectory, privateDirectory } from "../../../system/private-directory.mjs";
+import { cacheDirectory, privateDirectory } from "../../../os/private-directory.mjs";
 
 /**
  * The cache of a checkout: in its node_modules or, if that is read-only or unsafe, in the user's cache.

@@ -55,7 +55,7 @@ function sourceCache() {
 
 /** Loads the package's main entry point, which nearly every module of a user imports. That is faster without hooks. */
 export async function preloadEntry() {
-  if (!isCheckout) await import(new URL("../../../../dist/src/index.js", import.meta.url).href);
+  if (!isCheckout) await import(new URL("../../../index.js", import.meta.url).href);
 }
 
 /**

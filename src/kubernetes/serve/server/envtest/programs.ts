@@ -3,11 +3,11 @@ import { createHash } from "node:crypto";
 import { lstatSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
+import { lastingCacheDirectory } from "../../../../os/cache-directory.ts";
 import { describeFsError } from "../../../../os/files.ts";
 import { PROJECT_ROOT, VERSION } from "../../../../runner/loader/project.ts";
 import { UsageError } from "../../../../runner/loader/usage-error.ts";
 import { writeAtomically } from "../../../../runner/loader/writing.ts";
-import { lastingCacheDirectory } from "../../../../system/cache-directory.ts";
 
 /** Only a file that begins like this is ever replaced. */
 const MARK = "# Written by seatrial envtest.";

@@ -4,7 +4,7 @@ import { linkSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs
 import { uptime } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { cacheDirectory, cachedFolder } from "../../../../system/cache-directory.ts";
+import { cacheDirectory, cachedFolder } from "../../../../os/cache-directory.ts";
 
 const LOCK_POLL_MS = 200;
 

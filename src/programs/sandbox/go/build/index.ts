@@ -12,7 +12,7 @@ import { basename, dirname } from "node:path";
 import process from "node:process";
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
 import { printable } from "../../../../engine/narration/text.ts";
-import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
+import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
 import { cacheFor } from "../../node/modules/cache.ts";
 import { Build, shortened } from "./build.ts";
 import { cachePath, exclusively, sha256 } from "./cache.ts";

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
+import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
 import { cachePath, sha256 } from "./cache.ts";
 import type { Overlay } from "./overlay.ts";
 import { BuildRefusal } from "./refusal.ts";

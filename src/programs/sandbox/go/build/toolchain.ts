@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { accessSync, chmodSync, constants, cpSync, existsSync, readdirSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import process from "node:process";
-import { cacheDirectory } from "../../../../system/cache-directory.ts";
+import { cacheDirectory } from "../../../../os/cache-directory.ts";
 import { folderFor } from "./cache.ts";
 import { BuildRefusal } from "./refusal.ts";
 

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { cacheDirectory } from "../../../../system/cache-directory.ts";
+import { cacheDirectory } from "../../../../os/cache-directory.ts";
 
 /** Coverage reports and users' coverage settings find this folder by the pattern `seatrial-programs-*`. */
 const BUNDLE_FOLDER_NAME = "seatrial-programs-cache";

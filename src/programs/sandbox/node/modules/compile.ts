@@ -6,7 +6,7 @@ import type { TsConfigJson } from "get-tsconfig";
 import { applyInsertions, type Insertion, sourceMapComment } from "../../../../instrumentation/insertions.ts";
 import { sourceMapOf } from "../../../../instrumentation/source-map.ts";
 import { parseSyntax, type SyntaxNode } from "../../../../instrumentation/syntax.ts";
-import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
+import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
 import type { ModuleShape } from "../instrument/es-module.ts";
 import { type StaticRequest, wrapModule } from "../instrument/wrap.ts";
 import { cacheFor } from "./cache.ts";

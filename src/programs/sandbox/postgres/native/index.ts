@@ -1,7 +1,7 @@
 // The engine that drives an installed Postgres, as the thread of a simulation sees it.
 
 import process from "node:process";
-import { useEntry } from "../../../../system/cache-directory.ts";
+import { useEntry } from "../../../../os/cache-directory.ts";
 import { BlockingThread } from "../../node/blocking-thread.ts";
 import { compileScript } from "../../node/bundle.ts";
 import { cacheFor } from "../../node/modules/cache.ts";

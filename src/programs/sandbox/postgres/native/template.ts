@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
-import { createAtomically, useEntry } from "../../../../system/cache-directory.ts";
+import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
 import { CALENDAR_START_MS } from "../../calendar.ts";
 import { buildMessage, errorIn, type Fields, SYNC, statusOf } from "../protocol.ts";
 import { rewriteSql } from "../rewrite.ts";
