@@ -9,7 +9,7 @@ export interface PendingEvent extends WatchEvent {
   readonly old?: KubeObject;
 }
 
-/** Something that waits for the answer of a conversion webhook. */
+/** A piece of work, such as a batch of watch events, that waits for the response of a conversion webhook. */
 export type Conversion = {
   /** The definition that the server had when it called the webhook. */
   readonly definition: KubeObject;

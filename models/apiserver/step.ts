@@ -148,7 +148,7 @@ function deliver(turn: ServerTurn, call: StoreCall, response: CallOutcome): void
   }
 }
 
-/** The timer has fired: does everything that is due, and sets the timer for what is due next. */
+/** Handles the server's timer: runs all work that is due, and sets the timer for the next due time. */
 function tick(turn: ServerTurn): void {
   turn.state.wakeAt = 0;
   for (const call of callsDue(turn)) deliver(turn, call, null);

@@ -150,7 +150,10 @@ export interface Cache {
   readonly capacity: number;
   /** Whether events were dropped since the last list. */
   readonly dropped: boolean;
-  /** Watches of clients, by the trigger that an event must have: `spec.nodeName=node-1`, or empty for every event. */
+  /**
+   * The IDs of the clients' watches, indexed by trigger: the field value that an event's object must have to reach the
+   * watch, such as `spec.nodeName=node-1`. Watches under the empty trigger are considered for every event.
+   */
   readonly byTrigger: OrderedMap<readonly WatchId[]>;
 }
 
@@ -161,9 +164,12 @@ export interface ApiWatcher {
   readonly request: ApiWatchRequest;
   readonly namespace: string;
   readonly labels: Selector;
-  /** The field selector, without the requirement that the trigger checks. */
+  /** The watch's field selector, without the requirement by which the watch is indexed (its `trigger`). */
   readonly fields: FieldSelector;
-  /** The watch gets only events with this trigger: `spec.nodeName=node-1`, or empty for every event. */
+  /**
+   * The field requirement by which the watch is indexed, such as `spec.nodeName=node-1`. Only events whose object meets
+   * it are considered. Empty if every event is considered.
+   */
   readonly trigger: string;
   /** The revision at which the watch starts. Only later events are sent. */
   readonly fromRevision: Revision;
@@ -354,7 +360,10 @@ export interface Flight {
    * the store for admission.
    */
   readonly listed: readonly KubeObject[];
-  /** For a create: its namespace, if the store was asked for it. For an eviction: the pod. */
+  /**
+   * An object that was read from the store for this request: the namespace for a create, if it had to be read, or the
+   * pod for an eviction. Otherwise null.
+   */
   readonly live: KubeObject | null;
   /** For an eviction: the name of the pod's budget, or empty. */
   readonly budget: string;

@@ -23,7 +23,10 @@ export function hintedEndpoint(config: ClientConfig, endpoint: number, leaderHin
   return hinted < 0 || hinted === endpoint ? nextEndpoint(config, endpoint) : hinted;
 }
 
-/** The first endpoint, from this one on, that has not refused a connection lately (gRPC, round_robin). */
+/**
+ * Returns the index of the first endpoint, starting at `endpoint`, that has not refused a connection recently (gRPC,
+ * round_robin).
+ */
 export function reachableEndpoint({ config, refusedUntil }: ClientState, endpoint: number, now: Micros): number {
   let candidate = endpoint;
   do {

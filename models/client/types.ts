@@ -156,7 +156,7 @@ export type WatchPhase = "opening" | "open" | "probing" | "waiting";
 
 /** A watch of a client. */
 export interface OpenWatch {
-  /** The id of its latest stream. Each stream has an id of its own. */
+  /** The id of the watch's latest stream. Every stream gets a new id. */
   readonly watchId: WatchId;
   readonly phase: WatchPhase;
   readonly endpoint: ProcessId;

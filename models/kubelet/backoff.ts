@@ -34,7 +34,8 @@ export function lengthened(
 }
 
 /**
- * A backoff is forgotten when the container has run for twice the longest backoff (flowcontrol/backoff.go, hasExpired).
+ * Whether a restart backoff has expired and is forgotten, which happens once the container has run for twice the
+ * longest backoff (flowcontrol/backoff.go, hasExpired).
  */
 export function hasExpired({ at }: Backoff, endedAt: Micros, maxUs: Micros): boolean {
   return endedAt - at > 2 * maxUs;

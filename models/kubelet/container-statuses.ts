@@ -154,7 +154,10 @@ function terminatedState(runtime: string, container: RuntimeContainer): Containe
   };
 }
 
-/** A container that waits to be restarted shows the reason as its state, and its end as its last state. */
+/**
+ * Returns a container's status with the reason why it waits. A container that waits to be restarted shows that reason
+ * as its state, and its termination as its last state.
+ */
 function withWaitReason(
   worker: PodWorker,
   container: Container,
@@ -190,8 +193,8 @@ function withReadiness(
 }
 
 /**
- * In a pod that has ended, every container gets a terminated state (pkg/kubelet/status/status_manager.go,
- * TerminatePod).
+ * Returns the container statuses of a pod that has ended, in which every container has a terminated state
+ * (pkg/kubelet/status/status_manager.go, TerminatePod).
  */
 export function endedStatuses(statuses: readonly ContainerStatus[]): readonly ContainerStatus[] {
   return statuses.map((status) =>

@@ -189,7 +189,7 @@ function listed(
   });
 }
 
-/** Gives up the calls that have timed out, and puts the next deadline on the agenda. */
+/** Abandons the runtime calls that have timed out, and schedules a check for the next call's deadline. */
 export function callsDue(turn: KubeletTurn): void {
   const over: RequestId[] = [];
   let next = 0;
@@ -202,7 +202,10 @@ export function callsDue(turn: KubeletTurn): void {
   for (const id of over) callTimedOut(turn, id);
 }
 
-/** Gives up a call and tells the runtime so. The call may have taken effect. */
+/**
+ * Abandons a runtime call that has timed out and, unless it is a lifecycle hook, tells the runtime to cancel it. The
+ * call may still have taken effect.
+ */
 export function callTimedOut(turn: KubeletTurn, id: RequestId): void {
   const call = turn.takeCall(id);
   if (call === null) return;

@@ -76,7 +76,8 @@ export function binaryQuantity(bytes: number): string {
 const BINARY_UNITS = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 
 /**
- * MemoryPressure is set at once, and cleared only some time after the pressure has ended (nodeConditionsObservedSince).
+ * Updates the node's MemoryPressure condition. The condition is set at once, and cleared only some time after the
+ * pressure has ended (nodeConditionsObservedSince).
  */
 function setPressure(turn: KubeletTurn, isShort: boolean): void {
   const { memoryPressure, pressureNow } = turn.state.node;

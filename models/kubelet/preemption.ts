@@ -1,4 +1,7 @@
-/** Which pods to terminate so that a critical pod fits (kubernetes pkg/kubelet/preemption/preemption.go). */
+/**
+ * Selects the pods to preempt so that a critical pod fits on the node (kubernetes
+ * pkg/kubelet/preemption/preemption.go).
+ */
 import { mapEach } from "../kernel/index.ts";
 import type { Pod } from "../machinery/kinds/index.ts";
 import { type PodRequests, qosClass, requestOf } from "../machinery/pods.ts";

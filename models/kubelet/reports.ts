@@ -23,7 +23,7 @@ export type ReportTag =
   | { readonly what: "status"; readonly uid: Uid; readonly version: number }
   | { readonly what: "delete"; readonly uid: Uid };
 
-/** Takes the new status of a pod, and queues it for writing if it differs from the last one. */
+/** Records the new status of a pod, and queues it for writing to the API if it differs from the last one. */
 export function report(turn: KubeletTurn, worker: PodWorker, status: PodStatus, isFinished: boolean): void {
   const old = mapGet(turn.state.reports, worker.uid);
   if (old !== undefined && deepEqual(old.status, status)) {

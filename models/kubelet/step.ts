@@ -78,7 +78,7 @@ function syncDirty(turn: KubeletTurn): void {
   flush(turn);
 }
 
-/** Does everything on the agenda that is due, in order of time. */
+/** Runs all scheduled tasks of the kubelet that are due, in order of time. */
 function runDue(turn: KubeletTurn): void {
   for (
     let next = firstDue(turn.state.agenda);

@@ -70,7 +70,7 @@ function hasTerminated(turn: KubeletTurn, uid: string): boolean {
   return worker === null || worker.phase === "terminated";
 }
 
-/** Reports the status of a pod, and terminates the pod if that status is final. */
+/** Reports the status of a pod, and terminates the pod if that status is final. Returns whether the pod has ended. */
 function endOrReport(turn: KubeletTurn, worker: PodWorker): boolean {
   const { status, hasEnded } = generateStatus(turn, worker);
   report(turn, worker, status, false);

@@ -15,7 +15,7 @@ import { dueOf, firstDue, withDue } from "./agenda.ts";
 import type { CriCall, KubeletConfig, KubeletState, KubeletTypes, PodWorker, RuntimeView } from "./types.ts";
 import { workerWith } from "./worker-with.ts";
 
-/** The timer for everything on the agenda. The API client has one of its own. */
+/** The name of the single timer for all scheduled tasks of the kubelet. The API client has a separate timer. */
 export const KUBELET_TIMER = "kubelet";
 
 /**
@@ -144,7 +144,7 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     return call;
   }
 
-  /** Sets the timer for the first item on the agenda, and finishes the step. */
+  /** Sets the timer for the earliest scheduled task, and finishes the step. */
   override end(): Step<KubeletTypes> {
     const { state } = this;
     const next = firstDue(state.agenda)?.at ?? 0;

@@ -321,7 +321,7 @@ export interface KubeletState {
   readonly calls: OrderedMap<CriCall>;
   readonly node: NodeReport;
   readonly agenda: Agenda;
-  /** The number of calls made, from which the next id is built. */
+  /** The number of runtime calls made so far, from which the next request ID is built. */
   readonly ids: number;
   /** When the timer fires, or 0 if it is not set. */
   readonly timerNow: Micros;

@@ -228,7 +228,7 @@ export type ApiResponse =
       readonly kind: "object";
       readonly object: KubeObject;
       readonly warnings: readonly string[];
-      /** An apply has created the object. */
+      /** Set if a server-side apply has created the object. */
       readonly isNew?: true;
     }
   | {

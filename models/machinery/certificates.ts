@@ -11,7 +11,7 @@ interface Element {
 
 const BIT_STRING = 0x03;
 const SEQUENCE = 0x30;
-/** The object identifier 2.5.4.10. */
+/** The DER bytes of the object identifier 2.5.4.10, which marks an organization name in a certificate's subject. */
 const ORGANIZATION = "\x55\x04\x0a";
 
 /** Parses a certificate request, and returns the organizations in its subject, or an error message. */

@@ -3,8 +3,8 @@ import type { Micros } from "../kernel/index.ts";
 const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 
 /**
- * How long a command sleeps: `sleep 15`, or every `sleep` in a shell's script. Anything else in the command takes no
- * time.
+ * Returns how long a container command sleeps: the duration of a command such as `sleep 15`, or the sum of every
+ * `sleep` in a shell script. Anything else in the command takes no time.
  */
 export function sleepOf(command: readonly string[]): Micros {
   let seconds = 0;

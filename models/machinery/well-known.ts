@@ -59,7 +59,10 @@ export const JOB_UID_LABEL = "batch.kubernetes.io/controller-uid";
 export const LEGACY_JOB_NAME_LABEL = "job-name";
 export const LEGACY_JOB_UID_LABEL = "controller-uid";
 export const JOB_INDEX_ANNOTATION = "batch.kubernetes.io/job-completion-index";
-/** How often pods of this index had failed before this one was created. */
+/**
+ * The pod annotation that counts how often pods of the same Job completion index had failed before this pod was
+ * created.
+ */
 export const INDEX_FAILURES_ANNOTATION = "batch.kubernetes.io/job-index-failure-count";
 export const INDEX_IGNORED_FAILURES_ANNOTATION = "batch.kubernetes.io/job-index-ignored-failure-count";
 export const SCHEDULED_AT_ANNOTATION = "batch.kubernetes.io/cronjob-scheduled-timestamp";

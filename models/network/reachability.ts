@@ -10,7 +10,7 @@ export interface NetworkNode {
   readonly podCIDRs: readonly string[];
 }
 
-/** A sandbox with an address. */
+/** A pod sandbox that holds an IP address. */
 export interface Holder {
   readonly node: string;
   readonly address: string;

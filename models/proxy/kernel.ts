@@ -73,7 +73,7 @@ function withRules(kernel: Kernel, service: string, rules: readonly PortRule[] |
   return { ...kernel, frontends, rules: changed(kernel.rules, service, rules) };
 }
 
-/** Gives released addresses to other services that have rules for them. */
+/** Reassigns the addresses that `service` has released to other services whose rules use the same addresses. */
 function withNextOwners(kernel: Kernel, before: Kernel["frontends"], released: readonly string[], service: string) {
   let frontends = before;
   mapEach(kernel.rules, "", null, (rules, other) => {

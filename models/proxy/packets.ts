@@ -27,7 +27,7 @@ export function takePacket(turn: ProxyTurn, client: ProcessId, packet: Packet): 
   }
 }
 
-/** Decides where a new flow goes. */
+/** Handles the first packet of a new flow, and decides where the flow goes. */
 function begin(turn: ProxyTurn, client: ProcessId, packet: Packet, key: string): void {
   const { tuple } = packet;
   const rule = ruleFor(turn.state.kernel, turn.config.address, { tuple });
@@ -112,7 +112,10 @@ function isFromWithin({ config }: ProxyTurn, source: string): boolean {
   return source === config.address || (address !== null && cidrContains(cidrOf(config.clusterCIDR), address));
 }
 
-/** Only allowed sources may use a load balancer's address (loadBalancerSourceRanges). */
+/**
+ * Whether the packet's source passes the service's `loadBalancerSourceRanges`, which only restrict packets to a load
+ * balancer's address.
+ */
 function isSourceAllowed({ loadBalancerIPs, sourceRanges }: PortRule, { source, destination }: Tuple): boolean {
   if (sourceRanges.length === 0 || !loadBalancerIPs.includes(destination)) return true;
   const address = parseAddressSloppy(source);

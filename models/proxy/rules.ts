@@ -7,7 +7,10 @@ import type { PortRule } from "./types.ts";
 /** The default timeout of ClientIP session affinity (core/v1 DefaultClientIPServiceAffinitySeconds). */
 const AFFINITY_SECONDS = 10_800;
 
-/** A service without a cluster IP has no rules: headless services and ExternalName (ShouldSkipService). */
+/**
+ * Whether a service gets no rules because it has no cluster IP, as with headless and ExternalName services
+ * (ShouldSkipService).
+ */
 export function isSkipped({ spec }: Service): boolean {
   return spec.type === "ExternalName" || (spec.clusterIP ?? "") === "" || spec.clusterIP === "None";
 }

@@ -17,7 +17,7 @@ import type { PortRule } from "./types.ts";
 
 export const SYNC_TIMER = "sync";
 
-/** Handles an informer event. This only marks services as changed; the next sync computes their rules. */
+/** Handles an informer event by marking the affected services as changed. The next sync computes their rules. */
 export function observe(turn: ProxyTurn, event: InformerEvent): void {
   switch (event.resource) {
     case "services":

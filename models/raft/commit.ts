@@ -5,8 +5,9 @@ import { inForce } from "./state.ts";
 import type { Effects, Index, LeaderState, RaftState } from "./types.ts";
 
 /**
- * Raft fig. 2, leaders: "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
- * log[N].term == currentTerm: set commitIndex = N". The leader's own log counts if the leader is a voter.
+ * Returns the index up to which the leader may commit. Raft fig. 2, leaders: "If there exists an N such that N >
+ * commitIndex, a majority of matchIndex[i] >= N, and log[N].term == currentTerm: set commitIndex = N". The leader's own
+ * log counts if the leader is a voter.
  */
 export function leaderCommitIndex<App>(state: RaftState<App>, leader: LeaderState, effects: Effects<App>): Index {
   const last = lastIndex(state.log);

@@ -81,9 +81,9 @@ export function changeSimple(configuration: Configuration, change: MembershipCha
 }
 
 /**
- * Raft 6: "the cluster first switches to a transitional configuration we call joint consensus". A demoted voter becomes
- * a learner only when the cluster leaves the joint configuration: until then the majority of the outgoing half may need
- * it (etcd raft, confchange.Changer.makeLearner).
+ * Returns the joint configuration that starts the given changes. Raft 6: "the cluster first switches to a transitional
+ * configuration we call joint consensus". A demoted voter becomes a learner only when the cluster leaves the joint
+ * configuration: until then the majority of the outgoing half may need it (etcd raft, confchange.Changer.makeLearner).
  */
 export function enterJoint(configuration: Configuration, changes: readonly MembershipChange[]): Configuration {
   const after = changed(configuration, changes);

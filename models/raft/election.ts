@@ -25,8 +25,9 @@ export function electionTimeout<App>(state: RaftState<App>, effects: Effects<App
 }
 
 /**
- * Thesis 4.2.1: learners ("non-voting servers") "are not counted in majorities", so they must not lead. Nor must a
- * process that is not a member. A voter of the outgoing half may lead until the joint configuration is left.
+ * Whether this member may start an election. Thesis 4.2.1: learners ("non-voting servers") "are not counted in
+ * majorities", so they must not lead. Nor must a process that is not a member. A voter of the outgoing half may lead
+ * until the joint configuration is left.
  */
 export function mayCampaign<App>(state: RaftState<App>): boolean {
   return isVoter(inForce(state), state.config.id) || isStillNeeded(state);

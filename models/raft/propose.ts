@@ -97,7 +97,10 @@ function withPending(pending: readonly PendingProposal[], added: PendingProposal
   return pending.length === 0 ? [added] : [...pending, added];
 }
 
-/** Raft 6: "Once a given server adds the new configuration entry to its log, it uses that configuration". */
+/**
+ * Makes the leader switch to a configuration that it has just appended. Raft 6: "Once a given server adds the new
+ * configuration entry to its log, it uses that configuration".
+ */
 function adoptConfiguration<App>(
   state: RaftState<App>,
   index: Index,

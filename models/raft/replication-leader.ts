@@ -58,7 +58,10 @@ export function sendToAll<App>(
   return list === null ? leader : withProgressList(leader, list);
 }
 
-/** Thesis 10.2.2: with pipelining the leader sends further entries "without waiting for the acknowledgment" of earlier ones. */
+/**
+ * Sends a peer the appends that it may receive now. Thesis 10.2.2: with pipelining the leader sends further entries
+ * "without waiting for the acknowledgment" of earlier ones.
+ */
 function sendAppends<App>(
   state: RaftState<App>,
   log: Log,

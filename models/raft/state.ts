@@ -97,7 +97,10 @@ export function newestConfiguration<App>(state: RaftState<App>): RaftState<App>[
   return state.configurations[state.configurations.length - 1]!;
 }
 
-/** Raft 6: "a server always uses the latest configuration in its log, regardless of whether the entry is committed". */
+/**
+ * Returns the membership configuration that currently applies to this member. Raft 6: "a server always uses the latest
+ * configuration in its log, regardless of whether the entry is committed".
+ */
 export function inForce<App>(state: RaftState<App>): Configuration {
   return newestConfiguration(state).configuration;
 }

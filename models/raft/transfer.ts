@@ -47,7 +47,10 @@ export function sendTimeoutNowWhenCaughtUp<App>(state: RaftState<App>, effects: 
   return leader.leaseForfeited ? state : update(state, { leader: updateLeader(leader, { leaseForfeited: true }) });
 }
 
-/** Thesis 3.10: if it "does not complete after about an election timeout, the prior leader aborts the transfer". */
+/**
+ * Handles the leadership transfer timer. Thesis 3.10: if the transfer "does not complete after about an election
+ * timeout, the prior leader aborts the transfer".
+ */
 export function transferTimeout<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   const { leader } = state;
   if (leader === null || leader.leadTransferee === null) return state;

@@ -145,7 +145,7 @@ export interface RaftState<App> {
   readonly configurations: readonly { readonly index: Index; readonly configuration: Configuration }[];
   /** For candidates: the answers to their requests for votes. */
   readonly votes: readonly { readonly from: MemberId; readonly granted: boolean }[];
-  /** Null unless this member leads. */
+  /** The state that only a leader keeps. Null unless this member is the leader. */
   readonly leader: LeaderState | null;
   readonly pendingProposals: readonly PendingProposal[];
   /**
@@ -168,7 +168,10 @@ export interface RaftConfig {
   readonly electionTimeoutMaxUs: Micros;
   /** Members ask for pre-votes before they campaign, so one that was cut off does not raise the term (thesis 9.6). */
   readonly preVote: boolean;
-  /** A leader that does not hear from a quorum steps down, and members that hear from a leader ignore votes. */
+  /**
+   * Whether a leader that does not hear from a quorum steps down, and members that hear from a leader ignore vote
+   * requests.
+   */
   readonly checkQuorum: boolean;
   /**
    * `readIndex`: a quorum confirms the leader for each read (thesis 6.4). `lease`: the leader relies on its clock

@@ -7,7 +7,7 @@ import type { CriRequest, RuntimeContainer, RuntimeSandbox } from "./types.ts";
 
 type RequestOf<K extends CriRequest["kind"]> = CriRequest & { readonly kind: K };
 
-/** The exit code of a process that was ended by a signal is 128 plus the signal's number. */
+/** The exit code of a container that was killed by SIGKILL: 128 plus the signal's number. */
 const SIGKILL_CODE = 137;
 const SIGTERM_CODE = 143;
 
@@ -50,7 +50,7 @@ export function beginCreate(
   turn.state.operations = [...turn.state.operations, { id, from, request, dueNow }];
 }
 
-/** Whether this creation never finishes, by the behaviour of the image. */
+/** Whether the image's configured behaviour makes this creation of a container stall, so that it never finishes. */
 function stalls(turn: RuntimeTurn, { podUid, container, image }: RequestOf<"createContainer">): boolean {
   const { createStalls } = behaviourOf(turn.config, image);
   if (createStalls === 0) return false;

@@ -163,9 +163,9 @@ export interface RuntimeContainer extends ProgramEnd, ProbeFailures {
 /** All sandboxes and containers of a pod. */
 export interface PodSnapshot {
   readonly podUid: Uid;
-  /** Newest first. */
+  /** The pod's sandboxes, newest first. */
   readonly sandboxes: readonly RuntimeSandbox[];
-  /** In the order of their creation. */
+  /** The pod's containers, in the order of their creation. */
   readonly containers: readonly RuntimeContainer[];
 }
 
@@ -331,7 +331,7 @@ export interface RuntimeState {
   readonly incarnation: number;
   readonly version: number;
   readonly sandboxes: readonly RuntimeSandbox[];
-  /** In the order of their creation. */
+  /** The pod's containers, in the order of their creation. */
   readonly containers: readonly RuntimeContainer[];
   readonly images: readonly ImageName[];
   /** The number of ids given to sandboxes and containers since the boot. */

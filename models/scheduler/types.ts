@@ -252,7 +252,10 @@ export interface Decision {
   /** Where the search for nodes began, and the number that broke ties. */
   readonly start: number;
   readonly tieBreak: number;
-  /** The nodes that can take the pod, in the order of the search, with their scores. Empty if there was only one. */
+  /**
+   * The feasible nodes, in the order of the search, with their total scores. Empty if only one node was feasible, so
+   * that none was scored.
+   */
   readonly scores: readonly { readonly node: string; readonly total: number }[];
   /** The chosen node; empty if there is none. */
   readonly node: string;

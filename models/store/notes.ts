@@ -53,5 +53,5 @@ export const note = {
   watchResumedFromInstalledState: define("store/watch/behind-by-installed-state"),
 } as const;
 
-/** The names of all notes, in this order. */
+/** The names of all notes of a store member, in declaration order. */
 export const STORE_NOTES: readonly string[] = noteNames(note);

@@ -495,7 +495,9 @@ export interface ServerState {
    * holds the most recent ones, and `earlier` the ones before those.
    */
   readonly forwarded: { readonly term: Term; readonly ids: OrderedMap<true>; readonly earlier: OrderedMap<true> };
-  /** The consistent index of the last commit of the backend. */
+  /**
+   * The consistent index (the log index of the last applied command) at the time of the backend's last commit to disk.
+   */
   readonly committedIndex: number;
   /** The names of the timers that are set. */
   readonly timers: readonly string[];

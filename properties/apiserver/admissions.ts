@@ -1,4 +1,7 @@
-/** The creates of a run with their answers, and the policies that their server could know. */
+/**
+ * Tracks the create requests of a run with their responses, and the limit ranges, quotas and classes that the API
+ * server could have known when it admitted each.
+ */
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, CreateRequest, ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject, ObjectMeta } from "../../models/machinery/kinds/index.ts";
@@ -27,7 +30,7 @@ export interface Admission {
   readonly response: ApiResponse;
   /** The revision of the server's caches when the request was sent. */
   readonly knownFrom: Revision;
-  /** The policies of the namespace at each revision since then. */
+  /** The limit ranges, quotas and classes of the namespace at each revision since `knownFrom`. */
   readonly policies: readonly Policies[];
 }
 
@@ -88,7 +91,7 @@ export const admittedFromOf: (context: ClusterContext) => (pod: KubeObject) => R
   };
 });
 
-/** The names of the object that a request may create, or null. */
+/** Returns the `name` and `generateName` of the object that a request may create, or null if it creates none. */
 function createdBy(request: ApiRequest): Pick<ObjectMeta, "name" | "generateName"> | null {
   if (request.verb === "create") return request.subresource === "" ? request.object.metadata : null;
   return request.verb === "patch" && request.type === "apply" ? request : null;

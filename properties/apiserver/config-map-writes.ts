@@ -22,7 +22,7 @@ export function judgeConfigMapWrites(context: ClusterContext, judge: Judge, cust
   const calls = callLedgerOf(context);
   /** The custom resources that a server may have written without knowing their schema. */
   const untyped = new Set<ResourceName>();
-  /** The calls during which another one may have written the same object. */
+  /** The calls during which another call may have written the same object. */
   const racing = new WeakSet<ApiCall>();
   calls.listen({
     resources: ["configmaps", ...custom],

@@ -23,7 +23,7 @@ export const deletionsFollowOptions: ClusterProperty = {
     "kubernetes apiserver registry/rest/delete.go, BeforeDelete; pkg/registry/core/pod/strategy.go, CheckGracefulDelete; concepts, Pod Lifecycle, Termination of Pods",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** The deletions that may still be carried out. */
+    /** The pending requests that may still delete an object, by request ID. */
     const open = new Map<RequestId, ApiRequest>();
     calls.listen({
       called({ id, request }) {
@@ -127,7 +127,7 @@ function concerns(request: ApiRequest, key: string, object: KubeObject): boolean
   return keyOfRequest(named) === key && uid === object.metadata.uid;
 }
 
-/** A negative grace period counts as 1 s. */
+/** Returns a grace period in seconds, with a negative value replaced by 1. */
 function positive(seconds: number): number {
   return seconds < 0 ? 1 : seconds;
 }

@@ -4,8 +4,8 @@ import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
 /**
- * Checks the limits on requests in flight. A request may also be refused with 429 by a server whose caches are not
- * ready, and an eviction by a PodDisruptionBudget.
+ * Checks that the API server enforces its limits on requests in flight, and answers 429 only for a reason. Besides a
+ * limit, valid reasons are that the server's caches are not ready, or that a PodDisruptionBudget forbids an eviction.
  */
 export const inFlightLimitsHold: ClusterProperty = {
   id: "apiserver/in-flight-limits-hold",

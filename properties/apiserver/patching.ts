@@ -1,4 +1,7 @@
-/** A second, naive version of the three kinds of patch. */
+/**
+ * An independent, naive implementation of JSON patch, JSON merge patch and strategic merge patch, against which the API
+ * server is checked.
+ */
 import { type Fields, same } from "../cluster/objects.ts";
 
 type Holder = Record<string, unknown>;

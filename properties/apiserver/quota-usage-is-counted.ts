@@ -65,7 +65,10 @@ function objectsIn(informer: Informer | undefined): readonly KubeObject[] {
   return objects;
 }
 
-/** The quotas that are new or have new limits, and those that count an object which is gone or has ended. */
+/**
+ * Returns the quotas that the controller must recount after its informers changed from `before` to `after`: those that
+ * are new or have new limits, and those that count an object which was deleted or has terminated.
+ */
 function quotasToCount(before: readonly Informer[], after: readonly Informer[]): readonly ResourceQuota[] {
   const quotas = () => objectsIn(after.find(({ spec }) => spec.resource === "resourcequotas")) as ResourceQuota[];
   const found: ResourceQuota[] = [];

@@ -47,8 +47,8 @@ export type ChangeListener<O extends KubeObject = KubeObject> = (change: Change<
 const NONE: ReadonlyMap<string, never> = new Map<string, never>();
 
 /**
- * The objects in the store of a cluster, and the changes of each revision, as the first member applies them. Each value
- * is parsed once in a run. Listeners are called when all indexes are up to date.
+ * Records the objects in a cluster's store and the changes of each revision, at the moment when the first member of the
+ * store applies them. Each value is parsed once in a run. Listeners are called when all indexes are up to date.
  */
 export class ClusterLedger {
   /** The highest revision that some member has applied. */

@@ -118,7 +118,7 @@ function behavioursOf(processes: readonly ClusterProcess[]): readonly Behaviour[
   return [];
 }
 
-/** The earliest age at which a probe that always fails kills its container. */
+/** Returns the shortest time after a container's start at which a probe that always fails gets the container killed. */
 function patienceUs(probe: Probe | undefined): number {
   if (probe === undefined) return Infinity;
   const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = probe;

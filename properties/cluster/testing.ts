@@ -19,7 +19,7 @@ import { joinKey } from "./objects.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Objects of which a test gives only some fields. */
+/** The type of test objects, in which a test gives only some of the fields. */
 // biome-ignore lint/suspicious/noExplicitAny: tests write objects as manifests do.
 export type Loose = any;
 

@@ -111,7 +111,10 @@ export class Exemptions {
     return this.#placement.obstacleOf({ ...pod, spec: { ...pod.spec, nodeName: "" }, status: {} });
   }
 
-  /** Why the next pod of a workload would be exempt. This ignores what admission and its controller add to it. */
+  /**
+   * Returns why the next pod created from a workload's template would be exempt from converging, or null. Anything that
+   * admission or the workload's controller would add to the pod is ignored.
+   */
   ofTemplate({ object }: Stored): Reason | null {
     const { metadata, spec } = (object as ReplicaSet).spec.template;
     const { name, namespace } = object.metadata;

@@ -39,7 +39,10 @@ interface Refusal {
   readonly nodes: readonly string[];
 }
 
-/** The workloads whose controller was refused a new object or a changed claim, and has not succeeded since. */
+/**
+ * Tracks the workloads whose controller had a create, or an update of a claim, refused by admission, and has not
+ * succeeded since.
+ */
 export class Refusals {
   readonly #processes: readonly ClusterProcess[];
   readonly #ledger: ClusterLedger;

@@ -45,7 +45,10 @@ function isMirrored({ metadata }: EndpointSlice): boolean {
   return metadata.labels?.[SLICE_MANAGED_BY_LABEL] === MANAGER;
 }
 
-/** The Endpoints of a service, if they are to be mirrored. */
+/**
+ * Returns the Endpoints of a service if the mirroring controller must copy them into EndpointSlices, and otherwise
+ * undefined.
+ */
 function sourceOf(views: Views, key: string): Endpoints | undefined {
   const [service, endpoints] = [views.get<Service>("services", key), views.get<Endpoints>("endpoints", key)];
   const { labels, annotations } = endpoints?.metadata ?? {};

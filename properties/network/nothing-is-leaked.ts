@@ -55,7 +55,7 @@ function latestValue(context: ClusterContext, key: string): string | null {
   return value;
 }
 
-/** The part of the controller's state that is checked here. */
+/** The part of the node IPAM controller's state that the properties in this file check. */
 interface IpamState {
   readonly reserved: OrderedMap<string>;
   readonly known: OrderedMap<{ readonly blocks: readonly string[] }>;

@@ -57,7 +57,7 @@ interface Versions {
   readonly slices: number;
 }
 
-/** The versions that a DNS server knew. */
+/** The versions of services and EndpointSlices that a DNS server knew. */
 interface NameVersions extends Versions {
   readonly namespaces: number;
 }

@@ -51,7 +51,7 @@ function presentSlices(ledger: ClusterLedger): readonly EndpointSlice[] {
   return [...ledger.all<EndpointSlice>("endpointslices").values()].map(({ object }) => object);
 }
 
-/** All slices as they were before each of their changes since a time. */
+/** Returns the list of all EndpointSlices as it was before each change to a slice since `sinceUs`. */
 function slicesSince(ledger: ClusterLedger, sinceUs: Micros): readonly (readonly EndpointSlice[])[] {
   return ledger
     .changesBetween("endpointslices", 0, ledger.revision)
@@ -112,7 +112,10 @@ function wantedOf(
   return wanted && { cluster: addresses(wanted.cluster), local: addresses(wanted.local) };
 }
 
-/** The services for which it is undefined which of two endpoints counts. */
+/**
+ * Returns exemptions for the services in which two equally usable endpoints share an address, so that it is undefined
+ * which of them a proxy uses.
+ */
 function ambiguous(ledger: ClusterLedger, proxies: readonly ProxyState[]): readonly Exemption[] {
   const slices = presentSlices(ledger);
   const services = proxies.flatMap(({ kernel, config }) =>

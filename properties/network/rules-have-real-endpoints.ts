@@ -28,7 +28,7 @@ export const rulesHaveRealEndpoints: ClusterProperty = {
   },
 };
 
-/** The endpoints of a service at a version. */
+/** The endpoints that a service had in one version of its EndpointSlices. */
 interface Known {
   /** The pods by address: only ready ones if there are any. Pods on the host's network share an address. */
   readonly usable: ReadonlyMap<string, readonly string[]>;

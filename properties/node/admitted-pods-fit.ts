@@ -29,7 +29,10 @@ export const admittedPodsFit: ClusterProperty = {
     })),
 };
 
-/** Whether a pod has held its resources throughout the latest step, or since it was admitted in it. */
+/**
+ * Whether the kubelet must count a pod's requests as in use: the pod has held its resources throughout the latest step,
+ * or since it was admitted in that step.
+ */
 function mustHold({ before }: KubeletView, { uid, phase, cause, isRemoved }: PodWorker): boolean {
   if (phase === "sync") return true;
   const old = mapGet(before.workers, uid);

@@ -20,7 +20,7 @@ export const containersStartInOrder: ClusterProperty = {
     'kubernetes concepts, Init Containers: "Each init container must complete successfully before the next one starts"; Sidecar Containers; pkg/kubelet/kuberuntime/kuberuntime_container.go, computeInitContainerActions',
   monitor: (context) =>
     watchKubelets(context, (kubelet) => {
-      /** The sandboxes and names of the sidecars that have passed a startup probe. */
+      /** The sidecars that have passed a startup probe, each identified by its sandbox and its name. */
       const started = new Set<string>();
       return {
         asks(worker, request) {

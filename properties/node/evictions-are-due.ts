@@ -12,7 +12,7 @@ export const evictionsAreDue: ClusterProperty = {
     "kubernetes concepts, Node-pressure Eviction: hard eviction thresholds, eviction monitoring interval; pkg/kubelet/eviction/eviction_manager.go, synchronize, evictPod",
   monitor: (context) =>
     watchKubelets(context, (kubelet) => {
-      /** When a victim was last chosen, or has last stopped. */
+      /** When the kubelet last chose a pod to evict, or when an evicted pod last stopped. */
       let victimNow = -Infinity;
       return {
         changed(worker, old) {

@@ -25,7 +25,10 @@ export const startsAreNotLate: ClusterProperty = {
 
 function listen(kubelet: KubeletView): KubeletListener {
   const { config } = kubelet;
-  /** By pod: how many of its calls have failed, and until when it may wait for that. */
+  /**
+   * For each pod, the number of its runtime calls that have failed, and until when the kubelet may wait before it
+   * retries.
+   */
   const failed = new Map<Uid, { readonly times: number; readonly untilNow: Micros }>();
   /** The number of restarts, by pod and container. */
   const restarts = new Map<string, number>();

@@ -20,12 +20,12 @@ export const terminalPhaseAbsorbing: ClusterProperty = {
     "kubernetes pkg/kubelet/status/status_manager.go, checkContainerStateTransition and mergePodStatus; kubernetes#54499, #58711, #125410",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** The revision at which a pod got its terminal phase. */
+    /** The revision at which each pod got its terminal phase, by pod UID. */
     const endedAt = new Map<Uid, Revision>();
     /** By kubelet: the revision at its start, and the terminal phases that it has sent since. */
     const bootedAt = new Map<number, Revision>();
     const sent = new Map<number, Map<Uid, string>>();
-    /** Calls whose sender need not have known of another terminal phase. */
+    /** The calls whose sender may not have known that the pod already had another terminal phase. */
     const unaware = new WeakSet<ApiCall>();
     const isUnaware = ({ index, config, state }: ClusterProcess, key: string, patch: Pod) => {
       if (config.kind === "controllerManager") {

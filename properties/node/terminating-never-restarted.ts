@@ -56,7 +56,10 @@ export const terminatingNeverRestarted: ClusterProperty = {
   },
 };
 
-/** Whether the API shows no reason to terminate the pod. */
+/**
+ * Whether a restarted kubelet may run a pod again that it had begun to terminate, because the API shows no reason to
+ * terminate it.
+ */
 function mayForget(pod: Pod | undefined): boolean {
   return pod !== undefined && !isDeleting(pod) && !isTerminal(pod);
 }

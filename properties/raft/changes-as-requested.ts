@@ -30,7 +30,9 @@ export const changesAsRequested: RaftProperty = {
 type Request = Extract<RaftRequest, { readonly kind: "changeMembership" | "leaveJoint" }>;
 type Role = "voter" | "learner" | "none";
 
-/** The roles that a change applies to, and the role that it gives. */
+/**
+ * For each kind of membership change, the roles that the member may have before it, and the role that the member gets.
+ */
 const TRANSITIONS: Record<MembershipChange["kind"], { readonly from: readonly Role[]; readonly to: Role }> = {
   addVoter: { from: ["none"], to: "voter" },
   addLearner: { from: ["none"], to: "learner" },

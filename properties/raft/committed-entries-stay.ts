@@ -17,8 +17,8 @@ export const committedEntriesStay: RaftProperty = {
     'Raft 5.3: "A log entry is committed once the leader that created the entry has replicated it on a majority of the servers", which is to say that it stays there; etcd-io/raft 80615be',
   monitor(context) {
     /**
-     * Returns a running member that has committed the entry at `index` in term `byTerm` or earlier, and whose log still
-     * has the entry's term.
+     * Returns a running member whose current term is at most `byTerm`, that has committed the entry at `index`, and
+     * whose log still knows that entry's term.
      */
     function whoCommitted(index: Index, byTerm: Term): Member | undefined {
       return context.processes.find(

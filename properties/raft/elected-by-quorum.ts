@@ -24,7 +24,7 @@ export const electedByQuorum: RaftProperty = {
     'Raft 5.2: "A candidate wins an election if it receives votes from a majority of the servers in the full cluster for the same term"; Raft 6: "separate majorities from both the old and new configurations"',
   monitor(context) {
     const grants = new Map<Term, Grant[]>();
-    /** Votes of terms up to this one may be forgotten. */
+    /** The highest term whose votes the property may have discarded. */
     let forgotten: Term = 0;
 
     function forgetFirst(): void {

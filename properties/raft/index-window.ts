@@ -22,7 +22,7 @@ export class IndexWindow<T> {
     this.#context = context;
   }
 
-  /** The item of an index, or undefined. */
+  /** Returns the value stored for a log index, or undefined. */
   get(index: Index): T | undefined {
     return index < this.#base ? undefined : this.#items[index - this.#base];
   }

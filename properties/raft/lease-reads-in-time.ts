@@ -37,11 +37,11 @@ export const leaseReadsInTime: RaftProperty = {
   },
 };
 
-/** A leader has to remember at least this many rounds that no quorum has answered. */
+/** The minimum number of heartbeat rounds not yet answered by a quorum that a leader must keep track of. */
 const ROUNDS_MIN = 32;
 
 interface Lease {
-  /** The local time at which each round began that no quorum has answered yet. */
+  /** For each heartbeat round that no quorum has answered yet, the leader's local time when the round began. */
   readonly rounds: Map<number, Micros>;
   /** The latest round that each peer has answered. */
   readonly acked: Map<MemberId, number>;

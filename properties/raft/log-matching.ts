@@ -13,7 +13,8 @@ interface Seen {
 }
 
 /**
- * Raft fig. 3, Log Matching.
+ * Checks that two logs with an entry of the same index and term are identical up to that entry (Raft fig. 3, Log
+ * Matching).
  *
  * By induction over the index: if all entries of the same index and term have the same content, and the same term
  * before them, then logs that share such an entry are identical up to it. So each entry is compared only once, when it

@@ -6,9 +6,9 @@ import type { Member, RaftContext, RaftProperty } from "./raft-property.ts";
 import { graceUs } from "./settling.ts";
 
 /**
- * New entries may arrive all the time, so the property has a target: the leader's last index at some moment. When all
- * members have applied it, the target moves on. The property is pending until the first target is met, and whenever a
- * later one is not met within the grace time.
+ * Checks that all members eventually apply the leader's log. New entries may arrive all the time, so the property has a
+ * target: the leader's last index at some moment. When all members have applied it, the target moves on. The property
+ * is pending until the first target is met, and whenever a later one is not met within the grace time.
  */
 export const membersConverge: RaftProperty = {
   id: "raft/members-converge",

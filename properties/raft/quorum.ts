@@ -18,7 +18,7 @@ export function inForce(state: MemberState): Configuration {
   return configurations.length === 0 ? NO_CONFIGURATION : configurations[configurations.length - 1]!.configuration;
 }
 
-/** The index of the configuration in force. */
+/** Returns the log index of a member's latest configuration, which is the one in force. */
 export function inForceSince(state: MemberState): number {
   const { configurations } = state;
   return configurations.length === 0 ? 0 : configurations[configurations.length - 1]!.index;

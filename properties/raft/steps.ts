@@ -33,7 +33,10 @@ export function sentTo<Kind extends RaftMessage<unknown>["kind"]>(
   return undefined;
 }
 
-/** The kind of the step's response to its own request, or `nothing`. */
+/**
+ * Returns the kind of the response that a step gives to the client request that was its input, or `nothing` if it gives
+ * none.
+ */
 export function responseKind({ input, replies }: RaftStep): string {
   return replies.find(({ id }) => input.kind === "request" && id === input.id)?.response.kind ?? "nothing";
 }

@@ -24,7 +24,7 @@ export class Decided {
   readonly #shared: ReadonlySet<string>;
   #known: Known | null = null;
 
-  /** @param shared see {@link sharedWrites} */
+  /** @param shared the claims and volumes whose pending writes two pods have shared: see {@link sharedWrites} */
   constructor(
     process: ClusterProcess,
     decision: Decision,
@@ -39,7 +39,7 @@ export class Decided {
     this.nowUs = nowUs;
   }
 
-  /** A plugin has failed, so the decision says nothing about nodes. */
+  /** Whether a plugin failed with an error, in which case the decision says nothing about which nodes fit. */
   get isError(): boolean {
     const { node, message } = this.decision;
     return node === "" && !/nodes? (are )?available/.test(message);
@@ -55,7 +55,7 @@ export class Decided {
     return `${namespace}/${name}`;
   }
 
-  /** The scheduler's view at the time. */
+  /** The view of the cluster that the scheduler had when it made this decision. */
   get known(): Known {
     const { snapshot, nominations, pod, assumed } = this.decision;
     const counts = (object: KubeObject) =>

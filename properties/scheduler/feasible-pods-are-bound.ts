@@ -16,8 +16,8 @@ import {
 const READ = ["pods", "nodes", "namespaces", ...STORAGE_RESOURCES];
 
 /**
- * Whether a pod fits is decided from the objects in the store by a second implementation of the filters, whatever the
- * scheduler remembers.
+ * Checks that every waiting pod that fits on some node is eventually bound. An independent implementation of the
+ * filters decides from the objects in the store whether a pod fits, regardless of the scheduler's own state.
  */
 export const feasiblePodsAreBound: ClusterProperty = {
   id: "scheduler/feasible-pods-are-bound",

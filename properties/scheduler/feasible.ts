@@ -1,4 +1,4 @@
-/** Decides on which nodes a pod fits, by the naive implementation of the filters. */
+/** Decides on which nodes a pod fits, using the properties' own naive implementation of the scheduler's filters. */
 import type {
   Namespace,
   Node,

@@ -34,7 +34,10 @@ export const retriesAreOnTime: ClusterProperty = {
     const late = new Map<ProcessId, Lateness>();
     /** The state of each scheduler when its last attempt began. */
     const atAttempt = new Map<ProcessId, SchedulerState>();
-    /** Counts the steps in which the same entry of the queue is overdue. */
+    /**
+     * Whether a queued pod now counts as late. Each call counts the steps in which the same queue entry has been
+     * overdue.
+     */
     const isLate = (id: ProcessId, queued: QueuedPod, atUs: Micros): boolean => {
       const known = late.get(id);
       if (known?.queued !== queued) late.set(id, { queued, steps: 1, atUs });

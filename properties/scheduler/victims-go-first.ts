@@ -14,7 +14,7 @@ interface Duties {
   readonly outranked: Set<Uid>;
 }
 
-/** After these notes, a preemption need not go on. */
+/** The notes after which a scheduler need not complete a preemption that it has begun. */
 const ENDS = ["scheduler/preemption-failed", "scheduler/exited"];
 
 /**

@@ -1,4 +1,7 @@
-/** A second implementation of the choice of victims. */
+/**
+ * An independent implementation of how the scheduler chooses preemption victims, against which its decisions are
+ * checked.
+ */
 import type { Node, Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
 import { conditionOf, isDeleting, microsOf, selects } from "../cluster/objects.ts";
 import type { Decided } from "./decisions.ts";

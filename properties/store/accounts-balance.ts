@@ -18,7 +18,7 @@ export const accountsBalance: StoreProperty = {
     const ledger = storeLedgerOf(context);
     const history = committedHistoryOf(context);
     const accounts = new Set<Key>();
-    /** The revisions at which other writes changed an account, with its key. */
+    /** The writes to accounts that were not transfers, each identified by its revision and the account's key. */
     const deposits = new Set<string>();
     let checkedUpTo: Revision = 1;
 

@@ -35,7 +35,7 @@ export const clientLeaseIsCertain: StoreProperty = {
   }),
 };
 
-/** The latest time up to which a session can be certain of a lease after its next step. */
+/** Returns the latest time until which a session may consider its lease certainly valid after its next step. */
 function certainUntil({ lease, attempt }: Session, id: number, lastsUs: Micros): Micros {
   if (lease?.id !== id) return (attempt?.sentAt ?? Number.NEGATIVE_INFINITY) + lastsUs;
   return lease.renewal === null ? lease.validUntil : Math.max(lease.validUntil, lease.renewal.sentAt + lastsUs);

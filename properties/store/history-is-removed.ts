@@ -14,7 +14,7 @@ export const historyIsRemoved: StoreProperty = {
   source:
     'etcd, rpc.proto, Compact: "compacts the event history in the etcd key-value store. The key-value store should be periodically compacted or the event history will continue to grow indefinitely"',
   monitor(context) {
-    /** By process index: the content that was last found clean. */
+    /** For each member, by process index, the latest content in which no compacted history was left to remove. */
     const clean: (StoreState | undefined)[] = [];
     return {
       pending() {

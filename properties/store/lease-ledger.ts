@@ -66,7 +66,7 @@ export class LeaseLedger {
   /** The leases that currently exist, by ID. */
   readonly alive = new Map<LeaseId, LeaseRecord>();
   readonly #gone = new Map<LeaseId, LeaseRecord>();
-  /** When a member last took over the leases. */
+  /** When a new leader last took over the countdown of the leases. */
   primaryAt: Micros = 0;
   readonly #context: StoreContext;
   readonly #calls = new Map<RequestId, LeaseCall>();

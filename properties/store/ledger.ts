@@ -30,8 +30,8 @@ export interface LedgerListener extends CallListener<StoreOp> {
 }
 
 /**
- * The calls of a run and its committed commands, with the content that a sequential store has after these. All
- * properties of a run share it.
+ * Records the calls of a run and its committed commands, together with the content that a sequential store would have
+ * after those commands. All properties of a run share this ledger.
  */
 export class StoreLedger {
   readonly recorder: HistoryRecorder<StoreWorldTypes, StoreOp>;

@@ -4,7 +4,7 @@ import type { Key, LeaseId } from "../../models/store/types.ts";
 import { driftBoundOf, leaseLedgerOf } from "./lease-ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** A lock that a session believes it holds by a lease. */
+/** A session's belief that it holds a lock, which lasts as long as its lease. */
 interface Claim {
   readonly client: ProcessId;
   readonly lease: LeaseId;

@@ -2,8 +2,11 @@ import type { StoreWorldTypes } from "../../models/client/types.ts";
 import * as shared from "../../src/engine/checkers/shared-monitor.ts";
 import type { StoreContext } from "./store-property.ts";
 
-/** {@link shared.sharedByRun}, for the monitors of a store. */
+/** Wraps a factory so that all monitors of one store run share a single instance. See {@link shared.sharedByRun}. */
 export const sharedByRun: <S>(make: (context: StoreContext) => S) => (context: StoreContext) => S = shared.sharedByRun;
 
-/** {@link shared.SharedMonitor}, for the monitors of a store. */
+/**
+ * A monitor that several store properties share, and that receives each event only once. See
+ * {@link shared.SharedMonitor}.
+ */
 export class FedOnce extends shared.SharedMonitor<StoreWorldTypes> {}

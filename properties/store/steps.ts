@@ -25,7 +25,7 @@ export function auditMembers(context: StoreContext, inputs: readonly string[] | 
   return audit(context, inputs, (step) => (step.after.kind === "member" ? check(step as MemberStep) : null));
 }
 
-/** The call of a client that a step takes, or null. */
+/** Returns the client call that is the input of a member's step, or null if the input is something else. */
 export function callOf({ input }: MemberStep): { readonly id: RequestId; readonly request: StoreRequest } | null {
   return input.kind === "receive" && input.message.kind === "call" ? input.message : null;
 }

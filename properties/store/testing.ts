@@ -304,7 +304,7 @@ export class StoreDrill {
     return this;
   }
 
-  /** A client is asked to do a piece of work. */
+  /** Simulates an application's request to a client. */
   ask(client: string, id: string, body: ClientRequest): this {
     this.#monitor.onRequest?.(this.process(client), id, body);
     return this;

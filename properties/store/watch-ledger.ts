@@ -111,7 +111,7 @@ export class WatchLedger {
     this.#listeners.push(listener);
   }
 
-  /** The watch of a request, or undefined. */
+  /** Returns the watch that an application started with this request ID, or undefined. */
   work(id: RequestId): WatchWork | undefined {
     return this.#works.get(id);
   }

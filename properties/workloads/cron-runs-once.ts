@@ -6,7 +6,7 @@ import { controllerOf, keyOf } from "../cluster/objects.ts";
 import { MINUTE_US, scheduledTimeOf } from "./batch/cron-facts.ts";
 import { syncsOf } from "./batch/syncs.ts";
 
-/** The minute at which runs begin, counted from 1970. */
+/** The simulated start time of every run, in minutes since the Unix epoch. */
 const FIRST_UNIX_MINUTE = 29_453_760;
 
 /**

@@ -39,7 +39,10 @@ export const endpointsAreMirrored: ClusterProperty = {
   },
 };
 
-/** Endpoints that are being deleted get no new slices (reconciler.go, finalize). */
+/**
+ * Whether the Endpoints of a service are being deleted, in which case they get no new mirrored slices (reconciler.go,
+ * finalize).
+ */
 function isBeingDeleted(ledger: ClusterLedger, service: string): boolean {
   const stored = ledger.get("endpoints", service);
   return stored !== undefined && isDeleting(stored.object);

@@ -33,7 +33,7 @@ export const gcSparesLiveOwners: ClusterProperty = {
     });
     /** By UID: objects whose deletion was requested, and by which process. */
     const doomed = new Map<Uid, string>();
-    /** Objects whose deletion somebody else has requested, too. */
+    /** The UIDs of objects whose deletion a client other than the garbage collector has also requested. */
     const unwanted = new Set<Uid>();
     calls.ledger.on("*", ({ resource, key, before, after, revision }) => {
       const uid = before?.metadata.uid ?? "";

@@ -21,7 +21,9 @@ const NEW_US: Micros = 20 * 60_000_000;
 /** A Job whose deadline is at most this far away must end, whatever blocks its pods. */
 const NEAR_US: Micros = 30_000_000;
 
-/** How long the controller may take to remove the finalizer. */
+/**
+ * How long the Job controller may take to remove the tracking finalizer from a pod whose Job has finished or is gone.
+ */
 const KEPT_US: Micros = 10_000_000;
 
 /**

@@ -33,7 +33,7 @@ export class LateCreations {
     });
   }
 
-  /** Must be called for each new pod of the owner. */
+  /** Records that a pod of this owner was stored. Must be called for each new pod of the owner. */
   made(owner: Uid): void {
     for (const [id, process] of this.#open.get(owner) ?? []) {
       if (!this.#isLate(id, process)) continue;

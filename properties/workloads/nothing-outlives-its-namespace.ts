@@ -11,7 +11,7 @@ import { isDeleting, microsOf, namespaceOf } from "../cluster/objects.ts";
  */
 const GRACE_US: Micros = 10_000_000;
 
-/** The controller that deletes a namespace must have seen objects that are older than this. */
+/** The age from which an object must be known to the controller that deletes its namespace. */
 const KNOWN_US: Micros = 2_000_000;
 
 /**
@@ -26,7 +26,10 @@ export const nothingOutlivesItsNamespace: ClusterProperty = {
     'kubernetes concepts, Namespaces; pkg/controller/namespace/deletion: "deletes all objects in the given namespace"; kubernetes#36891',
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** An older object that was still being deleted when its namespace went. */
+    /**
+     * Describes an object that was old enough to be known to the namespace controller, and was still being deleted when
+     * its namespace was removed. Null if there is none.
+     */
     let left: string | null = null;
     ledger.on<Namespace>("namespaces", ({ key, after }) => {
       if (after !== null) return;

@@ -14,7 +14,10 @@ export type FieldsOf<T> = Readonly<Record<keyof T, Decoder>>;
 
 const { optional } = Schema;
 
-/** Sets the words after "expected" in the errors for a wrong type and for a missing field. */
+/**
+ * Returns the schema with a custom error text: `expected` follows the word "expected" in the errors for a wrong type
+ * and for a missing field.
+ */
 export const expecting = (expected: string, schema: Decoder): Decoder =>
   schema.annotate({ expected }).annotateKey({ expected });
 export const matching = (expected: string, accepts: (value: unknown) => boolean) =>

@@ -17,7 +17,7 @@ export function firstChangedEvent(recorded: string, lines: readonly TraceLine[])
   return null;
 }
 
-/** The links of a world, by lane. */
+/** The network links of a simulated world, indexed by lane. */
 export interface Links {
   get(lane: number): Link | null | undefined;
   set(lane: number, link: Link): unknown;

@@ -47,7 +47,11 @@ export const textOf = ({ text }: Source, node: Node | null | undefined): string 
 export const nameIn = (node: Node | null | undefined): string =>
   node?.type === "Identifier" ? node.name : node?.type === "StringLiteral" ? node.value : "";
 
-/** @throws Error with the file and line that cannot be parsed */
+/**
+ * Parses a source file into a syntax tree.
+ *
+ * @throws Error with the file and line that cannot be parsed
+ */
 function parseFile(path: string, text: string): Program {
   const plugins: ParserPlugin[] = [/\.[cm]?tsx?$/.test(path) ? "typescript" : "jsx", "decorators-legacy"];
   if (path.endsWith(".tsx")) plugins.push("jsx");

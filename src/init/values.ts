@@ -20,7 +20,7 @@ export class Thing {
    */
   readonly name: string;
   readonly fields = new Map<string, Value>();
-  /** The items of a list, or the arguments of the call that has returned this. */
+  /** The items of a list, or the arguments of the call that returned this value. */
   items: readonly Value[] = [];
   /** For a value that a package's method returned, the object on which that method was called. */
   receiver: Thing | undefined;

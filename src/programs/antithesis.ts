@@ -120,7 +120,7 @@ const hitsOfLines = new WeakMap<readonly string[], readonly AssertionHit[]>();
 
 function onHits(take: (hit: AssertionHit, host: string) => void): Monitor<ProgramTypes> {
   const check = ({ id, state }: ProcessView<ProgramTypes>) => {
-    // The processes of a cluster print nothing.
+    // `printed` may be missing, because the modelled processes of a cluster print nothing.
     const { printed } = state as Partial<ProgramTypes["state"]>;
     if (printed === undefined || printed.length === 0) return;
     const hits = hitsOfLines.get(printed) ?? printed.flatMap((line) => parseAssertionLine(line) ?? []);

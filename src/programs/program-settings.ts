@@ -25,7 +25,7 @@ export interface ProgramSettings {
    * `state.seen`.
    */
   readonly probe?: HttpRequest;
-  /** The older name of `probe`. */
+  /** The older name of the option `probe`: a request that is sent to every host while the system converges. */
   readonly look?: HttpRequest;
   /**
    * The CPU time after which a step counts as stalled, in milliseconds [5000]. The start of a program may take three

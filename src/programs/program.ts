@@ -60,7 +60,7 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
   readonly services?: Readonly<Record<ProcessId, Service>>;
   /** Services that the program also finds on `localhost`, at their usual ports: `["db"]` for `localhost:5432`. */
   readonly localhost?: readonly ProcessId[];
-  /** The older name of `services`. */
+  /** The older name of the option `services`: the databases and other programs that the tested program uses. */
   readonly neighbours?: Readonly<Record<ProcessId, Service>>;
   /**
    * Kinds of fault to inject (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog, terminate,

@@ -27,7 +27,7 @@ const NODE_RULES: Readonly<Record<string, readonly string[]>> = {
   events: ["create", "update", "patch"],
 };
 
-/** Administrators. They may do everything, as may the components of the control plane. */
+/** The user names of administrators. Like the components of the control plane, they may do everything. */
 const POWERFUL = ["admin", "kubernetes-admin"];
 
 /** The node of a kubelet's user, or null for any other user. */

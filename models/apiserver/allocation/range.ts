@@ -44,8 +44,8 @@ export interface Range {
   /** The number of items. */
   readonly size: number;
   /**
-   * The number of items at the start that are reserved for services that ask for a certain item. Others get them only
-   * when nothing else is free (KEP-3070).
+   * The number of addresses or ports at the start of the range that are reserved for services that request a specific
+   * one. Other services get them only when nothing else is free (KEP-3070).
    */
   readonly staticBand: number;
   readonly used: Bits;

@@ -14,8 +14,8 @@ import { heldIP, heldPorts } from "./service.ts";
 const REPAIR_INTERVAL_US: Micros = 180_000_000;
 
 /**
- * An item that no service uses is freed when it is seen for the third time, because a service that has taken it may not
- * be written yet (numRepairsBeforeLeakCleanup).
+ * The number of repair runs that must find an allocated address or port unused before it is freed. It is not freed at
+ * once, because the service that allocated it may not be written yet (numRepairsBeforeLeakCleanup).
  */
 const SIGHTINGS_MAX = 3;
 /** How often a write is tried (retry.DefaultBackoff). */

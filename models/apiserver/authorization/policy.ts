@@ -10,8 +10,8 @@ export function isBuiltIn({ metadata }: KubeObject): boolean {
 }
 
 /**
- * Returns the built-in roles and bindings, grouped by resource. Every call parses the table again, because most
- * clusters never need it.
+ * Returns the built-in roles and bindings, grouped by resource. The table is parsed on each call and not in advance,
+ * because most clusters never need it.
  */
 export function builtInPolicy(): ReadonlyMap<ResourceName, readonly KubeObject[]> {
   const policy = new Map<ResourceName, KubeObject[]>();

@@ -94,7 +94,10 @@ export function hasTrigger(trigger: string, object: KubeObject): boolean {
   return trigger === `${NODE}=${(object as Pod).spec.nodeName ?? ""}`;
 }
 
-/** The requirements of a field selector that the trigger does not check. */
+/**
+ * Returns the requirements of a field selector other than the watch's trigger, which is the object name or node name by
+ * which the watch is indexed.
+ */
 export function beyondTrigger(fields: FieldSelector, trigger: string): FieldSelector {
   return trigger === ""
     ? fields

@@ -293,7 +293,10 @@ function keptMeta(object: KubeObject, old: KubeObject): KubeObject {
   return copyWith(object, { metadata: copyWith(object.metadata, carried) });
 }
 
-/** Sets the generation, which clients cannot change (rest.BeforeUpdate). */
+/**
+ * Returns an updated object with its `metadata.generation` set by the server, because clients cannot change it
+ * (rest.BeforeUpdate).
+ */
 function counted(
   object: KubeObject,
   old: KubeObject,

@@ -251,7 +251,10 @@ export function validateDriverName(name: Place): void {
   name.check((text) => dnsSubdomain(text.toLowerCase()));
 }
 
-/** The metadata of a template for claims has only labels and annotations (ValidateTemplateObjectMeta). */
+/**
+ * Validates the metadata of a claim template, which may contain only labels and annotations
+ * (ValidateTemplateObjectMeta).
+ */
 export function validateTemplateMeta(meta: Place): void {
   validateAnnotations(meta.at("annotations").value as StringMap | undefined, `${meta.path}.annotations`, meta.errors);
   validateLabels(meta.at("labels").value as StringMap | undefined, `${meta.path}.labels`, meta.errors);

@@ -50,8 +50,8 @@ export function validateContainers(
 }
 
 /**
- * Containers must not share a port of the host. Init containers are checked one by one, because they run one after the
- * other (AccumulateUniqueHostPorts).
+ * Checks that containers do not share a host port. Init containers are checked one by one, because they run one after
+ * the other (AccumulateUniqueHostPorts).
  */
 function validateHostPorts(containers: readonly Container[], field: string, errors: Errors): void {
   const taken = new Set<string>();
@@ -197,7 +197,9 @@ function validateRestarts({ restartPolicy, restartPolicyRules = [] }: Container,
 
 const PROBES = ["livenessProbe", "readinessProbe", "startupProbe", "lifecycle"] as const;
 
-/** An init container that runs to its end has no probes and no hooks (validateInitContainers). */
+/**
+ * Checks that an init container that is not a sidecar has no probes and no lifecycle hooks (validateInitContainers).
+ */
 function validateNoProbes(container: Container, field: string, errors: Errors): void {
   for (const name of PROBES)
     if (container[name] !== undefined)
@@ -223,7 +225,9 @@ function validatePorts(ports: readonly ContainerPort[], field: string, errors: E
   });
 }
 
-/** A mount needs a volume of the pod and a path of its own (ValidateVolumeMounts). */
+/**
+ * Checks that each volume mount of a container names a volume of the pod and has a unique path (ValidateVolumeMounts).
+ */
 function validateMounts(container: Place, around: Surroundings): void {
   const mounts = container.at("volumeMounts");
   const paths = new Set<string>();

@@ -152,7 +152,7 @@ export function validateJobTemplateUpdate(template: PodTemplateSpec, old: Job, e
   validateImmutable(template.spec, withDirectivesOf(before.spec, template.spec), "spec.template.spec", errors);
 }
 
-/** The old pod spec with the scheduling fields and the resources of the new one. */
+/** Returns the old pod spec with the scheduling directives and the container resources of the new one. */
 function withDirectivesOf(old: PodSpec, spec: PodSpec): PodSpec {
   const { affinity, nodeSelector: _, tolerations: __, schedulingGates: ___, ...rest } = old;
   const { nodeSelector, tolerations, schedulingGates } = spec;

@@ -28,7 +28,7 @@ export function validateAnnotations(annotations: StringMap | undefined, field: s
   if (bytes > ANNOTATIONS_BYTES_MAX) errors.push(tooLong(field, ANNOTATIONS_BYTES_MAX));
 }
 
-/** All fields of an owner reference are required (apimachinery api/validation validateOwnerReference). */
+/** Checks that an owner reference has all its required fields (apimachinery api/validation validateOwnerReference). */
 function validateOwnerReference(reference: OwnerReference, field: string, errors: Errors): void {
   const at = (name: string) => `${field}.${name}`;
   if (!reference.apiVersion || !/^([^/]*\/)?[^/]+$/.test(reference.apiVersion))

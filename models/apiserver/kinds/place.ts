@@ -18,8 +18,8 @@ import type { NameCheck } from "./meta.ts";
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * A value in a decoded object, with its path and the errors so far. As in Go, a missing value reads as the zero value
- * of its type.
+ * A validation cursor: a value in a decoded object, with its field path and the errors found so far. As in Go, a
+ * missing value reads as the zero value of its type.
  */
 export class Place {
   readonly value: unknown;
@@ -164,7 +164,10 @@ export class Place {
     return size <= most;
   }
 
-  /** No two items of a list may have the same text or, with `field`, the same text in that field. */
+  /**
+   * Reports a Duplicate error if two items of the list are the same string or, with `field`, have the same string in
+   * that field.
+   */
   unique(field?: string): void {
     const seen = new Set<string>();
     for (const item of this.items) (field === undefined ? item : item.at(field)).addTo(seen);

@@ -5,7 +5,10 @@ import { mapped, mappedList } from "./fill.ts";
 import { dnsSubdomain, ipAddress, qualifiedName } from "./names.ts";
 import { type Place, top } from "./place.ts";
 
-/** A status that leaves out the QoS class or an observed generation keeps the old one (preserveOldObservedGeneration). */
+/**
+ * Returns the updated pod with the old QoS class and observed generations wherever its new status omits them
+ * (preserveOldObservedGeneration).
+ */
 export function withKeptStatus(pod: Pod, old: Pod): Pod {
   if (pod.status === old.status) return pod;
   const kept = <T extends object>(now: T, before: object | undefined, name: string): T => {

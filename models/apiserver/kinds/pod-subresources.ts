@@ -9,7 +9,11 @@ import { isOfWindows } from "./security.ts";
 
 const LISTS = ["containers", "initContainers"] as const;
 
-/** @param validatePod checks a whole pod */
+/**
+ * Returns the rules for the `resize` and `ephemeralcontainers` subresources of a pod.
+ *
+ * @param validatePod validates a whole pod
+ */
 export function podSubresources(
   validatePod: (pod: Pod, errors: Errors) => void,
 ): NonNullable<KindRules<Pod>["subresources"]> {

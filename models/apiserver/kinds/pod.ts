@@ -262,7 +262,10 @@ function immutablePart(spec: PodSpec, old: PodSpec): object {
   };
 }
 
-/** Affinities to other pods. They cannot change, even while the pod has scheduling gates. */
+/**
+ * Returns a pod's affinity and anti-affinity to other pods. These cannot change, even while the pod has scheduling
+ * gates.
+ */
 function podAffinity({ affinity }: PodSpec): object {
   const { nodeAffinity: _, ...rest } = affinity ?? {};
   return rest;

@@ -4,7 +4,7 @@ import { validateNotNegative, validateOneOf } from "./common.ts";
 import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
 import { matching, portName, portNumber } from "./names.ts";
 
-/** The ways in which a probe or a hook can act. */
+/** The actions that a probe or a lifecycle hook can specify, such as `exec` and `httpGet`. */
 interface Handler {
   readonly exec?: { readonly command?: readonly string[] };
   readonly httpGet?: {

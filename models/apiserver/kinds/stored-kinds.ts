@@ -1,4 +1,4 @@
-/** Kinds that the server only checks and stores. */
+/** The kinds that the API server validates and stores, but that no simulated component acts on. */
 
 import type { ResourceName } from "../../machinery/api.ts";
 import { resourceOfKind } from "../../machinery/resources.ts";

@@ -76,7 +76,7 @@ function whyRefused(budget: string, { conditions, currentHealthy, desiredHealthy
   return message === "" ? currently : `${currently} (${condition?.reason ?? ""}): ${message}`;
 }
 
-/** The status of a budget whose last disruption was taken. */
+/** Returns the status of a PodDisruptionBudget after an eviction has used up its last allowed disruption. */
 function exhausted(turn: ServerTurn, status: BudgetStatus): BudgetStatus {
   const old = findCondition(status.conditions, "DisruptionAllowed");
   const { observedGeneration } = status;

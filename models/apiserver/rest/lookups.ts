@@ -46,7 +46,7 @@ function newPodOf(request: ApiRequest): Referring | null {
   return request.verb === "patch" && request.type === "apply" ? (request.patch as Referring | null) : null;
 }
 
-/** Saves the objects that the store has found in the flight. Returns false if the store call has failed. */
+/** Records on the request the objects that the store has found. Returns false if the store call has failed. */
 export function lookedUp(turn: ServerTurn, flight: FlightDraft, response: CallOutcome): boolean {
   if (response === null || response.kind !== "txn") return false;
   flight.listed = response.responses.flatMap((one) =>

@@ -97,8 +97,8 @@ export function getAnswered(turn: ServerTurn, flight: Flight, response: CallOutc
 }
 
 /**
- * The store has answered with a page of a list. Only objects that pass the selectors count for the limit, so further
- * pages, each twice as large, are read until the limit is reached (etcd3/store.go, GetList).
+ * Handles the store's response with one page of a list. Only objects that pass the selectors count for the limit, so
+ * further pages, each twice as large, are read until the limit is reached (etcd3/store.go, GetList).
  */
 export function pageAnswered(
   turn: ServerTurn,

@@ -80,7 +80,7 @@ function continueTaking(turn: ServerTurn, flight: FlightDraft, [job, move]: JobS
   }
 }
 
-/** Makes the call to the store that a job needs next. */
+/** Sends the store the read or write that an allocation job for a service's addresses and ports needs next. */
 function askForRange(
   turn: ServerTurn,
   flight: FlightDraft,

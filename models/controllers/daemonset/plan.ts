@@ -174,7 +174,9 @@ function pairOf(
   return { newPod, oldPod };
 }
 
-/** The update cannot continue, because a pod is on a node that the cache does not have. */
+/**
+ * The error that stops a DaemonSet's rolling update, because a daemon pod is on a node that is missing from the cache.
+ */
 export interface UpdateError {
   readonly error: string;
 }

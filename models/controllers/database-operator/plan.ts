@@ -44,7 +44,10 @@ function tearDown(database: Database, { pods, claims }: Instances): Step {
   return claims.size > 0 ? WAIT : { kind: "tornDown" };
 }
 
-/** Deletes surplus instances from the highest ordinal, and each claim when its pod is gone. */
+/**
+ * Returns the next step for removing a database's surplus instances, or null if there is none. Instances are deleted
+ * from the highest ordinal down, and each claim once its pod is gone.
+ */
 function surplus({ spec }: Database, { pods, claims }: Instances): Step | null {
   const ordinals = [...new Set([...pods.keys(), ...claims.keys()])].sort((one, other) => other - one);
   for (const ordinal of ordinals) {
@@ -59,7 +62,10 @@ function surplus({ spec }: Database, { pods, claims }: Instances): Step | null {
   return null;
 }
 
-/** Creates the claim of an instance, and then its pod. Waits for objects that are being deleted. */
+/**
+ * Returns the next step for adding a database's missing instances, or null if there is none: first create an instance's
+ * claim, and then its pod. Waits for objects that are being deleted.
+ */
 function missing({ spec }: Database, { pods, claims }: Instances): Step | null {
   let waits = false;
   for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {

@@ -31,7 +31,7 @@ export type DeploymentStep =
   | { readonly kind: "rolloutStatus" }
   | { readonly kind: "fail"; readonly error: string };
 
-/** A sync in progress. */
+/** The working state of a Deployment sync: the Deployment, its ReplicaSets, and the steps that are left. */
 export interface Work {
   /** The Deployment, as this sync last read or wrote it. */
   readonly deployment: Deployment;

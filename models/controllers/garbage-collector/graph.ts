@@ -13,7 +13,7 @@ export interface Identity {
   readonly kind: string;
   readonly name: string;
   readonly uid: Uid;
-  /** Empty for cluster-scoped objects. */
+  /** The object's namespace, or an empty string for a cluster-scoped object. */
   readonly namespace: string;
   /**
    * The resource of the object's kind. Undefined if the node is virtual (known only from references) and its kind has
@@ -27,7 +27,7 @@ export interface GraphNode {
   readonly owners: readonly OwnerReference[];
   readonly virtual: boolean;
   readonly beingDeleted: boolean;
-  /** Whether it is being deleted in the foreground, which deletes its dependents first. */
+  /** Whether the object is being deleted in the foreground, which deletes its dependents first. */
   readonly deletingDependents: boolean;
 }
 

@@ -26,8 +26,8 @@ export function onlyReplacesFailed(job: Job): boolean {
 }
 
 /**
- * Whether a Job counts a pod as failed. A terminating pod that has not succeeded counts too, unless the Job only
- * replaces failed pods; otherwise it would be replaced again and again (isPodFailed).
+ * Whether a Job counts a pod as failed (isPodFailed). A terminating pod that has not succeeded counts too, because it
+ * would otherwise be replaced again and again. That does not apply to a Job that replaces only failed pods.
  */
 export function isPodFailed(pod: Pod, job: Job): boolean {
   if (pod.status?.phase === "Failed") return true;

@@ -93,7 +93,11 @@ function wantedAddress({ addressPrefix }: ServiceLbConfig, { spec }: Service): s
   return `${addressPrefix}.${(spec.clusterIP ?? "").split(".").slice(2).join(".")}`;
 }
 
-/** Patches the service with this UID (patchStatus, addFinalizer, removeFinalizer). */
+/**
+ * Sends the patch for `step`, which adds the finalizer, removes it, or sets the status. The patch includes the
+ * Service's UID, so that it cannot apply to a later Service with the same name (patchStatus, addFinalizer,
+ * removeFinalizer).
+ */
 function patch(service: Service, step: ServiceLbTask["step"], config = SERVICE_LB_DEFAULTS): Result {
   const { namespace = "", name, uid = "", finalizers = [] } = service.metadata;
   const call = (change: Json, subresource: "" | "status" = ""): Result => ({

@@ -23,7 +23,7 @@ export interface Claim<O extends KubeObject = KubeObject> {
   readonly left: readonly ClaimStep<O>[];
   /** Whether the API, and not only the cache, has confirmed that the owner exists and is not being deleted. */
   readonly checked: boolean;
-  /** The first error, or empty. */
+  /** The first error from adopting or releasing an object, or an empty string if there was none. */
   readonly error: string;
 }
 

@@ -27,8 +27,8 @@ export function awaitOwnWrites(turn: Turn, key: string): Outcome<never> | null {
 }
 
 /**
- * Records the resourceVersion of a write made for an owner (to its status, a pod or a claim), so that later syncs wait
- * for the cache to catch up.
+ * Records the resourceVersion of a write made for an owner, such as a status update, a pod creation or an adoption, so
+ * that later syncs wait for the cache to catch up.
  */
 export function wrote(turn: Turn, owner: KubeObject, response: ApiResponse | null): void {
   const written = objectOf(response);

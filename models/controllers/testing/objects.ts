@@ -92,7 +92,7 @@ export function inPhase(pod: Pod, phase: PodPhase, now: Time, isReady = phase ==
   return { ...pod, status: { ...pod.status, phase, conditions: withCondition(pod.status?.conditions, ready, now) } };
 }
 
-/** The pod on a node. */
+/** Returns a copy of the pod that is bound to the node `nodeName`. */
 export function onNode(pod: Pod, nodeName: string): Pod {
   return { ...pod, spec: { ...pod.spec, nodeName } };
 }

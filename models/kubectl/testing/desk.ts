@@ -57,7 +57,7 @@ export class Desk {
     this.run();
   }
 
-  /** Sends a command, runs until nothing is left to do, and returns the answer. */
+  /** Sends a command to kubectl, runs the simulation until nothing is left to do, and returns kubectl's response. */
   ask(command: Command, session = 0): KubectlResponse | undefined {
     const id = this.begin(command, session);
     this.run();

@@ -56,7 +56,10 @@ export function change(client: Client): Draft<ApiState> {
   return copy;
 }
 
-/** Changes several fields of the state. Assigning the fields of {@link change} is faster. */
+/**
+ * Replaces the client's state by a copy with `changes` applied. Assigning the fields of the copy from {@link change} is
+ * faster.
+ */
 export function keep(client: Client, changes: Partial<ApiState>): void {
   Object.assign(change(client), changes);
 }

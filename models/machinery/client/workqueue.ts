@@ -21,7 +21,10 @@ export interface WorkQueue {
   readonly line: OrderedMap<string>;
   /** The last sequence number that was assigned to a waiting key. */
   readonly places: number;
-  /** Keys that need to be processed: those in the line, and those that were added while they are being processed. */
+  /**
+   * The keys that need to be processed: those that wait in `line`, and those that were added again while they are being
+   * processed.
+   */
   readonly dirty: OrderedMap<true>;
   readonly processing: OrderedMap<true>;
   /** Keys that will be added later, by time and key. */

@@ -15,7 +15,7 @@ import {
   lastAddress,
 } from "./cidr.ts";
 
-/** The blocks that are in use. An immutable value; plain data. */
+/** The CIDR blocks of a cluster's range that are allocated to nodes. An immutable value; plain data. */
 export interface CidrSet {
   /** The cluster's range: `10.244.0.0/16`. */
   readonly cluster: string;

@@ -1,4 +1,4 @@
-/** The routes of a node: which node has which block of addresses. An immutable value; plain data. */
+/** A node's routing table, which says which node owns each CIDR block. An immutable value; plain data. */
 import { emptyOrderedMap, mapDelete, mapGet, mapSet, type OrderedMap } from "../../kernel/index.ts";
 import { parseAddressSloppy, unmapped } from "./address.ts";
 import { cidrAround, formatCidr, parseCidrSloppy } from "./cidr.ts";

@@ -57,7 +57,7 @@ export class FakeStore {
 interface FakeWatch {
   readonly id: string;
   readonly client: ProcessId;
-  /** The client has the events up to this revision. */
+  /** The revision up to which the watch's events have been sent to the client. */
   sent: number;
   sequence: number;
 }

@@ -93,7 +93,7 @@ function renderResponse(response: RaftResponse): string {
   }
 }
 
-/** `term:command`, `term:noop` or `term:(voters)`. */
+/** Renders a log entry as `term:command`, `term:noop` or `term:(voters)`. */
 function renderEntry(entry: Entry): string {
   switch (entry.kind) {
     case "command":

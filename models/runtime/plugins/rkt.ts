@@ -5,7 +5,7 @@ export const rkt: RuntimePlugin = {
   name: "rkt",
   /** To restart a container, the kubelet restarts its pod (rkt.go, SyncPod). */
   restartUnit: "pod",
-  /** Pods keep running, because systemd manages them. */
+  /** Pods survive a restart of the runtime process, because systemd manages them. */
   survivesDaemon: () => true,
   releasesNameOnCancel: true,
   /** Equal container names do not conflict, because each run of a pod has its own UUID. */

@@ -94,7 +94,7 @@ function isSamePlace(one: Node, two: Node): boolean {
   );
 }
 
-/** A node with all of its pods. */
+/** A node with all of its pods, as input for updating a snapshot. */
 export interface Placed {
   readonly node: Node;
   readonly pods: readonly PodInfo[];

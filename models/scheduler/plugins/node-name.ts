@@ -1,7 +1,7 @@
 import type { Plugin } from "../framework/plugin.ts";
 import { unresolvable } from "../framework/status.ts";
 
-/** A pod that names its node can go nowhere else (plugins/nodename/node_name.go). */
+/** The NodeName plugin: a pod that sets `spec.nodeName` fits only on that node (plugins/nodename/node_name.go). */
 export const nodeName: Plugin = {
   name: "NodeName",
   canRefuse: ({ pod }) => (pod.pod.spec.nodeName ?? "") !== "",

@@ -1,7 +1,10 @@
 import type { Plugin } from "../framework/plugin.ts";
 import { unresolvable } from "../framework/status.ts";
 
-/** A pod with scheduling gates is not tried (plugins/schedulinggates/scheduling_gates.go). */
+/**
+ * The SchedulingGates plugin: a pod is kept out of the active queue while it has scheduling gates
+ * (plugins/schedulinggates/scheduling_gates.go).
+ */
 export const schedulingGates: Plugin = {
   name: "SchedulingGates",
   preEnqueue: ({ pod }) => {

@@ -1,6 +1,7 @@
 /**
- * A second implementation of admission policies, for ConfigMaps and the expressions of `expressions.ts` (kubernetes
- * reference, Validating Admission Policy; Mutating Admission Policy).
+ * An independent implementation of admission policies, against which the API server is checked. It covers ConfigMaps
+ * and the expressions of `expressions.ts` (kubernetes reference, Validating Admission Policy; Mutating Admission
+ * Policy).
  */
 import { selects } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
@@ -14,7 +15,7 @@ interface Outcome {
   readonly data: Value;
   /** The reasons why the policies deny the write. */
   readonly denials: readonly string[];
-  /** The bindings that must warn. */
+  /** The policy bindings that must produce a warning for the write. */
   readonly warners: readonly string[];
 }
 

@@ -246,7 +246,10 @@ function hasOwnSelector({
   );
 }
 
-/** The spec of a template without its resources, and without the fields that direct scheduling. */
+/**
+ * Returns the spec of a pod template without its resource requirements and its scheduling directives, such as the node
+ * selector and tolerations.
+ */
 function undirected({ spec }: Value): object {
   const bare = (containers: readonly Value[] = []) => containers.map((one) => ({ ...one, resources: undefined }));
   const directives = { nodeSelector: undefined, tolerations: undefined, schedulingGates: undefined };

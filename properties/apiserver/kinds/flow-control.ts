@@ -143,7 +143,7 @@ const FLOW_SCHEMA: KindRules = {
   statusChanges: [conditions],
 };
 
-/** The bits of a hash from which shuffle sharding deals a hand (apiserver util/shufflesharding). */
+/** The number of hash bits from which shuffle sharding picks a flow's queues (apiserver util/shufflesharding). */
 const HASH_BITS = 60;
 
 const queuing = object(

@@ -93,7 +93,9 @@ export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, is
   return { kind: "valid", object: isOfStatus ? null : object, isCertain };
 }
 
-/** A manifest of the kind in a namespace, or in none if the kind has none. */
+/**
+ * Returns a manifest of the kind with the given body. It is placed in `namespace`, unless the kind is cluster-scoped.
+ */
 function placed(rules: KindRules, namespace: string, body: Value): Value {
   const { apiVersion, kind } = rules;
   const isPlaced = resourceOfRules(rules).namespaced && kind !== DEFINITION.kind;
@@ -116,7 +118,7 @@ export function subjectOf(rules: KindRules, namespace: string): Value | null {
   return rules.subject === undefined ? null : placed(rules, namespace, merged(rules.shape.sample, rules.subject));
 }
 
-/** All examples of changes, as merge patches. */
+/** Returns all example updates from a kind's rules, as merge patches. */
 export function patchesOf({ changes = [], statusChanges = [] }: KindRules) {
   return [
     ...changes.flatMap(({ examples }) => examples).map((patch) => ({ patch })),

@@ -90,7 +90,10 @@ export const JOB_STATUS_CHANGES: readonly Rule[] = [
 const started = { startTime: "2026-01-01T00:00:00Z" };
 const conditions = (...types: string[]) => types.map((type) => ({ type, status: "True" }));
 
-/** Jobs for which the examples of changes have different verdicts, each as a patch of the sample. */
+/**
+ * Jobs in different states, each given as a patch of the sample Job, for which the example updates get different
+ * verdicts.
+ */
 export const JOB_STATES: readonly object[] = [
   { spec: { suspend: true } },
   { spec: { suspend: true }, status: { ...started, conditions: conditions("Suspended") } },

@@ -159,7 +159,10 @@ const USES: Readonly<Record<string, (spec: Value) => boolean>> = {
   loadBalancerClass: isBalanced,
 };
 
-/** An update drops the unchanged fields that only the old type needs (core/service/strategy.go, dropTypeDependentFields). */
+/**
+ * Returns an updated Service without the unchanged fields that only its old type needs, which the server drops
+ * (core/service/strategy.go, dropTypeDependentFields).
+ */
 function withoutUnused(service: Value, { spec: old }: Value): Value {
   const spec = { ...service.spec };
   for (const [name, isUsed] of Object.entries(USES))

@@ -42,7 +42,10 @@ const AMOUNT = /^((requests\.|limits\.)?(cpu|memory|ephemeral-storage)|requests\
 const COUNTED =
   /^(pods|resourcequotas|replicationcontrollers|secrets|configmaps|persistentvolumeclaims|services(\.nodeports|\.loadbalancers)?)$/;
 
-/** The resources without a domain that a quota with a scope may limit. */
+/**
+ * For each quota scope, a pattern for the standard resource names (those without a domain) that a quota with this scope
+ * may limit.
+ */
 const SCOPES: Readonly<Record<string, RegExp>> = {
   Terminating: COMPUTE,
   NotTerminating: COMPUTE,

@@ -124,6 +124,6 @@ export interface KindRules {
   readonly isPartial?: boolean;
   /** Whether only an API server with CEL checks the kind. Clusters with the default admission plugins have one. */
   readonly needsCel?: boolean;
-  /** A merge patch of the sample that gives the object which runs create as the target for the examples of updates. */
+  /** A merge patch that turns the sample into the object that runs create as the target for the example updates. */
   readonly subject?: object;
 }

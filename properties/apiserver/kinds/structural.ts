@@ -77,7 +77,7 @@ function constraintsOf(node: Value): readonly Value[] {
   });
 }
 
-/** Whether the schema has each field that a constraint mentions. */
+/** Whether a schema declares every field that a subschema in `allOf`, `anyOf`, `oneOf` or `not` mentions. */
 function declares(schema: Value, constraint: Value): boolean {
   return (
     schema !== undefined &&

@@ -26,9 +26,9 @@ interface Probed {
   result: boolean | null;
 }
 
-/** The probes that a kubelet has made, and what follows from their outcomes. */
+/** The probes that a kubelet has run for each container, and the results that follow from their outcomes. */
 export class ProbeHistory {
-  /** How often a result has changed. */
+  /** The number of times that the result of any probe has changed. */
   changes = 0;
   readonly #byContainer = new Map<string, Partial<Record<ProbeKind, Probed>>>();
 

@@ -6,7 +6,10 @@ import type { KubeletListener } from "./watch.ts";
 /** Describes what is wrong with a pod status, or returns null if it is correct. `old` is the previous status. */
 export type StatusCheck = (worker: PodWorker, status: PodStatus, old: PodStatus | undefined) => string | null;
 
-/** Checks each new status, and the latest one of an idle worker whenever the kubelet has learnt something since. */
+/**
+ * Returns a listener that applies `check` to each new pod status. It also checks the latest status of an idle pod
+ * worker again whenever the kubelet has received new information since.
+ */
 export function checkStatuses(kubelet: KubeletView, check: StatusCheck): KubeletListener {
   const checked = new Map<Uid, { readonly snapshot: object; readonly pod: object; readonly changes: number }>();
   const reported = (worker: PodWorker, status: PodStatus, old: PodStatus | undefined) => {

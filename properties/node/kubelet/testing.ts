@@ -6,13 +6,15 @@ import { containerOf } from "../testing.ts";
 
 export const S = 1_000_000;
 
-/** When the kubelet has started. */
+/** The wall-clock time at which the kubelet under test starts. */
 export const START = "2026-01-01T00:00:00Z";
 
 const empty = () => emptyOrderedMap<Loose>();
 const UID = "Pod-web";
 
-/** A container of the pod `web`, which has started with its kubelet. Its id is its name. */
+/**
+ * Returns a runtime container of the test pod `web`, which started at the same time as its kubelet. Its ID is its name.
+ */
 export function real(name: string, more: Loose = {}): Loose {
   return containerOf("web", { id: name, container: name, createdAt: 0, startedAt: 0, startedNow: 0, ...more });
 }

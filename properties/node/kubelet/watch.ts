@@ -13,7 +13,7 @@ import { KubeletView, type Outcome } from "./view.ts";
 /** When this timer fires, a kubelet does everything that is due. */
 const TIMER = "kubelet";
 
-/** The least time between two ticks. */
+/** The minimum time between two calls of a listener's `tick` callback. */
 const TICK_US = 500_000;
 
 /** Listens to one kubelet until it crashes. The hooks of a step are called in this order. */
@@ -40,7 +40,7 @@ export interface KubeletListener {
 
 type Listen = (kubelet: KubeletView) => KubeletListener;
 
-/** The monitor of one property. */
+/** The registration of one property that watches kubelets: its context, and the function that creates its listeners. */
 interface Watcher {
   readonly context: ClusterContext;
   readonly listen: Listen;
@@ -48,7 +48,7 @@ interface Watcher {
 
 type HookName = keyof KubeletListener;
 
-/** Calls one hook of all listeners that have it, in their order. */
+/** Returns a function that calls the named callback of every listener that has it, in the order of the listeners. */
 function joinHooks<Name extends HookName>(
   view: KubeletView,
   listeners: readonly { readonly context: ClusterContext; readonly listener: KubeletListener }[],

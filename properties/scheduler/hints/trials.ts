@@ -78,7 +78,7 @@ function withoutAffinity(pod: Pod): Pod {
   return affinity === undefined ? pod : { ...pod, spec };
 }
 
-/** The list with this version of the changed object. */
+/** Returns the list with the changed object replaced by the given version. */
 function replaced<O extends KubeObject>(
   list: readonly O[],
   { before, after }: Change,

@@ -4,7 +4,7 @@ import { containersOf } from "../../cluster/containers.ts";
 import { quantityOf, requestOf } from "../../cluster/objects.ts";
 import { asHeld, showsResources } from "../../cluster/resizes.ts";
 
-/** Scores count these amounts for a container that requests none (pkg/scheduler/util/pod_resources.go). */
+/** The requests that scoring assumes for a container that states none (pkg/scheduler/util/pod_resources.go). */
 const ASSUMED = { cpu: "100m", memory: "200Mi" } as const;
 
 /**

@@ -12,7 +12,7 @@ export interface Storage {
   readonly claims: ReadonlyMap<string, PersistentVolumeClaim>;
   readonly volumes: readonly PersistentVolume[];
   readonly classes: ReadonlyMap<string, StorageClass>;
-  /** The limits that drivers have on nodes. */
+  /** The CSINode objects, which hold the volume limit of each CSI driver on a node. */
   readonly csiNodes?: readonly CSINode[];
   readonly attachments?: readonly VolumeAttachment[];
 }

@@ -15,7 +15,7 @@ type MetricStatus = Partial<
   Record<"resource" | "containerResource", { readonly current: { averageValue?: string; averageUtilization?: number } }>
 >;
 
-/** The reason of each condition that a sync sets. */
+/** The `reason` of each condition that a sync of an autoscaler sets, by condition type. */
 export type Reasons = Readonly<Partial<Record<"AbleToScale" | "ScalingActive" | "ScalingLimited", string>>>;
 
 /**

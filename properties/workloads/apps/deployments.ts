@@ -37,7 +37,10 @@ export function byAge({ metadata: one }: ReplicaSet, { metadata: two }: ReplicaS
   return `${one.creationTimestamp} ${one.name}` < `${two.creationTimestamp} ${two.name}` ? -1 : 1;
 }
 
-/** The oldest set with the template of the Deployment. */
+/**
+ * Returns the Deployment's new ReplicaSet: the oldest one with the Deployment's pod template, or undefined if there is
+ * none.
+ */
 export function newSetOf({ spec }: Deployment, sets: readonly ReplicaSet[]): ReplicaSet | undefined {
   const template = templateOf(spec.template);
   return sets.toSorted(byAge).find((set) => same(templateOf(set.spec.template), template));

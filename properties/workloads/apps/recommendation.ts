@@ -1,4 +1,7 @@
-/** The replicas that metrics ask for (kubernetes pkg/controller/podautoscaler/replica_calculator.go). */
+/**
+ * Computes the replica count that an autoscaler's metrics ask for (kubernetes
+ * pkg/controller/podautoscaler/replica_calculator.go).
+ */
 import type { AutoscalerConfig } from "../../../models/controllers/horizontal-pod-autoscaler/types.ts";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { HorizontalPodAutoscaler, MetricSpec, Pod } from "../../../models/machinery/kinds/index.ts";

@@ -27,7 +27,10 @@ function oldestFirst(revisions: readonly ControllerRevision[]): ControllerRevisi
   return revisions.toSorted((one, two) => one.revision - two.revision || (age(one) < age(two) ? -1 : 1));
 }
 
-/** The latest revision with the template of its owner. */
+/**
+ * Returns the update revision of a StatefulSet or DaemonSet: the latest ControllerRevision that has its current pod
+ * template.
+ */
 export function updateRevisionOf(owner: Versioned, revisions: readonly ControllerRevision[]) {
   return oldestFirst(revisions).findLast((revision) => same(templateIn(revision), owner.spec.template));
 }
@@ -37,7 +40,10 @@ export function revisionsIn({ owner, moments }: Sync<Versioned>): ControllerRevi
   return moments[0]!.view.membersOf(REVISIONS, owner);
 }
 
-/** The revision of the template that a sync has written or read, or else the one in its cache. */
+/**
+ * Returns the update revision for a sync: the ControllerRevision for the current pod template that the sync has written
+ * or read, or else the one in its cache.
+ */
 export function updateRevisionIn(sync: Sync<Versioned>): ControllerRevision | undefined {
   const answered = sync.exchanges.flatMap(({ request, response }) =>
     request.resource === REVISIONS && request.verb !== "delete" ? (objectOf<ControllerRevision>(response) ?? []) : [],

@@ -114,7 +114,10 @@ function goes({ spec }: StatefulSet, pod: string, claim: KubeObject | undefined)
   return isDeleting(claim) || (isOfOldPod && spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete");
 }
 
-/** A claim of a pod that has the wrong owner in a view, and that the sync has not written. */
+/**
+ * Returns the name of a claim of the pod that has the wrong owner in `view`, and that the sync has not written. Returns
+ * undefined if there is none.
+ */
 function neglectedClaim(sync: Sync<StatefulSet>, pod: string, view: View): string | undefined {
   const { owner: set } = sync;
   return claimNames(set, pod).find((claim) => {

@@ -56,7 +56,10 @@ export interface Exchange {
 /** A sync that makes at least one request. */
 export interface Sync<O extends KubeObject = KubeObject> {
   readonly process: ClusterProcess;
-  /** The identity under which the manager leads. Another leader remembers nothing of this one. */
+  /**
+   * The leader election identity of the controller manager that runs the sync. A later leader remembers nothing from an
+   * earlier one.
+   */
   readonly leader: string;
   /** The settings of the controller. */
   readonly config: unknown;
@@ -148,7 +151,10 @@ export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun(() => new
  */
 export type Judge<O extends KubeObject> = (sync: Sync<O>, request: ApiRequest, moment: Moment) => string | null;
 
-/** A monitor that is violated by a request that no moment of its sync justifies. */
+/**
+ * Returns a monitor that reports a violation if a controller sends a request that is not justified at any moment of its
+ * sync.
+ */
 export function judgeRequests(
   context: ClusterContext,
   judges: { readonly [C in ControllerName]?: Judge<Subjects[C]> },

@@ -63,7 +63,10 @@ function overdueRun(cron: CronJob, jobs: readonly Job[], { view, timerWall, last
   return isUnseen || wasRefused(lastSync(keyOf(cron))) ? null : `without its run of ${timeOf(at)}`;
 }
 
-/** The latest run, unless it has missed its deadline or its name is taken. */
+/**
+ * Returns the latest scheduled time for which a CronJob should start a Job. Returns null if there is none, if its
+ * starting deadline has passed, or if the Job's name is taken.
+ */
 function dueRun(cron: CronJob, jobs: readonly Job[], wall: Micros): Micros | null {
   const at = latestRun(cron, wall);
   if (at === null || isTooLate(cron, at, wall)) return null;

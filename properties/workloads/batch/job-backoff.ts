@@ -39,7 +39,7 @@ function streakOfIndex(pod: Pod): Streak {
   return { failures: earlier + 1, lastAt: finishTimeOf(pod) };
 }
 
-/** The best evidence of when a pod ended (backoff_utils.go, getFinishedTime). */
+/** Returns the best available estimate of when a pod terminated (backoff_utils.go, getFinishedTime). */
 export function finishTimeOf({ metadata, spec, status }: Pod): Micros {
   const isSidecar = (name: string) => spec.initContainers?.find((one) => one.name === name)?.restartPolicy === "Always";
   const sidecars = (status?.initContainerStatuses ?? []).filter(({ name }) => isSidecar(name));

@@ -20,7 +20,7 @@ import {
   uidOf,
 } from "../../cluster/objects.ts";
 
-/** The condition that announces the end of a Job. */
+/** The condition that announces that a Job will succeed or fail, before its pods have stopped. */
 export interface Ending {
   readonly type: "SuccessCriteriaMet" | "FailureTarget";
   readonly reason: string;
@@ -66,7 +66,7 @@ export class JobFacts {
     return this.job.spec.backoffLimitPerIndex !== undefined;
   }
 
-  /** Whether a pod that is being deleted keeps its place until it has ended. */
+  /** Whether the Job replaces a pod that is being deleted only after that pod has terminated. */
   get waitsForTerminating(): boolean {
     return this.job.spec.podReplacementPolicy === "Failed";
   }
@@ -111,7 +111,7 @@ export class JobFacts {
     return this.#actionFor(pod) !== "Ignore";
   }
 
-  /** The failed pods from which the next pod of an index may take its number of failures. */
+  /** Returns the failed pods of a completion index from which the index's next pod may inherit its failure count. */
   predecessorsOf(index: number | null): readonly Pod[] {
     if (!this.limitsEachIndex || index === null || this.#hasEnded(index)) return [];
     const ofIndex = this.pods.filter((pod) => this.indexOf(pod) === index);
@@ -215,7 +215,7 @@ export function totalOf({ status }: Job, outcome: "succeeded" | "failed"): numbe
   return (status?.[outcome] ?? 0) + (status?.uncountedTerminatedPods?.[outcome]?.length ?? 0);
 }
 
-/** Whether the status lists a pod to be counted. */
+/** Whether a Job's status lists the pod in `uncountedTerminatedPods`. */
 export function isListed({ status }: Job, pod: Pod): boolean {
   const { succeeded = [], failed = [] } = status?.uncountedTerminatedPods ?? {};
   return succeeded.includes(uidOf(pod)) || failed.includes(uidOf(pod));

@@ -72,7 +72,7 @@ class JobSyncs {
     return this.#latest.get(`${manager} ${key}`);
   }
 
-  /** The facts of a Job by the caches of a leader. */
+  /** Returns the facts about a Job and its streak of pod failures, according to a leader's caches. */
   factsOf(leader: Leader, view: View, job: Job): Pick<JobSync, "facts" | "streak"> {
     const { released, streak } = this.#memoryOf(leader, job);
     const informer = view.informer("pods");

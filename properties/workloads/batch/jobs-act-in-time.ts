@@ -48,8 +48,8 @@ export const jobsActInTime: ClusterProperty = {
 };
 
 /**
- * Whether a pod has no controller, or its Job has finished or is gone (kubernetes#108752). In the last case, the
- * controller may wait until the garbage collector has deleted the pod.
+ * Whether no running Job tracks a pod any more: the pod has no controller, or its Job has finished or is gone
+ * (kubernetes#108752). If the Job is gone, the controller may wait until the garbage collector has deleted the pod.
  */
 function isAbandoned(pod: Pod, { view }: Poll): boolean {
   const owner = controllerOf(pod);

@@ -1,4 +1,7 @@
-/** Follows the syncs of the controllers of this folder: their requests, the answers, and their caches at each request. */
+/**
+ * Follows the syncs of the batch controllers, such as those of Jobs, CronJobs and disruption budgets: their requests,
+ * the responses, and their caches at each request.
+ */
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ControllerManagerState, ControllerSlot } from "../../../models/controllers/types.ts";
 import { type Micros, mapEntries, mapHas, type ProcessId } from "../../../models/kernel/index.ts";

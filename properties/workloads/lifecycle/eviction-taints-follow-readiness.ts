@@ -43,7 +43,7 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
     });
     /**
      * The NoExecute taints that the controller saw when it last certainly knew of a ready node. In a full disruption it
-     * removes only these, and no later ones.
+     * is expected to remove these, but not taints that were added later.
      */
     let seen: readonly string[] = [];
     const idOf = (node: Node) => JSON.stringify([node.metadata.uid, taintsOf(node).filter(evicts)]);
@@ -102,7 +102,7 @@ function followZoneSizes(term: Term, health: NodeHealth): SizesOf {
   const members = new Map<string, Set<string>>();
   const sizes = new Map<string, Set<number>>();
   const groupOf = (node: Node | undefined) => (node !== undefined && isCounted(node) ? zoneOf(node) : null);
-  /** Returns the members of a zone that are about to change, and records their number if the zone may be disrupted. */
+  /** Returns a zone's set of nodes just before it is changed, and records the zone's size if it may be disrupted. */
   const changing = (zone: string) => {
     const names = members.get(zone) ?? new Set();
     members.set(zone, names);

@@ -30,7 +30,10 @@ export const garbageGoesAtOnce: ClusterProperty = {
   source:
     "kubernetes concepts, Garbage Collection, Cascading deletion; pkg/controller/garbagecollector/graph_builder.go, processGraphChanges",
   monitor: eachTerm((term) => {
-    /** By owner: what the informers showed before the list or the events in which its foreground deletion began. */
+    /**
+     * For each owner UID, the contents of the informers before the list or the events in which the owner's foreground
+     * deletion began.
+     */
     const waiting = new Map<Uid, Views>();
     term.onSeen("*", (_key, before, after) => {
       const isWaiting = after !== undefined && awaits(after, FOREGROUND);

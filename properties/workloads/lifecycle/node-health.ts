@@ -39,7 +39,7 @@ export function zoneOf({ metadata: { labels } }: Node): string {
   return `${labels?.[REGION_LABEL] ?? ""}/${labels?.[ZONE_LABEL] ?? ""}`;
 }
 
-/** Whether a node counts for the state of its zone. */
+/** Whether a node counts when the controller decides whether its zone is disrupted. */
 export function isCounted({ metadata }: Node): boolean {
   return metadata.labels?.[EXCLUDE_DISRUPTION_LABEL] === undefined;
 }
@@ -84,7 +84,7 @@ export class NodeHealth {
     });
   }
 
-  /** How long a node may be silent. */
+  /** Returns how long a node may send no heartbeat before the controller sets it to Unknown. */
   graceOf(node: Node): Micros {
     return readinessOf(node) === "none"
       ? this.#term.setting(NODE_LIFECYCLE, "nodeStartupGraceUs", 60_000_000)
@@ -100,7 +100,10 @@ export class NodeHealth {
     return this.#nodes.get(name)?.signs ?? 0;
   }
 
-  /** Whether the controller may take a node to have one of these states. A silent node may count as Unknown. */
+  /**
+   * Whether the controller may believe that a node's readiness is one of `states`. A node without recent heartbeats may
+   * count as Unknown.
+   */
   mayBe(name: string, ...states: readonly Readiness[]): boolean {
     const health = this.#nodes.get(name);
     if (health === undefined) return true;
@@ -130,7 +133,7 @@ export class NodeHealth {
     return counted.length > 0 && counted.every(({ metadata }) => this.isLost(metadata.name));
   }
 
-  /** Whether the controller may take all zones to be without a ready node. */
+  /** Whether the controller may believe that no zone has a ready node. */
   mayBeFullDisruption(): boolean {
     const counted = this.#term.views.all<Node>("nodes").filter(isCounted);
     return counted.length > 0 && counted.every(({ metadata }) => this.mayBe(metadata.name, "False", "Unknown", "none"));

@@ -75,7 +75,10 @@ function followCauses(term: Term, health: NodeHealth): (node: string) => boolean
     health.mayBeFullDisruption();
 }
 
-/** A pod that was ready when its node failed, and has been ready since. */
+/**
+ * A pod that the controller has not yet marked as not ready: it was ready when its node failed, and has been ready
+ * since.
+ */
 interface Unmarked {
   readonly nodeName: string;
   /**

@@ -1,4 +1,4 @@
-/** Which volumes suit which claims (component-helpers storage/volume, FindMatchingVolume). */
+/** Decides which PersistentVolumes can satisfy which claims (component-helpers storage/volume, FindMatchingVolume). */
 import type {
   PersistentVolumeClaim as Claim,
   Pod,

@@ -37,7 +37,7 @@ export class Sync {
     return this.exchanges.findLast(isIt)?.response ?? null;
   }
 
-  /** The last version of an object that an answer has shown. */
+  /** Returns the latest version of an object that the sync has received in a response, or undefined. */
   told<O extends KubeObject>(resource: ResourceName, key: string): O | undefined {
     for (const { request, response } of this.exchanges.toReversed()) {
       const object = response === null ? null : objectAnswered(response);

@@ -52,8 +52,8 @@ export const tolerationsLastTheirTime: ClusterProperty = {
           );
     });
     /**
-     * The keys of pods that a relist has shown in place of a tainted pod of the same name, whose eviction may still be
-     * scheduled.
+     * The keys of pods that a relist has shown in place of a pod of the same name that was under a NoExecute taint, and
+     * whose eviction may still be scheduled.
      */
     const successors = new Set<string>();
     term.onSeen<Pod>("pods", (key, before, after) => {

@@ -14,7 +14,10 @@ import { versionOf } from "../lifecycle/views.ts";
 
 const CONTROLLER = "serviceaccount-token";
 const ACCOUNTS = "serviceaccounts";
-/** The controller looks again this often while its cache lacks an account that the server has. */
+/**
+ * The interval at which the token controller checks again while its cache lacks a service account that the API server
+ * has.
+ */
 const RECHECK_US = 1_000_000;
 
 interface Secret extends KubeObject {

@@ -74,7 +74,8 @@ export class ValueSource {
       if (seed !== undefined && path !== undefined && samePlainData(this.#store(sample(path, 1)[0]), value))
         return sample(`${path}:0`, SHRINKS_MAX).map((less, i) => ({ value: less, seed, path: `${path}:${i}` }));
     } catch {
-      // The arbitrary has changed since the scenario was stored.
+      // Regenerating the value fails if the arbitrary has changed since the scenario was stored. Fall back to shrinking
+      // without fast-check's context.
     }
     if (!arbitrary.canShrinkWithoutContext(value)) return [];
     return [...arbitrary.shrink(value, undefined).take(SHRINKS_MAX)].map((less) => ({ value: less.value }));

@@ -61,7 +61,7 @@ export interface ClientCall<T extends MachineTypes> extends HistoryEntry {
 export interface RecordedOperation<Input = unknown, Output = unknown> extends HistoryEntry {
   readonly name: string;
   readonly input: Input;
-  /** Undefined unless the outcome is `ok`. */
+  /** The result of the operation. Undefined unless the outcome is `ok`. */
   readonly output: Output | undefined;
 }
 

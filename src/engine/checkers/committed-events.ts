@@ -65,7 +65,7 @@ export class CommittedEvents {
   }
 }
 
-/** Whether a version says that the key was deleted. */
+/** Whether a version of a key is a tombstone, which records that the key was deleted. */
 export function isTombstone({ version }: KeyValue): boolean {
   return version === 0;
 }

@@ -8,7 +8,7 @@ import type { Property } from "./property.ts";
 /** The parts of a process that reveal which model it runs. */
 export interface ProcessSample {
   readonly config: unknown;
-  /** Null before its first boot. */
+  /** The state of the process, or null before its first boot. */
   readonly state: unknown;
 }
 

@@ -3,7 +3,7 @@ import type { SequentialModel } from "./history.ts";
 /** Whether the witness (the order in which the system applied operations) explains the response to a call. */
 export type WitnessVerdict = { readonly kind: "explained" } | { readonly kind: "unexplained"; readonly reason: string };
 
-/** A call without an answer. */
+/** A call that was invoked and is still waiting for its response. */
 interface OpenCall {
   /**
    * The earliest position in the witness order at which the call can take effect: after all calls that were answered

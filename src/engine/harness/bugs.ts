@@ -68,7 +68,7 @@ export function applyEdits({ name, edits }: Patch, file: string, source: string)
     }, source);
 }
 
-/** Where a text occurs, from `start` up to but not including `end`. */
+/** An occurrence of an edit's text in a source file, from offset `start` up to but not including `end`. */
 interface Occurrence {
   readonly start: number;
   readonly end: number;

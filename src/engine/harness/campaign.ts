@@ -232,7 +232,7 @@ export function describeError(error: unknown): string {
 /** The runs that show a known finding. */
 export interface KnownRuns {
   readonly runs: number;
-  /** The properties that they violate. */
+  /** The ids of the properties that these runs violate. */
   readonly properties: readonly string[];
   readonly first: KnownRun;
 }

@@ -18,7 +18,10 @@ const SLICE_EVENTS = 2_000;
 
 type AnyMachine = Machine<MachineTypes>;
 
-/** A call of a machine in the run, and its result. */
+/**
+ * A recorded call of a machine in the run, with its result. The call is repeated on each variant, to compare the
+ * results.
+ */
 interface Call {
   readonly make: (machine: AnyMachine) => unknown;
   readonly result: unknown;

@@ -76,7 +76,7 @@ export class DivergenceFinder implements TraceSink {
   readonly #recorded: string;
   /** The next event to compare with the recorded one. */
   #next = 0;
-  /** The latest entry. It has the final hash of its event only if it is the last entry of that event. */
+  /** The latest trace entry. Its hash is the final hash of its event only if no further entry of that event follows. */
   #last: TraceEntry | null = null;
   #found: TraceLine | null = null;
 
@@ -94,7 +94,7 @@ export class DivergenceFinder implements TraceSink {
   /** Ends the search. Returns the last line of the first event that differs, or null if none does. */
   end(): TraceLine | null {
     if (this.#last !== null) this.#compare(this.#last);
-    // The run ended before an event that was recorded.
+    // If the run ended before all recorded events had happened, report its last entry as the point of divergence.
     if (this.#next * 8 < this.#recorded.length && this.#last !== null) this.#found ??= traceLineOf(this.#last);
     return this.#found;
   }

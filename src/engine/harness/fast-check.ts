@@ -20,7 +20,7 @@ export function runSeedOf(seed: number, index: number): number {
   return mix(mix(seed ^ 0x5bd1e995) + index) | 0;
 }
 
-/** Wellons' lowbias32, a bijection of 32 bits. */
+/** Scrambles a 32-bit integer with Wellons' lowbias32 hash, which is a bijection. */
 function mix(value: number): number {
   let h = value | 0;
   h = Math.imul(h ^ (h >>> 16), 0x7feb352d);

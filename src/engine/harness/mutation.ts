@@ -61,7 +61,10 @@ export type MutantOutcome =
   /** Survived: runs execute the mutated code, but no run was seen to change. */
   | (Comparison & { readonly kind: "unchanged" })
   | { readonly kind: "unreached" }
-  /** `timedOut` includes runs that a property could not decide. `run` is null if the mutant could not be loaded. */
+  /**
+   * A run with the mutant crashed or timed out. `timedOut` includes runs that a property could not decide. `run` is
+   * null if the mutant could not be loaded.
+   */
   | {
       readonly kind: "crashed" | "timedOut";
       readonly suite: string;

@@ -11,7 +11,7 @@ type Path = readonly (string | number)[];
 /** A validation error in a value, with the path at which it occurs. */
 export interface ValidationError {
   readonly path: Path;
-  /** Says what was expected. */
+  /** The error message, which says what was expected. */
   readonly message: string;
 }
 

@@ -11,7 +11,7 @@ export interface ShrinkResult {
   readonly violation: Violation;
   /** How many times a scenario was executed. */
   readonly executions: number;
-  /** The events of all these executions. */
+  /** The total number of events in all executions during shrinking. */
   readonly events: number;
   /** Whether the budget ran out while there may have been something left to remove. */
   readonly exhausted: boolean;

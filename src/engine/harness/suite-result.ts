@@ -69,7 +69,7 @@ export function suiteResultOf(
   };
 }
 
-/** The fields of a result that only some suites have. */
+/** Returns the optional fields of a suite's result, which only some suites have. */
 export function notesOf({
   clients,
   remarks,

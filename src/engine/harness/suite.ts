@@ -24,7 +24,10 @@ export interface Profile {
    * together.
    */
   readonly episodesMax: number;
-  /** If true, a campaign runs only those saved scenarios whose file names begin with `regression-`. */
+  /**
+   * If true, a campaign runs only those of the named scenarios (the files in `scenarios/<suite>`) whose file names
+   * begin with `regression-`.
+   */
   readonly regressionsOnly?: boolean;
 }
 

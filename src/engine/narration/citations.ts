@@ -113,7 +113,7 @@ function remember(map: Map<string, StoryLine[]>, key: string, line: StoryLine): 
   if (map.size > KEYS_MAX) map.delete(map.keys().next().value!);
 }
 
-/** The verb of a line: `commits`, `answers`. */
+/** Returns the verb of a narrated line, such as `commits` or `answers`, which serves as the kind of the line. */
 function kindOf({ what }: StoryLine): string {
   return what.split(" ", 1)[0]!;
 }

@@ -68,7 +68,7 @@ function weightOf(words: string): Weight {
   // Give these lines the lowest weight, because every message to a process that is down produces one.
   if (/ finds it (down|dead)$/.test(words)) return WEIGHT.plumbing;
   if (words === "heal") return WEIGHT.change;
-  // The line of the fault already says this.
+  // Give these lines a low weight, because the line about the fault already says the same.
   if (/^(paused$|killed$|power lost)/.test(words)) return WEIGHT.detail;
   return /^operation /.test(words) ? WEIGHT.detail : WEIGHT.turn;
 }

@@ -16,7 +16,9 @@ export class RelevanceScorer {
   readonly #aliases: ReadonlyMap<string, string>;
   /** The processes that a fault has targeted. */
   readonly #faultTargets = new Set<string>();
-  /** The first line about each name of the explanation: its creation, or the request for it. */
+  /**
+   * For each name in the explanation, the first line about it: the creation of the object, or the request to create it.
+   */
   readonly #origins = new Set<StoryLine>();
 
   constructor(lines: readonly StoryLine[], incident: StorySubject, chain: ReadonlyMap<number, number>) {

@@ -8,7 +8,7 @@ export function repeatKeyOf({ who, whom = "", what, same }: StoryLine): string {
   return `${who} ${whom} ${same ?? what}`;
 }
 
-/** Counts the repeats of lines. */
+/** Counts how often each narrated line is repeated in a run, so that a story can fold the repeats into one line. */
 export class RepeatCounter {
   readonly #lines: readonly StoryLine[];
   readonly #byKey: ReadonlyMap<string, readonly StoryLine[]>;

@@ -25,7 +25,9 @@ export interface MarkdownOptions {
   readonly coverage?: string | undefined;
 }
 
-/** A part of the summary. If not all parts fit, those with the lowest rank stay. */
+/**
+ * A section of the Markdown summary. If not all sections fit into the size limit, those with the lowest rank are kept.
+ */
 interface Section {
   readonly rank: number;
   readonly text: string;

@@ -89,7 +89,10 @@ export class Disk<T extends MachineTypes> {
     this.#crashes = other.#crashes;
   }
 
-  /** Ends a fault that makes fsyncs hang. True if an fsync of this incarnation can now continue. */
+  /**
+   * Ends one fault that makes fsyncs hang. Returns true if a hanging fsync of this incarnation of the process can now
+   * continue.
+   */
   letGo(incarnation: number): boolean {
     if (--this.hung > 0 || this.hangsIn !== incarnation) return false;
     this.hangsIn = null;

@@ -20,7 +20,7 @@ export class WorldEvent<T extends MachineTypes> implements ScheduledItem {
   /** The kind of the event, as a value of {@link EVENT}. */
   declare readonly kind: number;
   declare readonly lane: number;
-  /** The process that it happens to; null for an action of the scenario. */
+  /** The process that receives the event, or null for an action of the scenario. */
   declare readonly process: Process<T> | null;
   /** The incarnation of the process that the event is addressed to, or {@link ANY_INCARNATION}. */
   declare readonly incarnation: number;
@@ -90,7 +90,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   status: "up" | "down" | "dead" = "down";
   apart = false;
   incarnation = 0;
-  /** Whether its host is up, even if the process is not. */
+  /** Whether the process's host is up, even if the process is not. */
   hasPower = true;
   state: T["state"] = null;
   /** Bits of {@link STALL}. While any is set, effects wait in `pending` and inputs in `inbox`. */
@@ -141,7 +141,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
     return timer;
   }
 
-  /** The key of the random draws of one of its timers. */
+  /** Returns the key of the random stream of one of this process's timers. */
   keyOf(timer: Timer<T>): StreamKey {
     timer.key ??= streamKey(this.#seed, `timer/${this.id}/${timer.name}`);
     return timer.key;
@@ -205,7 +205,9 @@ export class EventCopies<T extends MachineTypes> {
   readonly #processes: readonly Process<T>[];
   readonly #known = new Map<WorldEvent<T>, WorldEvent<T>>();
 
-  /** @param processes those of the other world, in the same order */
+  /**
+   * @param processes the processes of the world that receives the copies, in the same order as in the original world
+   */
   constructor(processes: readonly Process<T>[]) {
     this.#processes = processes;
   }

@@ -167,7 +167,7 @@ export class Journal implements Observer<ToyTypes> {
     this.sent.push({ atUs: this.#now(), process: process.id, text: `${to} ${kind}${n}` });
   }
 
-  /** The history of a process, one line an event: the time in milliseconds and the text. */
+  /** Returns the recorded events of a process, one line per event: the time in milliseconds and the text. */
   of(id: ProcessId): string[] {
     return this.entries.filter(({ process }) => process === id).map(({ atUs, text }) => `${atUs / 1000} ${text}`);
   }
@@ -211,7 +211,10 @@ export interface ToyWorldOptions {
   readonly digestState?: (state: ToyState) => number;
 }
 
-/** A world of toy machines by their ids, not yet started, with an even network, instant fsyncs and exact clocks. */
+/**
+ * Creates a world of toy machines from their configurations, keyed by process id. The world is not started yet. It has
+ * a lossless network with constant latency, instant fsyncs and exact clocks.
+ */
 export function toyWorld(configs: Readonly<Record<ProcessId, ToyConfig>>, options: ToyWorldOptions = {}) {
   const journal = new Journal(() => world.now);
   const system = toySystem(configs, options);

@@ -37,7 +37,7 @@ const QUIET_MS = 60_000;
 const LIMIT_MS = 7_200_000;
 /** The extra time that a cluster upgrade may take for each node. */
 const LIMIT_A_NODE_MS = 300_000;
-/** Kubernetes force-detaches a volume from a lost node after no pod has used it there for six minutes. */
+/** The time after which Kubernetes force-detaches a volume from a lost node on which no pod uses it: six minutes. */
 const FORCED_DETACH_SECONDS = 360;
 /** The longest retry backoff of a controller whose pods the API server rejects. */
 const RETRY_SECONDS_MAX = 1000;

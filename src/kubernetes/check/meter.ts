@@ -103,7 +103,7 @@ function withSyncedProxies(trial: Trial): RoutedCluster {
 class Balancers extends LoadBalancers {
   #skipped: ReadonlySet<string> | null = null;
 
-  /** Measures as if the load balancers already knew that these nodes are down. */
+  /** Runs `measure` as if the load balancers already knew that these nodes are down, and returns its result. */
   without<T>(nodes: ReadonlySet<string>, measure: () => T): T {
     this.#skipped = nodes;
     const result = measure();

@@ -6,7 +6,7 @@ import { podSpecOf } from "../cluster/manifests/index.ts";
 
 /** The longest timer that the simulation waits for. A longer one is treated as never expiring. */
 export const TIMER_SECONDS_MAX = 7200;
-/** The scheduler tries a pod again after five minutes at the latest. */
+/** The longest time after which the scheduler retries an unschedulable pod: five minutes. */
 const RESCHEDULING_SECONDS = 300;
 
 /** The longest time that the probes and hooks of a workload's pod take to make it ready. */

@@ -14,7 +14,7 @@ import type { Finding } from "./result.ts";
 import { applyObjects, type SteadyState } from "./steady-state.ts";
 import type { Trial } from "./trial.ts";
 
-/** The groups of the objects that controllers, kubelets and incidents write. */
+/** The API groups of the objects that controllers, kubelets and incidents write. */
 const WRITTEN_GROUPS: readonly string[] = [
   "*",
   "",

@@ -2,7 +2,7 @@ import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { nodeStatusOf, podStatusOf, type Status } from "../cluster/driver/status-history.ts";
 import type { ClusterSnapshot } from "./cluster.ts";
 
-/** The nodes of a cluster with their pods, as an operator knows them. */
+/** Shows the nodes of a cluster with their pods, as a cluster administrator would see them. */
 export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonly cluster: ClusterSnapshot }) {
   const known = new Set(nodes.map(({ metadata }) => metadata.name));
   const elsewhere = pods.filter(({ spec }) => !known.has(spec.nodeName ?? ""));

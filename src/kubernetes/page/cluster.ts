@@ -12,7 +12,7 @@ import {
 } from "../cluster/driver/status-history.ts";
 import { cachedObjects } from "../cluster/system/objects.ts";
 
-/** The objects of a cluster that its operator looks at first. */
+/** The objects that a cluster administrator looks at first: nodes, pods, Services and EndpointSlices. */
 export interface ClusterObjects {
   readonly nodes: readonly Node[];
   readonly pods: readonly Pod[];
@@ -20,7 +20,7 @@ export interface ClusterObjects {
   readonly slices: readonly EndpointSlice[];
 }
 
-/** The objects of the API after an event, and the nodes and pods that really run then. */
+/** The API objects after an event, together with the nodes and pods that are actually running at that time. */
 export interface ClusterSnapshot extends ClusterObjects {
   /** The nodes that are up. */
   readonly up: ReadonlySet<string>;
@@ -54,7 +54,7 @@ export function clusterAt(recording: Recording, event: number): ClusterSnapshot 
   };
 }
 
-/** How many moments of a run are looked at: as many as a screen can show. */
+/** The number of points in time at which a run is sampled, which is about as many as a screen can show. */
 const SAMPLES = 500;
 
 const WATCHED: readonly string[] = ["nodes", "pods", "services", "endpointslices"];
@@ -121,12 +121,12 @@ function changesIn(recording: Recording): readonly number[] {
 
 interface Request {
   readonly event: number;
-  /** `default/web` */
+  /** The service that the request went to, as `namespace/name`, such as `default/web`. */
   readonly service: string;
   readonly isAnswered: boolean;
 }
 
-/** The requests of simulated clients to services, in the order of their ends. */
+/** Returns the requests that simulated clients sent to services, in the order in which they finished. */
 function requestsIn(recording: Recording): readonly Request[] {
   const requests: Request[] = [];
   for (const snapshots of recording.states.values()) {

@@ -3,7 +3,7 @@ import { manifestLabel } from "../../runner/web/scenario-parts.ts";
 import { stringifyYaml } from "../cluster/manifests/yaml.ts";
 import type { ObjectLine } from "./objects.ts";
 
-/** Objects below their owners, each with the columns of `kubectl get`, and as YAML on request. */
+/** Lists Kubernetes objects below their owners. Each shows the columns of `kubectl get`, and its YAML on request. */
 export function ObjectsView({ lines }: { readonly lines: readonly ObjectLine[] }) {
   return (
     <ul class="objects" aria-label="Objects">

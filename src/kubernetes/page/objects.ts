@@ -10,11 +10,11 @@ import { processesAt } from "./cluster.ts";
 
 /** An object in a tree of owners. */
 export interface ObjectLine {
-  /** Without the values of a Secret. */
+  /** The object, with its values redacted if it is a Secret. */
   readonly object: KubeObject;
-  /** The number of its owners above it. */
+  /** The object's depth in the tree: the number of owners above it. */
   readonly depth: number;
-  /** Whether the text names it. */
+  /** Whether the text that was searched for objects names this object. */
   readonly isNamed: boolean;
   /** The columns of `kubectl get`, without name and age. */
   readonly figures: readonly (readonly [column: string, value: string])[];
@@ -26,8 +26,8 @@ const NAMED_AFTER_OTHERS: readonly string[] = ["Lease", "CSINode", "Namespace", 
 const OBJECTS_MAX = 40;
 
 /**
- * The objects that a text names, as the API has them after an event, with their owners and the workloads that those
- * own. If it names none, all workloads.
+ * Returns the objects that a text names, as stored in the API after an event, together with their owners and the
+ * workloads that those owners own. If the text names no object, returns all workloads.
  */
 export function objectsNamedIn(text: string, recording: Recording, event: number): readonly ObjectLine[] {
   const all = objectsAt(recording, event);
@@ -77,7 +77,7 @@ function figuresOf(object: KubeObject): ObjectLine["figures"] {
   const { columnDefinitions, rows } = tableOf([object], { apiVersion, kind, wallUs, includeObject: "None" });
   return (columnDefinitions ?? []).flatMap(({ name, priority }, i) => {
     const value = String(rows[0]?.cells[i] ?? "");
-    // These depend on the time at which somebody asks.
+    // Omit the time columns, because their values depend on when they are requested.
     const isTime = /^(Age|Created At|Duration|Last S\w+)$/.test(name);
     const isEmpty = value === "" || value === "<none>";
     return name === "Name" || priority > 0 || isTime || isEmpty

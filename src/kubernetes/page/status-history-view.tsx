@@ -10,10 +10,13 @@ interface Properties {
 }
 
 const GROUPS = { service: "Services", node: "Nodes", pod: "Pods" } as const;
-/** More pods are shown on request. */
+/** The number of pods shown at first. More are shown on request. */
 const PODS_MAX = 25;
 
-/** Services, nodes and pods over time: a bar for each, and in words what it is at the chosen moment. */
+/**
+ * Shows the status of services, nodes and pods over time. Each has a bar, and a text with its status at the selected
+ * moment.
+ */
 export function StatusHistoryView({ history, atSeconds, onMove }: Properties) {
   const [showsAll, setShowsAll] = useState(false);
   const [first] = history.tracks.map(({ changes }) => changes[0]!.atSeconds).sort((a, b) => a - b);
@@ -80,7 +83,7 @@ const TONES = { good: "healthy", part: "degraded or starting", bad: "down or stu
 
 const TICKS_MAX = 6;
 
-/** Round times below the bars. */
+/** The time axis below the bars, with ticks at round numbers. */
 function Axis({ fromSeconds, untilSeconds }: Pick<BarProperties, "fromSeconds" | "untilSeconds">) {
   const length = Math.max(0.001, untilSeconds - fromSeconds);
   const power = 10 ** Math.floor(Math.log10(length / TICKS_MAX));

@@ -8,7 +8,7 @@ interface Known {
   readonly node: string;
 }
 
-/** Puts into words what has changed between two looks at a cluster. */
+/** Describes in words the changes between two successive summaries of a cluster. */
 export class StatusChangeNarrator {
   #pods: ReadonlyMap<string, Known> = new Map();
   #nodes: ReadonlyMap<string, NodeSummary> = new Map();

@@ -1,4 +1,4 @@
-/** Manifests to begin with. */
+/** The example manifests that the editor offers, by title. */
 export const EXAMPLES: Readonly<Record<string, string>> = {
   "Deployment with a Service": `apiVersion: apps/v1
 kind: Deployment

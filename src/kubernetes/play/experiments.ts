@@ -5,15 +5,17 @@ import type { ClusterSummary } from "./protocol.ts";
 /** An action on the page: typing a line, or beginning an incident. */
 export type UserAction = { readonly line: string } | { readonly incident: Incident };
 
-/** A question that the cluster answers. */
+/** A "What happens if …" question that the user can try out on the cluster. */
 export interface Experiment {
   readonly question: string;
   readonly speed: number;
-  /** The actions that answer it in this cluster; none if the cluster has no target for them. */
+  /**
+   * Returns the actions that carry out the experiment in this cluster, or none if the cluster has no suitable target.
+   */
   deedsIn(summary: ClusterSummary): readonly UserAction[];
 }
 
-/** A node with pods that run, and one of them. */
+/** Returns the first node that has a healthy pod, together with that pod, or null if there is none. */
 function busyNode({ nodes }: ClusterSummary) {
   for (const { name, pods } of nodes) {
     const pod = pods.find(({ tone }) => tone === "good");
@@ -22,7 +24,7 @@ function busyNode({ nodes }: ClusterSummary) {
   return null;
 }
 
-/** Breaks something of the first busy node. */
+/** Creates an experiment's actions that start an incident on the first node that has a healthy pod. */
 const onNode = (incidentOf: (host: string) => Incident) => (summary: ClusterSummary) => {
   const busy = busyNode(summary);
   return busy === null ? [] : [{ incident: incidentOf(busy.node) }];

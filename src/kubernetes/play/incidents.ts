@@ -1,14 +1,14 @@
 import { unreachable } from "../../../models/kernel/index.ts";
 import type { ClusterFaults } from "../cluster/driver/faults.ts";
 
-/** A fault that the page has a switch for. */
+/** A fault that the user can switch on and off in the page. */
 export type Incident =
   | { readonly kind: "power"; readonly host: string }
   | { readonly kind: "network"; readonly host: string }
   | { readonly kind: "link"; readonly host: string; readonly other: string }
   | { readonly kind: "process"; readonly process: string };
 
-/** The named fault of an incident, and the lines of the feed for its beginning and its end. */
+/** Returns the cluster fault that implements an incident, and the feed texts for its beginning and its end. */
 export function describeIncident(incident: Incident) {
   const fault = <Kind extends keyof ClusterFaults>(
     kind: Kind,

@@ -7,16 +7,19 @@ import { describeIncident, type Incident, incidentText } from "./incidents.ts";
 import { ClusterPage } from "./page.ts";
 
 const FAULTS = `faults.${CONTROL_API_GROUP}`;
-/** The annotation of a Fault that was created in the page. */
+/** The key of the annotation that marks a Fault as created from the page. Its value is the incident as JSON. */
 const INCIDENT = `${CONTROL_API_GROUP}/incident`;
 
-/** The page of `serve`. Time passes without it, and the served cluster records everything. */
+/**
+ * The backend of the page of `serve`. Time passes independently of the page, and the served cluster does all the
+ * recording.
+ */
 export class LiveCluster extends ClusterPage {
   readonly #served: ServedCluster;
   readonly #control: FaultController;
-  /** Faults that have ended, and are deleted as soon as an API server runs. */
+  /** The names of the Faults that have ended, and that will be deleted as soon as an API server is running. */
   readonly #ended: string[] = [];
-  /** Everything that the last summary depends on. */
+  /** A key made of everything that the last summary depends on, used to detect changes. */
   #shown = "";
 
   constructor(cluster: ServedCluster, control: FaultController) {
@@ -25,7 +28,7 @@ export class LiveCluster extends ClusterPage {
     this.#control = control;
   }
 
-  /** Call it when the page is closed. */
+  /** Closes the console. Call it when the page is closed. */
   close(): void {
     this.console.close();
   }
@@ -46,7 +49,10 @@ export class LiveCluster extends ClusterPage {
     return faults;
   }
 
-  /** An incident becomes a Fault object, so that clients see it. */
+  /**
+   * Starts an incident, or ends it if it is active. The incident is created as a Fault object, so that other clients
+   * can see it.
+   */
   protected toggle(incident: Incident): void {
     const { kind, fields, begins } = describeIncident(incident);
     const name = begins.toLowerCase().replace(/[^a-z0-9]+/g, "-");

@@ -13,7 +13,7 @@ import {
   type PageUpdate,
 } from "./protocol.ts";
 
-/** A command that takes no longer ends before the page gets its update. */
+/** A console command that finishes within this virtual time is completed before the page gets its update. */
 const AT_ONCE_US = 1_000_000;
 const STEP_US = 50_000;
 
@@ -24,7 +24,7 @@ export abstract class ClusterPage {
   protected readonly feed: FeedEvent[] = [];
   readonly #narrator = new StatusChangeNarrator();
   readonly #histories = new Map<string, readonly AvailabilitySample[]>();
-  /** Null: the page has the last one. */
+  /** The cluster summary for the next update, or null if the page already has the latest one. */
   #summary: Omit<ClusterSummary, "incidents"> | null = null;
   #editor = "";
 

@@ -10,19 +10,19 @@ export type InitialScenario = Pick<typeof NetworkScenarioSchema.Encoded, "title"
 
 /** A request of the page to its cluster. */
 export type PageRequest =
-  /** Lets time pass, but no more than this number of events: the page has to stay smooth. */
+  /** Advances time by `ms`, but stops early after `eventsMax` simulator events, so that the page stays responsive. */
   | { readonly kind: "advance"; readonly ms: number; readonly eventsMax: number }
-  /** A line of the console. `id` names its output. */
+  /** Runs a command line from the console. `id` identifies its output. */
   | { readonly kind: "line"; readonly id: number; readonly text: string }
-  /** Ends a command that goes on, such as `get -w`. */
+  /** Stops a command that keeps running, such as `get -w`. */
   | { readonly kind: "stop"; readonly id: number }
   | { readonly kind: "complete"; readonly text: string }
-  /** The text of `editor.yaml`. */
+  /** Sets the text of the file `editor.yaml`. */
   | { readonly kind: "edit"; readonly text: string }
-  /** Begins an incident, or ends it if it lasts. */
+  /** Starts an incident, or ends it if it is active. */
   | { readonly kind: "toggle"; readonly incident: Incident }
   | { readonly kind: "save" }
-  /** Asks for what was done so far, to look at it again. */
+  /** Requests the scenario so far, so that the user can review its run. */
   | { readonly kind: "review" };
 
 /** A message of the cluster to the page. */
@@ -31,7 +31,7 @@ export type PageUpdate =
       readonly kind: "state";
       readonly nowMs: number;
       readonly events: number;
-      /** Null: it is as before. */
+      /** The new summary of the cluster, or null if it has not changed. */
       readonly sight: ClusterSummary | null;
       readonly news: readonly FeedEvent[];
       readonly printed: readonly ConsoleOutput[];
@@ -41,7 +41,7 @@ export type PageUpdate =
   | { readonly kind: "review"; readonly data: PageData }
   | { readonly kind: "broken"; readonly message: string };
 
-/** Something that has happened, in words. */
+/** An entry in the page's event feed. */
 export interface FeedEvent {
   readonly atMs: number;
   readonly who: string;

@@ -8,13 +8,16 @@ import { networkSuite } from "../suites/network/suite.ts";
 export interface SavedScenarioResult {
   /** The verdict, in a sentence. */
   readonly outcome: string;
-  /** As `seatrial replay` prints it. */
+  /** The run's trace hash, as `seatrial replay` prints it. */
   readonly hash: string;
-  /** The hash after the user's last action, before the heal. Null: a violation or a limit ended the run earlier. */
+  /**
+   * The trace hash after the user's last action, before the faults are healed. Null if a violation or a limit ended the
+   * run earlier.
+   */
   readonly hashThen: number | null;
 }
 
-/** The entry of the trace at which the faults end. */
+/** The text of the trace entry at which all faults are healed. */
 const HEAL = "heal";
 
 /** Runs a scenario as `seatrial replay` does. */
@@ -33,7 +36,7 @@ export function replaySavedScenario(scenario: NetworkScenario): SavedScenarioRes
   return { outcome, hash, hashThen };
 }
 
-/** A scenario file. */
+/** Returns the YAML text of a scenario file, with a header comment that gives the run's hash and outcome. */
 export function scenarioText(scenario: object, { outcome, hash }: SavedScenarioResult): string {
   const head = [
     "Recorded with seatrial play. To see it again:",

@@ -12,10 +12,13 @@ import { ClusterPage } from "./page.ts";
 import type { InitialScenario, PageRequest, PageUpdate } from "./protocol.ts";
 import { replaySavedScenario, scenarioText } from "./saving.ts";
 
-/** Changes within this time are shown together. */
+/** Changes that occur within this much virtual time are shown together. */
 const TOGETHER_US = 50_000;
 
-/** The page of `play`. It decides how fast time passes, and saves all that its user does as a scenario. */
+/**
+ * The backend of the page of `play`. The page controls how fast time passes, and everything that the user does is
+ * recorded as a scenario.
+ */
 export class Session extends ClusterPage {
   readonly #balancers = new LoadBalancers();
   /** The active incidents, by their text. */
@@ -38,7 +41,7 @@ export class Session extends ClusterPage {
     return super.handle(request);
   }
 
-  /** All that the user has done so far. */
+  /** The scenario that records everything the user has done so far. */
   get scenario(): NetworkScenario {
     return decode(NetworkScenarioSchema, this.cluster.recording(), "the scenario");
   }
@@ -48,7 +51,7 @@ export class Session extends ClusterPage {
     return this.cluster.world.hash.low;
   }
 
-  /** Stops at each change, so that the page misses nothing at any speed. */
+  /** Advances time to `untilUs`, sampling the cluster at each change, so that the page misses nothing at any speed. */
   protected advance(untilUs: Micros, eventsMax = Number.POSITIVE_INFINITY): void {
     const { cluster } = this;
     const { world } = cluster;

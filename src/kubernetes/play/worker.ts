@@ -1,13 +1,16 @@
 import type { InitialScenario, PageRequest, PageUpdate } from "./protocol.ts";
 import { Session } from "./session.ts";
 
-/** A worker of the browser, as seen from inside. */
+/** The global scope of a Web Worker, as the code inside the worker sees it. */
 interface Port {
   onmessage: ((event: { readonly data: InitialScenario | PageRequest }) => void) | null;
   postMessage(report: PageUpdate): void;
 }
 
-/** Runs a cluster for a page: the first message opens it, and each later one gets one report. */
+/**
+ * Runs a cluster in a worker for a page. The first message starts the cluster, and each later message gets one update
+ * in reply.
+ */
 export function servePage(port: Port): void {
   let session: Session | null = null;
   port.onmessage = ({ data }) => {

@@ -51,8 +51,8 @@ const CHECKPOINT_EVENTS = 1000;
 const CHECKPOINT_US = 250_000;
 
 /**
- * The virtual time within which a request usually gets its answer. No other input is processed until the answer arrives
- * or this time has passed.
+ * The virtual time within which a request usually gets its answer. No other input is processed until the answer
+ * arrives, the request waits for a webhook, or this time has passed.
  */
 const ANSWER_US = 50_000;
 const ANSWER_STEP_US = 500;

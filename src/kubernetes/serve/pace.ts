@@ -27,7 +27,7 @@ const REACTION_US_MAX = 500_000;
 const EVENTS = 100;
 /** The virtual time that it takes for a write to reach its watchers. */
 const WATCHED_US = 2000;
-/** The longest time between two steps, in milliseconds. */
+/** The longest time between two calls of the pacer's `step`, in milliseconds. */
 const STEP_MS_MAX = 50;
 
 /**

@@ -1,4 +1,7 @@
-/** What a recording of release 366bd7d needs to replay: that release checked less than a real API server does. */
+/**
+ * The lenient validation rules needed to replay a recording of release 366bd7d. That release validated less than a real
+ * API server does.
+ */
 import { API_RULES, type ApiRules } from "../../../models/apiserver/index.ts";
 import { customStrategy, kindStrategy } from "../../../models/apiserver/kinds/base.ts";
 import { CUSTOM_RESOURCE_DEFINITION } from "../../../models/apiserver/kinds/custom/definition.ts";
@@ -10,12 +13,18 @@ import { checkRules, validateByRules } from "../cluster/cel/index.ts";
 import { rulesWithCel } from "../cluster/http/admission-rules.ts";
 import type { ClusterSpec } from "../cluster/scenario/schema.ts";
 
-/** The resources that had rules of their own. Other built-in ones were checked only by their types. */
+/**
+ * The resources for which release 366bd7d had specific validation rules. It checked other built-in resources only
+ * against their types.
+ */
 const CHECKED = new Set([...KNOWN_RESOURCES.map(({ name }) => name), "ingresses.networking.k8s.io"]);
 
 const NOT_EVALUATED = /rule compile error: | (evaluating|for) rule: /;
 
-/** Patterns were JavaScript's. A pattern or a rule that could not be evaluated passed. */
+/**
+ * Schema validation as in release 366bd7d: patterns are JavaScript regular expressions, and a pattern or rule that
+ * cannot be evaluated passes.
+ */
 const LIBRARIES: SchemaLibraries = {
   compilePattern(pattern) {
     const compiled = NO_LIBRARIES.compilePattern(pattern);
@@ -30,7 +39,10 @@ const LIBRARIES: SchemaLibraries = {
   },
 };
 
-/** Of a definition, only the names, the versions, and the presence of types were checked. */
+/**
+ * Returns whether release 366bd7d would have reported this validation error in a CustomResourceDefinition. It checked
+ * only the names, the versions, and the presence of types.
+ */
 function wasChecked({ field, reason }: FieldError): boolean {
   if (reason === "FieldValueTypeInvalid") return !field.includes(".default");
   if (reason === "FieldValueRequired" && /\.(openAPIV3Schema|type|items)$/.test(field)) return true;

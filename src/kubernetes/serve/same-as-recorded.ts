@@ -13,7 +13,10 @@ export const sameAsRecorded: Property<ServedTypes> = {
   source: "A recording has everything that came to the cluster from outside, so the cluster does the same again",
   monitor({ processes, now, violate, undecided }) {
     const isOfRelease = processes.some(({ config }) => config.kind === "clients" && config.isOfRelease === true);
-    /** The last checkpoint that was the same, and the first refusals since then. */
+    /**
+     * The time of the last checkpoint that matched the recording, and the first requests that the API server has
+     * rejected since then.
+     */
     let same: { readonly atUs: Micros; readonly refusals: string[] } = { atUs: 0, refusals: [] };
     return {
       onRequest(_process, _id, body) {
@@ -35,7 +38,10 @@ export const sameAsRecorded: Property<ServedTypes> = {
   },
 };
 
-/** A recording has no answers, so the refusals are only likely causes. */
+/**
+ * Explains why the replay of a recording from release 366bd7d diverges. The rejected requests are only likely causes,
+ * because a recording does not contain the original answers.
+ */
 function whyReleaseDiffers(fromUs: Micros, toUs: Micros, refusals: readonly string[]): string {
   const [from, to] = [fromUs, toUs].map((us) => formatSeconds(us / 1e6));
   const cause =

@@ -15,10 +15,11 @@ import type { ServedEvent, ServedScenario } from "./suite.ts";
 const STEP_US = 100_000;
 
 /**
- * Starts a cluster whose nodes are ready, and creates the objects in it. What the API refuses is in `refusals`.
+ * Starts a cluster, waits until its nodes are ready, and creates the objects in it. The result's `refusals` lists the
+ * objects that the API server rejected.
  *
- * @param time the calendar time at which it starts
- * @param addsStorageClass whether it gets a default storage class if the objects have none
+ * @param time the wall-clock time at which the cluster starts
+ * @param addsStorageClass whether to add a default StorageClass if the objects have none
  */
 export function startServedCluster(
   scenario: ServedScenario,
@@ -44,7 +45,7 @@ export function startServedCluster(
   return Object.assign(cluster, { refusals });
 }
 
-/** Whether all nodes are ready, and the API servers have made what each cluster has. */
+/** Returns whether all nodes are ready, and the API servers have created the objects that every cluster has. */
 function isReady(cluster: ServedCluster, { nodes: nodesWanted, config }: ServedScenario["system"]): boolean {
   const nodes = cluster.objects<Node>("nodes");
   return (
@@ -65,7 +66,10 @@ function inOrder(objects: readonly KubeObject[]): readonly KubeObject[] {
   return inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
 }
 
-/** Creates an object, whose definition may be among `others`. Returns why the API refuses it, if it does. */
+/**
+ * Creates an object, whose CustomResourceDefinition may be among `others`. Returns the reason if the API server rejects
+ * it, and otherwise an empty list.
+ */
 function createObject(
   cluster: ServedCluster,
   object: KubeObject,

@@ -23,7 +23,7 @@ import type { ClientRequest } from "./clients.ts";
 import { sameAsRecorded } from "./same-as-recorded.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 
-/** A recording may be of any length. */
+/** The schema of an event's time. Its upper bound is huge, because a recording may be of any length. */
 const Time = numberIn(0, 1e12);
 function event<const Kind extends string, Fields extends Schema.Struct.Fields>(
   kind: Kind,
@@ -76,14 +76,14 @@ const schema = Schema.Struct({
   }),
 });
 
-/** The beginning of a recording: a cluster to which nothing has come yet. */
+/** Returns the initial scenario of a recording: a cluster that has received no events yet. */
 export function servedScenario(system: object): ServedScenario {
   return decode(schema, { suite: "served", system, runsByCalendar: true, phases: { chaosMs: 0 } }, "a served cluster");
 }
 
 /**
- * Gives each namespace what clients expect, the default service account and the authority of the API, and has it
- * deleted with all that clients have put into it.
+ * Enables the controllers that give each namespace its default service account and the API's CA certificate. Deleting a
+ * namespace then also deletes everything that clients have created in it.
  */
 export function withNamespaceDefaults(system: ClusterOptions, authority: string): ClusterOptions {
   const { config } = system;
@@ -99,7 +99,7 @@ export function withNamespaceDefaults(system: ClusterOptions, authority: string)
 
 const FAULTS_OF_CLIENTS = ["conflicts", "watchLag", ...Object.keys(API_FAULTS)];
 
-/** Lets something come to the cluster from outside. `index` is its place in the recording. */
+/** Applies an event from outside the simulation to the cluster. `index` is the event's position in the recording. */
 export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, index: number): void {
   const ask = (body: ClientRequest) => world.request(CLIENTS, requestId(index, 0), body);
   switch (event.kind) {
@@ -132,7 +132,7 @@ export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, 
   }
 }
 
-/** Repeats what happened to a cluster that was served to clients outside. */
+/** The suite that replays the recording of a served cluster. */
 export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedScenario> = {
   name: "served",
   summary: "A cluster that was served to clients outside the simulation",
@@ -161,5 +161,5 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
   simplify: () => [],
 };
 
-/** For `--suites`. */
+/** The suites that this module exports for `--suites`. */
 export const SUITES: readonly AnySuite[] = [servedSuite];

@@ -25,10 +25,13 @@ export interface ServedTypes extends MachineTypes {
   readonly config: ClusterTypes["config"] | ClientsConfig;
 }
 
-/** The process that stands for all clients outside the simulation, and its host. */
+/** The name of the process that represents all clients outside the simulation, and of its host. */
 export const CLIENTS = "clients";
 
-/** API servers check all rules of custom resources, and have their admission webhooks called from outside. */
+/**
+ * Returns the setup for served API servers, which validate custom resources with `rules`, and have their admission
+ * webhooks called from outside the simulation.
+ */
 function apiWith(rules: Partial<ApiRules>) {
   return { machine: withApiFaults(apiServerWith(rules), (client) => client === CLIENTS), webhooks: CLIENTS };
 }
@@ -39,9 +42,9 @@ const RELEASED_API = apiWith(RELEASED_RULES);
 const RUNTIME = withCalendarTimes(runtime) as unknown as Machine<ServedTypes>;
 
 /**
- * A cluster, and the clients outside.
+ * Returns the simulated system for `serve`: a cluster, plus the process that represents the outside clients.
  *
- * @param runsByCalendar only the recordings of release 366bd7d lack it, so they get the rules of that release
+ * @param runsByCalendar false only for recordings of release 366bd7d, which therefore get the rules of that release
  */
 export function servedSystem(given: ClusterSpec, runsByCalendar = false): System<ServedTypes> {
   const [spec, api] = runsByCalendar ? [given, API] : [withReleasedSettings(given), RELEASED_API];

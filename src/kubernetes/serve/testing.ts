@@ -8,14 +8,17 @@ import { type ServedEvent, type ServedScenario, servedScenario } from "./suite.t
 
 const HTTP = { method: "", url: "", headers: {}, body: "" };
 
-/** A served cluster whose clients are the test. Their clock goes only when the test says so. */
+/**
+ * A served cluster for tests, in which the test acts as the clients. The clients' clock advances only when the test
+ * advances it.
+ */
 export class TestCluster {
   readonly scenario: ServedScenario;
   readonly events: ServedEvent[] = [];
   readonly cluster: ServedCluster;
   readonly pace: ClockPacer;
   nowUs: Micros = 0;
-  /** How long a step of the cluster takes by that clock. */
+  /** The time that one step of the cluster takes by the clients' clock. */
   stepUs: Micros = 0;
 
   constructor(system: object = { nodes: 1 }, speed: Speed = "ahead", objects: readonly KubeObject[] = []) {
@@ -59,7 +62,7 @@ export class TestCluster {
     return (this.get(`${plural}.seatrial.io`, name) as { readonly status?: unknown } | null)?.status;
   }
 
-  /** The names of the objects of which a watch tells. */
+  /** Opens a watch on a resource, and returns a list that collects the names of the objects in its events. */
   watched(resource: string): readonly string[] {
     const names: string[] = [];
     const selection = { labelSelector: "", fieldSelector: "", resourceVersion: "" };
@@ -95,7 +98,7 @@ export class TestCluster {
   }
 }
 
-/** A Fault or a Clock. */
+/** Creates a Fault or Clock object. */
 export function controlObject(kind: "Fault" | "Clock", name: string, spec: object) {
   return { apiVersion: "seatrial.io/v1", kind, metadata: { name }, spec };
 }

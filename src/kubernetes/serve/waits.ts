@@ -10,31 +10,37 @@ import type { ServedCluster } from "./cluster.ts";
 
 const SECOND_US = 1_000_000;
 
-/** The longest that each wait takes in a healthy cluster, in seconds. What takes longer goes on in real time. */
+/**
+ * The longest time that each kind of wait takes in a healthy cluster, in seconds. Only this much is skipped, and any
+ * rest passes in real time.
+ */
 const SECONDS = {
-  /** Volumes are attached, images pulled, and the sandbox is made. */
+  /** The time to attach a pod's volumes, pull its images, and create its sandbox. */
   creating: 15,
-  /** A volume of a lost node is detached by force after six minutes. */
+  /** The time to detach a volume from a lost node, which happens by force after six minutes. */
   detaching: 400,
-  /** The node lifecycle controller notices a silent node, or gets round to tainting it. */
+  /** The time until the node lifecycle controller notices a silent node, or taints it. */
   noticing: 60,
-  /** The namespace controller tries again. */
+  /** The time until the namespace controller retries emptying a namespace. */
   emptying: 65,
-  /** Processes start, and take over the leases of those before them. */
+  /** The time for processes to restart and take over the leases of their predecessors. */
   recovering: 20,
-  /** Added to the durations that a pod states. */
+  /** The margin that is added to the durations in a pod's spec. */
   margin: 5,
-  /** A longer toleration or probe is not waited for. */
+  /**
+   * The most time that is skipped for any one wait. The cluster does not skip ahead at all for a toleration of this
+   * length or more.
+   */
   max: 900,
 } as const;
 
-/** The waiting reasons of a container with which nothing is wrong. */
+/** The waiting reasons of a container that is starting normally. */
 const STARTING: readonly string[] = ["ContainerCreating", "PodInitializing"];
 
-/** A pod that is deleted stays for this long by the clients' clock, unless its containers stop earlier. */
+/** The time for which a deleted pod stays visible by the clients' clock, unless its containers stop earlier. */
 const TERMINATING_US = 1_200_000;
 
-/** A stage of an object that ends by itself within `seconds`. */
+/** A transitional stage of an object, which is expected to end by itself within `seconds`. */
 interface Stage {
   readonly name: "creating" | "probing" | "terminating" | "emptying" | "recovering" | "silent" | "unready" | "tainted";
   readonly seconds: number;
@@ -44,21 +50,21 @@ const EVICTION: readonly Stage["name"][] = ["silent", "unready", "tainted"];
 
 interface Wait {
   readonly stage: Stage["name"];
-  /** In virtual time. */
+  /** The virtual time up to which this wait may be skipped. */
   readonly untilUs: Micros;
-  /** By the clock of the clients. */
+  /** The time at which this wait began, by the clients' clock. */
   readonly sinceUs: Micros;
 }
 
 /**
- * Knows which waits of a cluster are worth skipping: those for pods that start or stop, for the eviction of the pods of
- * a lost node, for the end of a namespace, and for recovery after a fault.
+ * Tracks the waits of a cluster that can be skipped: for pods to start or stop, for the pods of a lost node to be
+ * evicted, for a namespace to be deleted, and for recovery after a fault.
  */
 export class SkippableWaits {
   /** When a pod, a node or a namespace has last changed, or a fault has begun or ended, by the clock of the clients. */
   changedAtUs: Micros = Number.NEGATIVE_INFINITY;
   readonly #cluster: ServedCluster;
-  /** By the UID of a pod, or the resource and name of anything else. */
+  /** The current waits, keyed by the UID for a pod, and by resource and name for anything else. */
   readonly #waits = new Map<string, Wait>();
   /** The latest deletions of pods by clients. An empty name stands for a whole namespace. */
   #deletions: readonly { readonly namespace: string; readonly name: string; readonly atUs: Micros }[] = [];
@@ -75,7 +81,7 @@ export class SkippableWaits {
     for (const pod of cluster.objects<Pod>("pods")) this.#enter(pod.metadata.uid!, this.#stageOfPod(pod));
   }
 
-  /** Takes a step of an API server. Returns whether a pod, a node or a namespace has changed. */
+  /** Processes the changes in one step of an API server. Returns whether a pod, a node or a namespace has changed. */
   observe(before: ApiServerState, after: ApiServerState): boolean {
     const from = Math.max(this.#revision, before.reflector.revision);
     if (after.reflector.revision <= from) return false;
@@ -91,7 +97,7 @@ export class SkippableWaits {
     return hasChanged;
   }
 
-  /** A client makes a request. */
+  /** Records a client's request if it deletes or evicts pods. */
   asked(request: ApiRequest): void {
     if (request.resource !== "pods") return;
     const isEviction = request.verb === "create" && request.subresource === "eviction";
@@ -101,7 +107,10 @@ export class SkippableWaits {
     this.#deletions = [...this.#deletions.filter(({ atUs }) => atUs > now - SECOND_US / 10), deletion];
   }
 
-  /** A fault has begun or ended in these processes. */
+  /**
+   * Starts a skippable wait when a fault begins on a kubelet, or when any fault ends. `targets` are the affected
+   * processes.
+   */
   faulted(targets: readonly string[], hasEnded: boolean): void {
     const { world } = this.#cluster;
     if (!hasEnded && !targets.some((id) => world.process(id).config.kind === "kubelet")) return;
@@ -114,9 +123,11 @@ export class SkippableWaits {
   }
 
   /**
-   * The virtual time up to which the cluster may skip ahead; not later than now if it may not.
+   * Returns the virtual time up to which the cluster may skip ahead. If it may not skip, the result is not later than
+   * now.
    *
-   * @param faultEndsUs when the next fault ends by itself. Until then, only evictions that come before it are skipped to.
+   * @param faultEndsUs the time at which the next fault ends by itself. Until then, the cluster skips only to evictions
+   *   that come before that time.
    */
   skipUntilUs(faultEndsUs: Micros): Micros {
     if (this.#waits.size === 0) return 0;
@@ -131,7 +142,7 @@ export class SkippableWaits {
     return until === 0 || this.#hasClientDeadline() ? 0 : until;
   }
 
-  /** Whether a timer runs that a client has started: by deleting a pod, or by tainting a node. */
+  /** Returns whether a deadline is pending that a client has started by deleting a pod or by tainting a node. */
   #hasClientDeadline(): boolean {
     const cluster = this.#cluster;
     for (const [uid, { metadata, spec }] of this.#deleted) {
@@ -181,7 +192,10 @@ export class SkippableWaits {
     }
   }
 
-  /** Each stage of an object is skipped once, so a pod that never gets ready costs no more than one that does. */
+  /**
+   * Starts the wait for an object's new stage, or ends its wait if `stage` is null. Each stage is skipped only once, so
+   * a pod that never becomes ready costs no more than one that does.
+   */
   #enter(key: string, stage: Stage | null): void {
     if (stage === null) this.#waits.delete(key);
     else if (this.#waits.get(key)?.stage !== stage.name) {
@@ -232,7 +246,10 @@ export class SkippableWaits {
     return isEmptied ? { name: "emptying", seconds: SECONDS.emptying } : null;
   }
 
-  /** For how many seconds the pods of a node tolerate its taints, of those that are evicted after a while. */
+  /**
+   * Returns the seconds for which each pod on a node tolerates the node's NoExecute taints. Only pods that are evicted
+   * after some time are included.
+   */
   #tolerations({ metadata, spec }: Node): readonly number[] {
     const taints = spec?.taints?.filter(({ effect }) => effect === "NoExecute") ?? [];
     if (taints.length === 0) return [];

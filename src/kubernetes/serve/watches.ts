@@ -6,21 +6,27 @@ import type { ClientResponse } from "./clients.ts";
 interface OpenWatch {
   readonly resource: ResourceName;
   readonly watcher: Watcher;
-  /** By the clock of the clients. */
+  /** The time at which the watch times out, by the clients' clock. */
   readonly endsAtUs: Micros;
-  /** Whether its first events are the objects that exist. They are as fresh as a list. */
+  /**
+   * Whether the watch begins with events for the existing objects. Those events are as fresh as a list, and are never
+   * delayed.
+   */
   readonly beginsWithState?: boolean;
-  /** Is called with the number of events that reach it late. */
+  /** Called with the number of events that reach the watch late. */
   delayed?(events: number): void;
 }
 
 /** A message for a watch. */
 type WatchMessage = Extract<ClientResponse, { readonly kind: "events" | "end" | "broken" }>;
 
-/** The watches of clients outside, some of which may lag behind. */
+/** The open watches of clients outside the simulation. A fault may delay the events of some of them. */
 export class ClientWatches {
   readonly #open = new Map<RequestId, OpenWatch>();
-  /** Those that wait for their first message, which tells whether they are open, and what there is. */
+  /**
+   * The watches that are still waiting for their first message, which confirms that they are open and gives the initial
+   * state.
+   */
   readonly #silent = new Set<RequestId>();
   /** The delayed events of each watch that lags, in order. */
   readonly #late = new Map<RequestId, { readonly sentUs: Micros; readonly events: readonly WatchEvent[] }[]>();
@@ -42,23 +48,23 @@ export class ClientWatches {
     return this.#silent.size > 0;
   }
 
-  /** False: there is no such watch any more. */
+  /** Removes a watch. Returns false if it no longer exists. */
   remove(id: RequestId): boolean {
     this.#silent.delete(id);
     this.#late.delete(id);
     return this.#open.delete(id);
   }
 
-  /** The watches whose time is over. */
+  /** Returns the watches that have timed out by the clients' time `ownUs`. */
   over(ownUs: Micros): readonly (readonly [RequestId, Watcher])[] {
     return [...this.#open].filter(([, { endsAtUs }]) => endsAtUs <= ownUs).map(([id, { watcher }]) => [id, watcher]);
   }
 
   /**
-   * Tells a watch what the cluster says.
+   * Delivers a message from the cluster to a watch, or queues its events if the watch lags.
    *
-   * @param lagUs how much later a watch of this resource learns of events
-   * @returns whether a client has learned of events
+   * @param lagUs returns the delay with which a watch of a resource gets events
+   * @returns whether a client has received events
    */
   tell(id: RequestId, told: WatchMessage, nowUs: Micros, lagUs: (resource: ResourceName) => Micros): boolean {
     const open = this.#open.get(id);
@@ -81,7 +87,9 @@ export class ClientWatches {
     return false;
   }
 
-  /** Tells watches that lag behind what is due. When a lag ends, that is everything. */
+  /**
+   * Delivers the delayed events that are now due to lagging watches. Once a lag has ended, all of its events are due.
+   */
   tellLate(nowUs: Micros, lagUs: (resource: ResourceName) => Micros = () => 0): void {
     for (const [id, late] of this.#late) {
       const { resource, watcher } = this.#open.get(id)!;

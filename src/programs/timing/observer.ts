@@ -4,7 +4,7 @@ import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import { DatabaseTraffic } from "./database-traffic.ts";
 
-/** The work of a host from a request to its answer. */
+/** Measurements of a host's work on one request, from receiving it until answering it. */
 export interface RequestSpan {
   readonly ms: number;
   /** The number of times the host wrote to a connection. */

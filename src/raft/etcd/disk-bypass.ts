@@ -1,4 +1,7 @@
-/** Messages between clients and a member's server, and between members about leases. */
+/**
+ * The kinds of message that a member still handles while its disk hangs: those between clients and its server, and
+ * those between members about leases.
+ */
 const SERVED: ReadonlySet<string> = new Set([
   "call",
   "answer",

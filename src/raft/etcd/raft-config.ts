@@ -4,7 +4,7 @@ import type { Configuration, MemberId, RaftConfig } from "../../../models/raft/t
 import { integer, numberIn, withDefault } from "../../engine/harness/schema.ts";
 import type { ScenarioError } from "./name-checks.ts";
 
-/** The configuration of members in a scenario: the fields of RaftConfig, with durations in milliseconds. */
+/** The scenario fields that configure Raft members: the fields of RaftConfig, with durations in milliseconds. */
 export const raftConfigFields = {
   heartbeatIntervalMs: withDefault(numberIn(1, 60_000), 100),
   electionTimeoutMs: withDefault(numberIn(2, 600_000), 1000),

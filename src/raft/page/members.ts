@@ -5,15 +5,15 @@ import { joinNames, truncate } from "../../engine/narration/text.ts";
 import type { RedactingReplacer } from "../../runner/web/changes.ts";
 import { countUpTo, type Recording } from "../../runner/web/recording.ts";
 
-/** A member of Raft after an event. */
+/** The state of a Raft member after an event. */
 export interface Member {
   readonly id: ProcessId;
-  /** Of a member that is down, the last state that it had. */
+  /** The member's Raft state. If the member is down, the last state that it had. */
   readonly state: RaftState<unknown>;
   readonly isUp: boolean;
 }
 
-/** The processes that are members of Raft, alone or as a part of a store. */
+/** Returns the Raft members after an event, whether they are standalone processes or part of a store. */
 export function membersAt({ states }: Pick<Recording, "states">, event: number): readonly Member[] {
   return [...states].flatMap(([id, snapshots]) => {
     let at = Math.max(0, countUpTo(snapshots, event, (snapshot) => snapshot.event) - 1);
@@ -25,13 +25,16 @@ export function membersAt({ states }: Pick<Recording, "states">, event: number):
   });
 }
 
-/** A user's own Raft may have some of these fields, too, but with another log. */
+/**
+ * Returns whether a state is that of seatrial's own Raft model. It also checks the log's shape, because a user's Raft
+ * may have some of the same fields.
+ */
 function isRaftState(state: unknown): state is RaftState<unknown> {
   const { log, configurations, currentTerm } = (state ?? {}) as Partial<RaftState<unknown>>;
   return typeof currentTerm === "number" && Array.isArray(configurations) && typeof log?.prevTerm === "number";
 }
 
-/** `leader`, `learner`, or what else the member takes itself for. */
+/** Returns a member's role as the member itself sees it, such as `leader` or `learner`. */
 export function roleOf({ id, state: { role, configurations } }: Member): string {
   if (role !== "follower") return role === "preCandidate" ? "pre-candidate" : role;
   const { voters = [], votersOutgoing = [], learners = [] } = configurations.at(-1)?.configuration ?? {};
@@ -39,7 +42,7 @@ export function roleOf({ id, state: { role, configurations } }: Member): string 
   return learners.includes(id) ? "learner" : "non-member";
 }
 
-/** The first index at which two members have entries of different terms; null: their logs agree. */
+/** Returns the first log index at which two members have entries with different terms, or null if their logs agree. */
 export function firstConflict(members: readonly Member[]): Index | null {
   const logs = members.map(({ state }) => state.log);
   const last = Math.max(0, ...logs.map(lastIndex));
@@ -48,7 +51,7 @@ export function firstConflict(members: readonly Member[]): Index | null {
   return null;
 }
 
-/** The indexes of the log that a text names: `index 5`, `entry 3`. */
+/** Returns the log indexes that a text mentions, as in `index 5` or `entry 3`. */
 export function indexesIn(text: string): readonly Index[] {
   return [...text.matchAll(/\b(?:index|entry|entries) (\d+)/g)].map(([, index]) => Number(index));
 }
@@ -72,7 +75,9 @@ export function indexesToShow(members: readonly Member[], named: readonly Index[
 
 const COMMAND_MAX = 400;
 
-/** An entry in words. Commands of a cluster's store may hold Secrets. */
+/**
+ * Describes a Raft log entry in words. Commands are redacted, because those of a cluster's store may contain Secrets.
+ */
 export function entryText(entry: Entry, redact: RedactingReplacer): string {
   if (entry.kind === "noop") return "no-op";
   if (entry.kind === "command") return truncate(String(redact("command", entry.command)), COMMAND_MAX);

@@ -7,14 +7,14 @@ import { entryText, firstConflict, indexesIn, indexesToShow, type Member, roleOf
 
 interface Properties {
   readonly members: readonly Member[];
-  /** The chosen line: the indexes that it names are marked. */
+  /** The text of the selected row. The log indexes that it mentions are highlighted. */
   readonly text: string;
-  /** The processes of the chosen line. */
+  /** The processes that the selected row is about. */
   readonly actors: readonly ProcessId[];
   readonly redact: RedactingReplacer;
 }
 
-/** The number of colours for terms in the style sheet. */
+/** The number of colours that the style sheet defines for Raft terms. */
 const COLOURS = 6;
 
 /** All members of Raft side by side: roles, terms, and logs with a column for each index. */

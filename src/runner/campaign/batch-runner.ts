@@ -72,7 +72,10 @@ export class LocalBatchRunner implements BatchRunner {
   }
 }
 
-/** A signal that aborts when the current run takes too long, or when the whole campaign gives up. */
+/**
+ * Creates a watchdog whose signal aborts when the current run takes longer than `runSecondsMax`, or when the whole
+ * campaign gives up.
+ */
 function watchRuns(current: Int32Array, runSecondsMax: number, giveUp: AbortSignal) {
   const controller = new AbortController();
   const onGiveUp = () => controller.abort("interrupted");

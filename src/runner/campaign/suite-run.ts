@@ -26,7 +26,9 @@ import { Guide } from "./guide.ts";
 import { readSearchCorpus, writeSearchCorpus } from "./search-corpus.ts";
 import { ViolationCollector } from "./violations.ts";
 
-/** The output of a command, and the signal that an interrupt aborts. */
+/**
+ * The context of a running command: its output files, its progress display, and the signal that an interrupt aborts.
+ */
 export interface Session {
   readonly output: OutputFiles;
   readonly progress: Progress;

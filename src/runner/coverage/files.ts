@@ -18,7 +18,7 @@ import type { SourceFile } from "./sources.ts";
 
 /** The user's module that defines a suite; null if it is built in. */
 export async function findModule(suite: AnySuite, modules: readonly string[]): Promise<string | null> {
-  // A later module replaces the suite of an earlier one.
+  // Search the modules in reverse, because a later module replaces the suite of an earlier one.
   for (const module of modules.toReversed())
     if ((await suitesIn(module)).some(({ name }) => name === suite.name)) return module;
   return null;

@@ -186,7 +186,7 @@ class ProbePlacer {
     return counters;
   }
 
-  /** Records the region of a counter, and returns the counter. */
+  /** Records the source region that a coverage counter covers, and returns the counter. */
   #covers({ start, end }: Span, counter: number | null): number | null {
     if (counter !== null) this.#regions.push({ start, end, counter });
     return counter;

@@ -84,7 +84,10 @@ export class Coordinator implements CampaignBackend {
     return { tally, stoppedBy: null };
   }
 
-  /** The code that workers have executed for a suite since the last call. A batch that ran twice counts once. */
+  /**
+   * Returns the code coverage that workers have reported for a suite since the last call. A batch that ran twice counts
+   * once.
+   */
   takeCoverage(suite: string): readonly FileCoverage[] {
     const files = this.#coverage.get(suite) ?? [];
     this.#coverage.delete(suite);
@@ -248,7 +251,7 @@ interface CoordinatorOptions {
   readonly modules?: readonly string[];
 }
 
-/** Aborts the signal of a campaign. */
+/** A callback that abandons a campaign, for the reason `why`, by aborting its signal. */
 type GiveUp = (why: string) => void;
 
 /** A campaign spec whose batch size is not known yet. */

@@ -126,7 +126,7 @@ export class RemoteBatchRunner implements BatchRunner {
     return made;
   }
 
-  /** The hits of all batches so far, without the layouts of models. */
+  /** Returns the coverage hits of all batches so far. The layouts of the models are omitted from them. */
   takeHits(): readonly FileHits[] {
     return this.#ledger.take();
   }

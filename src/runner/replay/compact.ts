@@ -58,7 +58,7 @@ function prune(part: unknown, isAcceptable: () => boolean): void {
     for (const element of part) prune(element, isAcceptable);
     return;
   }
-  // No schema fills in the fields of a Kubernetes object.
+  // Skip Kubernetes objects, because no schema fills in defaults for their fields.
   if ("apiVersion" in part) return;
   const fields = part as Fields;
   // A restored field moves to the end. Every remaining field is restored in turn, so their order is preserved.

@@ -139,7 +139,10 @@ function digestsOf(suite: AnySuite, scenario: Scenario): Record<Output, readonly
   return digests;
 }
 
-/** Repeats a run to get one of its outputs. */
+/**
+ * Runs a scenario again, and returns the trace line of the output of kind `wanted` at index `position`, or undefined if
+ * there is none.
+ */
 function lineOf(suite: AnySuite, scenario: Scenario, wanted: Output, position: number): TraceLine | undefined {
   let line: TraceLine | undefined;
   let seen = 0;

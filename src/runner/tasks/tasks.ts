@@ -50,7 +50,9 @@ export interface FinishTask extends ScenarioTask {
   readonly budget?: ShrinkBudget;
 }
 
-/** The contents of a failure file that need another run of the scenario. */
+/**
+ * The data for a failure file that can only be computed by running the scenario again, such as the result of shrinking.
+ */
 export interface FinishedViolation {
   readonly scenario: Scenario;
   readonly violation: Violation;

@@ -9,7 +9,7 @@ import { manifestLabel } from "./scenario-parts.ts";
 
 const LENGTH_MAX = 140;
 
-/** A fault or an operation in words. */
+/** Describes a fault or an operation in words. */
 export function describeAction(action: { readonly kind: string }, redact?: RedactingReplacer): string {
   if ((FAULT_KINDS as readonly string[]).includes(action.kind)) return faultText(action as Fault);
   const request = (action as { readonly body?: { readonly request?: RecordedRequest } }).body?.request;
@@ -31,7 +31,7 @@ interface RecordedRequest {
   readonly object?: { readonly metadata?: { readonly name?: string } };
 }
 
-/** A request of a client of a served cluster: `patch secrets default/s` */
+/** Describes a client's request to a served cluster, such as `patch secrets default/s`. */
 function requestText(request: RecordedRequest): string {
   const name = request.name || request.object?.metadata?.name || "";
   return `${request.verb} ${request.resource} ${[request.namespace, name].filter(Boolean).join("/")}`.trimEnd();
@@ -39,15 +39,15 @@ function requestText(request: RecordedRequest): string {
 
 /** A fault or an operation, as the trace describes it. */
 export interface DescribedAction {
-  /** With the names of processes instead of roles such as `leader`, if it took place. */
+  /** The description. If the action took place, it names the actual processes instead of roles such as `leader`. */
   readonly text: string;
-  /** Its first line in the run; null: it has none. */
+  /** The first row about the action in the run, or null if there is none. */
   readonly row: Row | null;
-  /** The effect that it waits for after its time; empty if there is none. */
+  /** A description of the effect that triggers the action once its time has come. Empty if it has no trigger. */
   readonly trigger: string;
 }
 
-/** The faults of a scenario, in the words of its run. */
+/** Describes each fault of a scenario, using the text from the run's trace. */
 export function describeFaults({ scenario, recording }: DisplayedRun): readonly DescribedAction[] {
   return scenario.faults.map((fault, i) => {
     const rows = recording.faults.flatMap(({ index, place = -1 }) =>
@@ -59,7 +59,10 @@ export function describeFaults({ scenario, recording }: DisplayedRun): readonly 
   });
 }
 
-/** The operations of a scenario in the words of its run, where a person or a client outside gives a command. */
+/**
+ * Describes each operation of a scenario. Where a person or an outside client gave a command, the text comes from the
+ * run's trace.
+ */
 export function describeOperations(
   { scenario, recording }: DisplayedRun,
   redact?: RedactingReplacer,
@@ -80,7 +83,7 @@ export function describeOperations(
   });
 }
 
-/** `just after the leader sends appendEntries` */
+/** Describes the trigger of an action, such as `just after the leader sends appendEntries`. */
 function triggerText(on: Fault["on"]): string {
   if (on === undefined) return "";
   const { process, except, effect, detail, nth, edge } = on;
@@ -114,7 +117,7 @@ function roleText(name: string): string {
   return Object.hasOwn(ROLES, name) ? ROLES[name]! : name;
 }
 
-/** In the words of the trace. Roles such as `leader` are not resolved yet. */
+/** Describes a fault as the trace would, but with roles such as `leader` not yet resolved to processes. */
 function faultText(fault: Fault): string {
   const { targets, others } = namedBy(fault);
   const what = { kind: "fault", fault, targets: targets.map(roleText), others: others.map(roleText) } as const;
@@ -139,7 +142,7 @@ function valueText(value: unknown): string {
   return manifestLabel(value) ?? `(${fields.join(", ")})`;
 }
 
-/** Fields with these values say nothing. */
+/** Returns whether a field's value is zero, false or empty, and so not worth showing. */
 function isEmpty(value: unknown): boolean {
   return value === 0 || value === "" || value === false || (Array.isArray(value) && value.length === 0);
 }

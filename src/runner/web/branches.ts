@@ -1,22 +1,28 @@
 import type { Recording, Row } from "./recording.ts";
 
-/** How many runs were violated that are as the original up to an event, and differ by chance after it. */
+/**
+ * The number of runs, and of violations among them, for runs that match the original up to `afterEvent` and are
+ * randomized after it.
+ */
 export interface BranchTally {
   readonly afterEvent: number;
   readonly runs: number;
   readonly violated: number;
 }
 
-/** The smallest rise of the violation rate that counts. A few runs say nothing about smaller ones. */
+/** The smallest rise of the violation rate that counts as significant. A few runs cannot establish a smaller one. */
 const RISE_MIN = 0.4;
-/** A violation with this rate from the start does not depend on timing: the rate cannot rise much. */
+/**
+ * If the violation rate is at least this high from the start, the violation does not depend on timing, because the rate
+ * cannot rise much further.
+ */
 const MOSTLY_VIOLATED = 1 - RISE_MIN;
 
 export function violationRate({ runs, violated }: BranchTally): number {
   return runs === 0 ? 0 : violated / runs;
 }
 
-/** With a result for the same event, if there is one. In the order of events. */
+/** Adds a tally to a list, summing it with an existing tally for the same event. The result is sorted by event. */
 export function mergeBranchTally(
   branches: readonly BranchTally[],
   { afterEvent, runs, violated }: BranchTally,
@@ -26,7 +32,10 @@ export function mergeBranchTally(
   return [...branches.filter((one) => one !== same), sum].sort((a, b) => a.afterEvent - b.afterEvent);
 }
 
-/** Whether the violation comes in most runs, whatever is drawn. */
+/**
+ * Returns whether the violation occurs in most runs even at the earliest branch point, and so regardless of random
+ * choices.
+ */
 export function isMostlyViolated([first]: readonly BranchTally[]): boolean {
   return first !== undefined && violationRate(first) >= MOSTLY_VIOLATED;
 }
@@ -43,7 +52,10 @@ export function steepestRise(branches: readonly BranchTally[]): readonly [Branch
   return best;
 }
 
-/** The next event of the bisection for the rise of the violation rate; null if it is found, or there is none. */
+/**
+ * Returns the next event to try in the bisection for the rise of the violation rate. Returns null if the rise has been
+ * located, or there is none.
+ */
 export function nextBranch(branches: readonly BranchTally[]): number | null {
   const steepest = steepestRise(branches);
   if (steepest === null || violationRate(steepest[1]) - violationRate(steepest[0]) < RISE_MIN) return null;
@@ -51,7 +63,7 @@ export function nextBranch(branches: readonly BranchTally[]): number | null {
   return to - from <= 1 ? null : Math.floor((from + to) / 2);
 }
 
-/** The line that says most about the events after `from`, up to `to`. */
+/** Returns the most important row among the events after `from` and up to `to`, or null if there is none. */
 export function rowBetween({ rows }: Recording, from: number, to: number): Row | null {
   const inside = rows.filter(({ event }) => event > from && event <= to);
   return inside.reduce<Row | null>((best, row) => (best === null || row.weight > best.weight ? row : best), null);

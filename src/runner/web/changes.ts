@@ -1,18 +1,21 @@
 import { mapEntries, type OrderedMap, slice, type Vector } from "../../../models/kernel/index.ts";
 
-/** Hides what nobody should read, as a replacer of JSON.stringify does. */
+/** A `JSON.stringify` replacer that hides sensitive values. */
 export type RedactingReplacer = (key: string, value: unknown) => unknown;
 
-/** A value in a state that has become another one. */
+/** A change to one value in a process's state. */
 export interface StateChange {
-  /** `raft.log[3].term` */
+  /** The path of the value in the state, such as `raft.log[3].term`. */
   readonly path: string;
-  /** Undefined: it was not there. */
+  /** The old value, or undefined if the value did not exist before. */
   readonly before: unknown;
   readonly after: unknown;
 }
 
-/** The fields of a value, as a reader thinks of them: the trees of the models' own data structures do not show. */
+/**
+ * Returns the entries of a value for display. The models' ordered maps and vectors give their logical entries, rather
+ * than their internal tree nodes.
+ */
 export function fieldsOf(value: object): readonly (readonly [string, unknown])[] {
   if ("size" in value && "root" in value) return mapEntries(value as OrderedMap<unknown>);
   if ("shift" in value && "tail" in value) {
@@ -22,7 +25,10 @@ export function fieldsOf(value: object): readonly (readonly [string, unknown])[]
   return Object.entries(value);
 }
 
-/** Up to `limit` of the smallest parts of a state that a step has changed. Shared parts are skipped. */
+/**
+ * Returns up to `limit` of the innermost values that differ between two states. Parts that both states share are
+ * skipped.
+ */
 export function changesBetween(
   before: unknown,
   after: unknown,
@@ -51,7 +57,10 @@ export function changesBetween(
   return changes;
 }
 
-/** Sorts the changes that a text mentions first: `compactRevision` for "compacted up to revision 33". */
+/**
+ * Sorts changes so that those which `text` mentions come first. For example, `compactRevision` comes first for
+ * "compacted up to revision 33".
+ */
 export function sortByRelevance(changes: readonly StateChange[], text: string): readonly StateChange[] {
   const topic = text.toLowerCase();
   const scoreOf = ({ path }: StateChange) => {

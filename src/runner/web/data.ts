@@ -5,15 +5,19 @@ import type { StoryLine } from "../../engine/narration/story.ts";
 import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";
 import type { PackedRecording } from "./recording.ts";
 
-/** A property in a sentence, and its source. */
+/** A one-sentence summary of a property, and its source. */
 export interface PropertyDescription {
   readonly summary: string;
   readonly source: string;
-  /** Its definition, if that was found. */
+  /** The location of the property's definition, if it was found. */
   readonly location?: Location;
 }
 
-/** @param files where to look for their definitions */
+/**
+ * Returns the description of each property, by ID.
+ *
+ * @param files the source files in which to look for the properties' definitions
+ */
 export function describeProperties(
   properties: AnySuite["properties"],
   files: readonly SourceFile[] = [],
@@ -33,7 +37,7 @@ export interface PageData {
   readonly suite: string;
   /** A description of the simulated system. */
   readonly summary: string;
-  /** The ids of the only properties that are checked. Left out: all are. */
+  /** The IDs of the properties to check. Defaults to all properties. */
   readonly properties?: readonly string[];
   /** The properties, by id. */
   readonly rules: Readonly<Record<string, PropertyDescription>>;
@@ -42,10 +46,10 @@ export interface PageData {
   readonly violation?: Pick<Violation, "property" | "explanation" | "atUs">;
   /** The events that led to the violation, if they are known before the page has replayed the run. */
   readonly story?: readonly StoryLine[];
-  /** Whether the violation needs every fault and operation of the scenario. */
+  /** Whether the scenario has been shrunk, so that the violation needs every one of its faults and operations. */
   readonly isShrunk?: boolean;
-  /** The run, if the page cannot make it itself. */
+  /** The recording of the run, if the page cannot run the scenario itself. */
   readonly recorded?: PackedRecording;
-  /** The code of the models and properties. A recorded run only has that of the violated property. */
+  /** The source code of the models and properties. A recorded run includes only the code of the violated property. */
   readonly sources?: PackedSources;
 }

@@ -7,14 +7,17 @@ export interface Difference {
   readonly isNew: boolean;
 }
 
-/** The first event at which two runs differ; null: they do not. */
+/** Returns the first event at which two runs differ, or null if they are identical. */
 export function firstDifferingEvent(before: Recording, after: Recording): number | null {
   const length = Math.max(before.hashes.length, after.hashes.length);
   for (let event = 0; event < length; event++) if (before.hashes[event] !== after.hashes[event]) return event;
   return null;
 }
 
-/** The changes that only one of two runs has from an event on, sorted by time. Their times are not compared. */
+/**
+ * Returns the rows about changes, from `fromEvent` on, that only one of two runs has, sorted by time. Rows are compared
+ * without their times.
+ */
 export function differencesBetween(before: Recording, after: Recording, fromEvent: number): readonly Difference[] {
   const linesOf = ({ rows }: Recording) =>
     rows.filter(({ event, weight }) => event >= fromEvent && weight >= WEIGHT.change);

@@ -1,12 +1,12 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Recording, Row } from "./recording.ts";
 
-/** Which lines of a run somebody looks for. An empty field lets all lines pass. */
+/** A filter for the rows of a run. An empty field matches all rows. */
 export interface Filter {
-  /** Words that a line must all have, in any case; a phrase in double quotes counts as one. */
+  /** The words that a row must all contain, ignoring case. A phrase in double quotes counts as one word. */
   readonly query: string;
   readonly process: ProcessId;
-  /** A name such as `default/web`, `op6` or `term 4`. */
+  /** The name of an object that a row must be about, such as `default/web`, `op6` or `term 4`. */
   readonly object: string;
 }
 
@@ -21,7 +21,10 @@ export function searchTermsOf(query: string): readonly string[] {
   return [...query.toLowerCase().matchAll(/"([^"]+)"|[^\s"]+/g)].map(([word, phrase]) => phrase ?? word);
 }
 
-/** The places of the lines that pass. A query also finds the names of the rules that the step of a line took. */
+/**
+ * Returns the indexes of the rows that pass a filter. The query also matches the names of the rules that a row's step
+ * took.
+ */
 export function matchingRowIndexes(
   { rows, origins }: Recording,
   { query, process, object }: Filter,
@@ -41,7 +44,10 @@ export function matchingRowIndexes(
   return places;
 }
 
-/** The objects that lines are about, apart from processes. Names that no line shows, such as UIDs, are left out. */
+/**
+ * Returns the names of the objects that rows are about, other than processes. Names that appear in no row's text, such
+ * as UIDs, are omitted.
+ */
 export function objectNamesIn(rows: readonly Row[], processes: readonly ProcessId[]): readonly string[] {
   const names = new Set<string>();
   for (const { what, about } of rows) for (const name of about) if (what.includes(name)) names.add(name);

@@ -1,16 +1,19 @@
 import type { Filter } from "./filter.ts";
 import { countUpTo, type Row } from "./recording.ts";
 
-/** The fragment of a page's URL: `#event=1301&line=2&show=all&tab=code&query=vote`. */
+/**
+ * The view state that is stored in the fragment of a page's URL, such as
+ * `#event=1301&line=2&show=all&tab=code&query=vote`.
+ */
 export interface Link {
-  /** The place of the chosen line; null: the address names no event. */
+  /** The index of the selected row, or null if the URL names no event. */
   readonly place: number | null;
   readonly show: string;
   readonly tab: string;
   readonly filter: Filter;
 }
 
-/** Events have the same numbers as in `replay --json`. */
+/** Returns the URL fragment for a view state. Its event numbers are the same as in `replay --json`. */
 export function fragmentOf({ place, show, tab, filter }: Link, rows: readonly Row[]): string {
   const row = place === null ? undefined : rows[place];
   const line = row === undefined ? 1 : place! - firstOf(rows, row.event) + 1;
@@ -18,7 +21,7 @@ export function fragmentOf({ place, show, tab, filter }: Link, rows: readonly Ro
   return `#${new URLSearchParams(Object.entries(fields).filter(([, value]) => value !== ""))}`;
 }
 
-/** An event without a line leads to the last line before it. */
+/** Parses a URL fragment into a view state. If the named event has no row, the last row before it is selected. */
 export function parseFragment(fragment: string, rows: readonly Row[]): Link {
   const fields = new URLSearchParams(fragment.replace(/^#/, ""));
   const text = (name: string) => fields.get(name) ?? "";

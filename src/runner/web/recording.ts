@@ -13,9 +13,9 @@ import { type LineOrigin, StepLog } from "./code/steps.ts";
 export interface Row extends NarratedLine {
   readonly event: number;
   readonly atUs: Micros;
-  /** When the message that arrives here was sent; null: the line is about no message. */
+  /** The time at which the message that this row is about was sent, or null if the row is not about a message. */
   readonly sentUs: Micros | null;
-  /** The event in which `who` sent it; null: the line is about something else than the arrival of a message. */
+  /** The event in which `who` sent the message, or null if the row is not about the arrival of a message. */
   readonly sentEvent: number | null;
   /** The story's note: how often the line is repeated, or why the violation cites it. */
   readonly note?: string;
@@ -28,9 +28,9 @@ export interface FaultInterval {
   readonly targets: readonly ProcessId[];
   readonly fromUs: Micros;
   readonly toUs: Micros;
-  /** Its position among the faults of the scenario; -1: the suite made it. */
+  /** The fault's index among the faults of the scenario, or -1 if the suite injected it. */
   readonly index?: number;
-  /** The index of its row. */
+  /** The index of the row that describes the fault. */
   readonly place?: number;
 }
 
@@ -44,21 +44,21 @@ export interface ProcessSnapshot {
 export interface Recording {
   readonly processes: readonly ProcessId[];
   readonly rows: readonly Row[];
-  /** The rows that led to the violation, by their numbers. */
+  /** The indexes of the rows that led to the violation. */
   readonly story: ReadonlySet<number>;
   readonly faults: readonly FaultInterval[];
   /** The states of each process, in order. They are immutable, and share what did not change. */
   readonly states: ReadonlyMap<ProcessId, readonly ProcessSnapshot[]>;
-  /** The rolling hash after each event: where it differs, two runs went apart. */
+  /** The rolling trace hash after each event. Two runs diverge at the first event whose hashes differ. */
   readonly hashes: readonly number[];
   /** The time of each event. */
   readonly times: readonly Micros[];
   readonly result: RunResult;
-  /** The places of the rows about the step or the effect at which the property failed. */
+  /** The indexes of the rows about the step or effect at which the property failed. */
   readonly violating?: readonly number[];
-  /** The step behind each row. Only a script with probes records that. */
+  /** The step that produced each row. Recorded only if the page's script is instrumented with probes. */
   readonly origins?: readonly (LineOrigin | null)[];
-  /** The probes that led to the violation. */
+  /** The probes that were executed just before the violation. */
   readonly violationProbes?: Int32Array | null;
 }
 
@@ -68,17 +68,20 @@ export interface DisplayedRun {
   readonly recording: Recording;
 }
 
-/** Runs a scenario and keeps all of it. */
+/** Runs a scenario, and returns a recording of the whole run. */
 export function recordRun(suite: AnySuite, scenario: Scenario, probes: Probes | null = null): Recording {
   const recorder = new Recorder(suite, scenario, probes);
   const result = runScenario(suite, scenario, { trace: recorder });
   return recorder.end(result);
 }
 
-/** Enough for a twentieth of a second or so. */
+/** The number of events in one slice of a run, which takes about a twentieth of a second. */
 const SLICE_EVENTS = 1000;
 
-/** The same in slices, so that the page stays alive. Yields the virtual time. */
+/**
+ * Runs and records a scenario like `recordRun`, but in slices, so that the page stays responsive. Yields the virtual
+ * time after each slice.
+ */
 export function* recordInSlices(
   suite: AnySuite,
   scenario: Scenario,
@@ -102,7 +105,7 @@ class Recorder {
   readonly #scenario: Scenario;
   readonly #steps: StepLog | null;
   readonly #origins: (LineOrigin | null)[] = [];
-  /** The places of the latest rows about a step or an effect of the current event. */
+  /** The indexes of the latest rows about a step or an effect of the current event. */
   #observed: readonly number[] = [];
   #violating: readonly number[] = [];
   #violationProbes: Int32Array | null = null;
@@ -164,7 +167,10 @@ class Recorder {
     };
   }
 
-  /** Properties see a step or an effect right after the trace does, and a message that is sent right before it does. */
+  /**
+   * Tracks which rows describe the step or effect at which a property fails. Properties see a step or an effect just
+   * after the trace does, but see a sent message just before the trace does.
+   */
   #watchForViolation({ event, atUs, process, what }: TraceEntry, lines: readonly NarratedLine[]): void {
     const last = this.#rows[this.#observed[0] ?? -1];
     if (last?.event !== event || last.atUs !== atUs) this.#observed = [];
@@ -226,8 +232,8 @@ export function isViolationRow({ who, what }: Pick<Row, "who" | "what">): boolea
 }
 
 /**
- * The state of a process after an event, and before its last step until then; null if it was not running. After a
- * restart, `before` is its state when it ended.
+ * Returns a process's state after an event (`now`), and its state before its latest step (`before`). A state is null if
+ * the process was not running. After a restart, `before` is the state in which the process stopped.
  */
 export function stateAfter(
   recording: Recording,
@@ -241,7 +247,7 @@ export function stateAfter(
   return { now: snapshots[count - 1]?.state ?? null, before, isRestarted };
 }
 
-/** How many items of a sorted list have at most this number. */
+/** Returns the number of items in a sorted list whose `numberOf` is at most `limit`. */
 export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (item: T) => number): number {
   let low = 0;
   let high = sorted.length;
@@ -259,7 +265,12 @@ export interface PackedRecording extends Omit<Recording, "story" | "states" | "o
   readonly states: readonly (readonly [ProcessId, readonly ProcessSnapshot[]])[];
 }
 
-/** @param hasStates the processes whose states are kept. Here, they no longer share anything. */
+/**
+ * Converts a recording to plain data.
+ *
+ * @param hasStates selects the processes whose states are kept. Once serialized, states no longer share their unchanged
+ *   parts.
+ */
 export function packRecording(recording: Recording, hasStates: (id: ProcessId) => boolean): PackedRecording {
   const states = [...recording.states].filter(([id]) => hasStates(id));
   const { origins: _origins, violationProbes: _probes, ...plain } = recording;

@@ -30,7 +30,10 @@ function partOf(value: unknown, path: Path): EditablePart {
   return { title: manifestLabel(value) ?? path.join(" "), path, value };
 }
 
-/** `Deployment default/web`; null: it is no object of Kubernetes. */
+/**
+ * Returns the label of a Kubernetes object, such as `Deployment default/web`, or null if the value is not a Kubernetes
+ * object.
+ */
 export function manifestLabel(value: unknown): string | null {
   const { kind, metadata } = (value ?? {}) as {
     readonly kind?: unknown;
@@ -40,7 +43,7 @@ export function manifestLabel(value: unknown): string | null {
   return `${kind} ${metadata.namespace === undefined ? "" : `${metadata.namespace}/`}${metadata.name}`;
 }
 
-/** The scenario with another value at a path. */
+/** Returns a copy of the scenario with the value at `path` replaced. */
 export function withPart(scenario: Scenario, path: Path, value: unknown): Scenario {
   const replaced = (holder: unknown, [key, ...rest]: Path): unknown => {
     if (key === undefined) return value;

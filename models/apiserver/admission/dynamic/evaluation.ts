@@ -17,7 +17,7 @@ export function scopeOf({ spec }: Policy): Scope {
   return { hasParams: spec.paramKind !== undefined, variables: spec.variables ?? NO_SCOPE.variables };
 }
 
-/** Expressions that are evaluated for one change, and share one budget. */
+/** Evaluates CEL expressions for one change, within a cost budget that they share. */
 export class Evaluation {
   readonly #evaluate: ReturnType<Host["expressions"]["evaluator"]>;
   #budget: number;

@@ -119,9 +119,9 @@ export interface PolicyBinding extends KubeObject {
 export interface Change {
   readonly operation: Operation;
   readonly request: ApiRequest;
-  /** Null for a deletion. */
+  /** The new object, or null for a deletion. */
   readonly object: KubeObject | null;
-  /** Null for a create. */
+  /** The stored object before the change, or null for a create. */
   readonly old: KubeObject | null;
   /** The API version of the resource in which a rule has matched. Defaults to the version of the request. */
   readonly apiVersion?: string;

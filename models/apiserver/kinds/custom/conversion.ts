@@ -95,7 +95,10 @@ export function convertedAtOnce(
   );
 }
 
-/** Objects, some of which the webhook of their definition has to convert. */
+/**
+ * A batch of custom resource objects to convert to another API version, some of which need their definition's
+ * conversion webhook.
+ */
 export interface ConversionTask {
   readonly definition: KubeObject;
   readonly objects: readonly KubeObject[];

@@ -159,7 +159,10 @@ export function keepsUnknown(schema: Schema): boolean {
   return schema["x-kubernetes-preserve-unknown-fields"] === true;
 }
 
-/** The schema of fields that are not named, or undefined. */
+/**
+ * Returns the `additionalProperties` schema, which applies to fields that the schema does not list by name, or
+ * undefined if there is none.
+ */
 export function schemaOfOthers({ additionalProperties }: Schema): Schema | undefined {
   return typeof additionalProperties === "object" ? additionalProperties : undefined;
 }

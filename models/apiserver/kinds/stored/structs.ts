@@ -6,7 +6,7 @@
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { pullPolicyFor } from "../pod-defaults.ts";
 
-/** A new copy of a struct's fields, which the rule may assign. */
+/** A mutable copy of a struct's fields, which a decoding or encoding rule may modify. */
 export type Fields = Record<string, Json | undefined>;
 
 type Rule = (fields: Fields) => void;

@@ -131,7 +131,8 @@ export function raftResolver<T extends MachineTypes>(option: RaftOption<T>): Sys
         const status = read(process);
         return status ? [{ id: process.id, status: "up", state: { role: status.role, currentTerm: status.term } }] : [];
       } catch (error) {
-        // The process is a service, or has met a limit of the sandbox. Otherwise the properties report the mistake.
+        // Skip a process whose status cannot be read: it is a service, or has hit a limit of the sandbox. If the user's
+        // function has a bug instead, the properties report it.
         if (error instanceof ConditionError) return [];
         throw error;
       }

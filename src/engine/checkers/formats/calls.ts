@@ -25,7 +25,10 @@ export interface RecordedCall {
   readonly returnedAt: number;
 }
 
-/** The counts, lines and errors of a history. */
+/**
+ * The result of pairing the events of a history into calls: the numbers of calls, the line numbers of the events, and
+ * the errors.
+ */
 export interface CallCounts {
   /** The line number of each event, indexed by the event's position in the history. */
   readonly lines: readonly number[];

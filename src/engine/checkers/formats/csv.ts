@@ -21,7 +21,7 @@ export function* readCsv(text: string): EventStream {
     if (cells === null) return yield historyError(line, null, "expected a quotation mark at the end of a quoted field");
     nextLine += cells.join("").split("\n").length;
     if (cells.every((cell) => cell === "")) continue;
-    // Editors drop and add tabs at the end of a line.
+    // Ignore trailing empty cells in a tab-separated file, because editors drop and add tabs at the end of a line.
     while (delimiter === "\t" && cells.at(-1) === "") cells.pop();
     while (delimiter === "\t" && cells.length < (names?.length ?? 0)) cells.push("");
     if (names === null) names = cells;

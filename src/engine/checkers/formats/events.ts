@@ -36,7 +36,7 @@ export interface HistoryError {
   /** The line number, starting at 1. Null if the error concerns the whole file. */
   readonly line: number | null;
   readonly field: "process" | "type" | "f" | "key" | "value" | "error" | "index" | "time" | null;
-  /** Says what was expected. */
+  /** The error message, which says what was expected. */
   readonly message: string;
 }
 

@@ -42,7 +42,7 @@ export interface OperationReader<State, Op> {
   unchecked?(): string | null;
 }
 
-/** A valid history. */
+/** A valid history, converted into the calls to check and the sequential model to check them against. */
 export interface ParsedHistory<State = unknown, Op = unknown>
   extends Omit<ParsedCalls<unknown>, "visitor" | "notation"> {
   readonly model: SequentialModel<State, Op>;

@@ -35,7 +35,7 @@ export interface CallVisitor {
   visit(call: RecordedCall): void;
 }
 
-/** A valid history. */
+/** The result of reading a valid history file: the counts of its calls, and the visitor that received them. */
 export interface ParsedCalls<Visitor> extends Omit<CallCounts, "flaws" | "open"> {
   readonly kind: "read";
   readonly format: HistoryFormat;

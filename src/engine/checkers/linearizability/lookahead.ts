@@ -5,7 +5,7 @@ import type { TransitionCache } from "./transitions.ts";
 
 /** The number of upcoming calls that the lookahead checks, counting only calls that need one specific state. */
 const AHEAD = 24;
-/** The number of the initial state. */
+/** The number (id) of the model's initial state in the table of states. */
 const INITIAL = 0;
 const NONE = 0x7fffffff;
 
@@ -159,7 +159,10 @@ export class Lookahead {
     return false;
   }
 
-  /** Whether a call can still take effect. */
+  /**
+   * Whether the call `maker` (a rank, or `~stray` for an unanswered call) can still take effect in the given search
+   * configuration.
+   */
   private isLeft(maker: number, frontier: number, used: number, strays: number): boolean {
     const { invokedBefore, invokedBeforeReturn, slotOf } = this.problem;
     if (maker < 0) return !this.strays.has(strays, ~maker);

@@ -48,7 +48,7 @@ const CHOICE = 8;
 const READ = -1;
 const CALL = -2;
 
-/** The result of trying successors. */
+/** The result codes of an attempt to push the next successor of a search configuration. */
 const PUSHED = 0;
 const EXHAUSTED = 1;
 const COMPLETE = 2;
@@ -124,7 +124,7 @@ export class LinearizabilitySearch {
    * it.
    */
   private lookahead: Lookahead | null = null;
-  /** A call that fits into no linearization, and the state that it needs; null: none was found. */
+  /** A call that fits into no linearization, and the state that it needs. Null if the search found no such call. */
   refuted: { readonly rank: number; readonly state: unknown } | null = null;
   private readonly deadEndsEasy: number;
   private deadEnds = 0;

@@ -2,7 +2,7 @@ import type { Call, SequentialModel } from "../history.ts";
 
 /** The invocations and answers of the calls about one object, in their order. */
 export interface PartitionEvents {
-  /** The key; null: the model has no partitions. */
+  /** The key of the partition, or null if the model has no partitions. */
   readonly key: string | null;
   /**
    * The events in order. An invocation is stored as the index of its call in the history, and a response as `~index`.

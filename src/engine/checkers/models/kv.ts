@@ -2,7 +2,7 @@ import type { SequentialModel } from "../history.ts";
 
 /** An operation of a key-value store. */
 export type KvOp =
-  /** An unknown answer is `undefined`. */
+  /** A read of a key. `value` is the result, or `undefined` if the result is unknown. */
   | { readonly kind: "get"; readonly key: string; readonly value: string | undefined }
   | { readonly kind: "put" | "append"; readonly key: string; readonly value: string };
 

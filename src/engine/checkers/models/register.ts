@@ -2,14 +2,14 @@ import type { SequentialModel } from "../history.ts";
 
 /** An operation of a register. Null is nil, the value before the first write. */
 export type RegisterOp =
-  /** An unknown answer is `undefined`. */
+  /** A read of the register. `value` is the result, or `undefined` if the result is unknown. */
   | { readonly kind: "read"; readonly value: string | null | undefined }
   | { readonly kind: "write"; readonly value: string | null };
 
 /** An operation of a register with compare-and-set. */
 export type CasRegisterOp =
   | RegisterOp
-  /** `ok`: whether the value matched and was replaced; undefined: unknown. */
+  /** A compare-and-set. `ok` says whether the value matched and was replaced, and is undefined if that is unknown. */
   | {
       readonly kind: "cas";
       readonly from: string | null;

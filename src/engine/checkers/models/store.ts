@@ -42,9 +42,9 @@ export interface StoreOp {
 export interface StoreModelState {
   readonly revision: Revision;
   readonly compactRevision: Revision;
-  /** The keys at this revision. */
+  /** The keys and their values at this revision. */
   readonly kvs: OrderedMap<KeyValue>;
-  /** The keys at each revision up to this one: `history[i]` is revision `i + 1`. */
+  /** The content of the store at each revision up to this one: `history[i]` is revision `i + 1`. */
   readonly history: Vector<OrderedMap<KeyValue>>;
   /** The set of existing leases, keyed by the lease id as a string. */
   readonly leases: OrderedMap<true>;

@@ -83,7 +83,7 @@ function finalVersions(log: TransactionLog): readonly number[][] {
 
 function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Write[][]): void {
   const { keys, reads, versions } = log;
-  // Unread appends come after all appends that were read.
+  // Collect the appends that nobody read, for each key. They come after all appends that were read.
   const unread = unorderedVersions(log).map((appends, key) => {
     const { longest } = keys[key]!;
     const writers = new KeyWriters(graph, writesOf(log, appends));

@@ -36,13 +36,13 @@ export const NOTHING = -1;
 export interface Version {
   readonly key: number;
   readonly value: string | number;
-  /** The transaction that wrote it, or {@link NO_WRITER}, or {@link SEVERAL_WRITERS}. */
+  /** The transaction that wrote this version, or {@link NO_WRITER}, or {@link SEVERAL_WRITERS}. */
   writer: number;
   /** Whether the same transaction wrote to the key again later, so that this is not its final version. */
   isIntermediate: boolean;
   /** For lists: the version that the same transaction appended just before this one, or {@link NOTHING}. */
   previous: number;
-  /** The last transaction so far that read it, or {@link NO_WRITER}. */
+  /** The last transaction so far that read this version, or {@link NO_WRITER}. */
   reader: number;
 }
 

@@ -49,7 +49,7 @@ class Assignment implements VersionOrderChoice {
   readonly earlier: number;
   readonly later: number;
   readonly reason: Conflict | null;
-  /** Later assignments have higher numbers. */
+  /** The sequence number of the assignment. Later assignments have higher numbers. */
   readonly number: number;
   /** The guesses that this assignment depends on. A guess depends on itself. */
   readonly guesses: readonly Assignment[];

@@ -17,7 +17,10 @@ const FIXED_FAULTS: readonly Fault["kind"][] = ["clockRate", "clockJump", "corru
 
 /** The random parameters of one mutation. */
 interface Draw {
-  /** A time right at or shortly after the moment of interest. */
+  /**
+   * The time at which the mutation applies: right at or shortly after the moment at which the parent scenario showed a
+   * new behaviour.
+   */
   readonly atMs: number;
   /** Random numbers that select the fault or operation to mutate, and a second one for mutations that need two. */
   readonly first: number;

@@ -79,7 +79,10 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
   ];
 }
 
-/** Describes the components after the first `shown`; null if there are none. */
+/**
+ * Counts the components that a summary omits: those with gaps after the first `shown`, and the fully covered ones.
+ * Returns null if there are none, or if no component has a gap.
+ */
 export function describeOmitted({ components, completeComponents }: CoverageOverview, shown: number): string | null {
   const parts = [
     ...(components.length > shown ? [`${components.length - shown} more with gaps`] : []),

@@ -63,7 +63,7 @@ export async function writeReports(
     const fallbackPath = paths.flatMap((path) => pathInRepository(path) ?? [])[0] ?? "standard-input";
     writeAtomically(sarif, checkAsSarif(result, { version: VERSION, pathOf: pathInRepository, fallbackPath }));
   }
-  // Status histories are only for the page.
+  // Omit the status histories from the JSON result, because only the HTML page uses them.
   const withoutHistories = (key: string, value: unknown) => (key === "film" ? undefined : value);
   if (json !== undefined) writeAtomically(json, `${printableLines(JSON.stringify(result, withoutHistories, 2))}\n`);
   if (html !== undefined) {

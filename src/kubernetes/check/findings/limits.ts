@@ -102,7 +102,7 @@ function shutdownTimeIn(settings: readonly Setting[]) {
   return times.sort((a, b) => b.seconds - a.seconds)[0];
 }
 
-/** A CronJob that runs at least this often per hour (every five minutes) is checked for Jobs that can pile up. */
+/** The number of runs per hour (one every five minutes) from which a CronJob is checked for Jobs that can pile up. */
 const RUNS_AN_HOUR_MAX = 12;
 
 export const frequentJobs: Rule = (context) =>

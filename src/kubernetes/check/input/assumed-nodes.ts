@@ -32,7 +32,7 @@ interface Host {
   readonly labels: StringMap;
 }
 
-/** The labels of every simulated node, apart from its name and zone. */
+/** The labels that every simulated node has, apart from those for its name and zone. */
 const USUAL: StringMap = {
   [keys.OS_LABEL]: "linux",
   [keys.BETA_OS_LABEL]: "linux",

@@ -10,7 +10,7 @@ import { FixView } from "./fix.tsx";
 import { IncidentView } from "./incident.tsx";
 import { RisksView } from "./risks.tsx";
 
-/** Shows what incidents do to somebody's manifests. */
+/** Renders the page of `check`, which shows how incidents affect the user's manifests. */
 export function startCheck(data: CheckData): void {
   render(<Check data={data} />, document.getElementById("app")!);
 }
@@ -22,11 +22,11 @@ interface Cell {
   readonly subject: string;
   readonly incident: string;
   readonly figures: Figures;
-  /** Whether it is of the manifests with the fix. */
+  /** Whether the figures are for the manifests with the fix applied. */
   readonly isFixed: boolean;
 }
 
-/** A row for each service or workload. */
+/** A table row for one service or workload, with its figures by incident. */
 interface Line {
   readonly subject: string;
   readonly cells: ReadonlyMap<string, Figures>;
@@ -95,7 +95,7 @@ function linesOf(worst: ReturnType<typeof worstFiguresOf>): readonly Line[] {
   return worst.map(({ name, byIncident }) => ({ subject: name, cells: new Map(byIncident) }));
 }
 
-/** The cell to begin with. */
+/** Returns the cell with the worst figures, which is selected initially. */
 function worstCell(lines: readonly Line[]): Cell | null {
   const cells = lines.flatMap(({ subject, cells }) =>
     [...cells].map(([incident, figures]): Cell => ({ subject, incident, figures, isFixed: false })),
@@ -106,7 +106,7 @@ function worstCell(lines: readonly Line[]): Cell | null {
   );
 }
 
-/** The runs of an incident. That of the cell comes first. */
+/** Returns the runs of the cell's incident, with the run that produced the cell's figures first. */
 function worstFirst(incidents: readonly IncidentResult[], { incident, figures }: Cell): readonly IncidentResult[] {
   const has = (one: IncidentResult) => [...one.services, ...one.workloads].includes(figures as WorkloadFigures);
   const runs = incidents.filter((one) => one.incident === incident);
@@ -143,9 +143,12 @@ interface RowsProperties {
   readonly names: readonly string[];
   readonly summaries: CheckData["summaries"];
   readonly lines: readonly Line[];
-  /** The same with the fix, as far as it was tried. */
+  /** The table rows with the fix applied, as far as the fix was tried. */
   readonly fixed: readonly Line[];
-  /** `rollout Deployment shop/web`: it has all its pods, but only of the old version. */
+  /**
+   * The blocked operations, each as incident and object, such as `rollout Deployment shop/web`. Such a workload has all
+   * its pods, but only of the old version.
+   */
   readonly blocked?: readonly string[];
   readonly cell: Cell | null;
   readonly onChoose: (cell: Cell) => void;

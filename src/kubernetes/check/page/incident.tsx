@@ -4,12 +4,12 @@ import { StatusHistoryView } from "../../page/status-history-view.tsx";
 import type { IncidentResult } from "../result.ts";
 
 interface Properties {
-  /** The service or workload that the reader asks about. */
+  /** The service or workload that the reader has selected. */
   readonly subject: string;
-  /** Whether the results are of the manifests with the fix. */
+  /** Whether the results are for the manifests with the fix applied. */
   readonly isFixed: boolean;
   readonly summary: string;
-  /** One for each target, the worst first. */
+  /** The incident's result for each of its targets, the worst first. */
   readonly results: readonly IncidentResult[];
 }
 
@@ -80,7 +80,7 @@ export function IncidentView({ subject, isFixed, summary, results }: Properties)
   );
 }
 
-/** When the subject first lacked something; 0: never. */
+/** Returns the time in seconds at which the subject's status first became degraded, or 0 if it never did. */
 function firstDegradation({ film }: IncidentResult, subject: string): number {
   const track = film?.tracks.find(({ name }) => name === subject);
   return track?.changes.find(({ tone }) => tone === "bad" || tone === "part")?.atSeconds ?? 0;

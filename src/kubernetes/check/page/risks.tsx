@@ -2,7 +2,7 @@ import { displayName } from "../../cluster/driver/names.ts";
 import { detailsOf, guessInWords, headlineOf, placeOf } from "../report/wording.ts";
 import type { CheckResult, Risk } from "../result.ts";
 
-/** The others are folded, so that the tables stay near. */
+/** The number of risks that are shown unfolded. The rest are folded, so that the tables below stay in view. */
 const OPEN_MAX = 5;
 
 /** The risks, the worst first, and below them the guesses, the notes and what was not simulated. */

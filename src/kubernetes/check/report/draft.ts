@@ -23,7 +23,7 @@ export const WEIGHTS = {
   endlessDowntime: 7000,
   unsimulated: 6000,
   longDowntime: 5000,
-  /** A warning of a rule counts like this many seconds of downtime. */
+  /** The weight of a rule's warning, in seconds of downtime. */
   finding: 400,
   /** The weight of a warning whose harm ends once the pods have restarted, in seconds of downtime. */
   restart: 30,

@@ -33,7 +33,10 @@ export interface InjectedFault {
 export class Cluster {
   /** The simulator, for everything that this class has no method for. */
   readonly world: World<ClusterTypes>;
-  /** The proxies whose rules {@link health} reads: all of a small cluster, a sample of a large one. */
+  /**
+   * The ids of the kube-proxy processes whose rules {@link health} reads: all proxies in a small cluster, and a sample
+   * in a large one.
+   */
   readonly proxies: ReadonlySet<string>;
   /** Listeners for the answers of kubectl. The id is the one that {@link kubectl} has returned. */
   readonly onAnswer = new Set<(id: RequestId, response: KubectlResponse) => void>();

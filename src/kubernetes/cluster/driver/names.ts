@@ -16,7 +16,7 @@ export function displayNameOf(object: KubeObject): string {
 
 export interface ObjectName {
   readonly kind: string;
-  /** Empty for objects without a namespace. */
+  /** The object's namespace. Empty for cluster-scoped objects. */
   readonly namespace: string;
   readonly name: string;
 }

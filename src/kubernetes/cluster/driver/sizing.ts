@@ -48,7 +48,7 @@ export function clusterSpecFor(objects: readonly KubeObject[], nodes: readonly N
   };
 }
 
-/** Drivers of network shares, whose CSIDriver is rarely among the manifests. */
+/** Matches the CSI drivers of network shares, whose CSIDriver object is rarely among the user's manifests. */
 const SHARE_DRIVERS =
   /^(nfs\.csi\.k8s\.io|smb\.csi\.k8s\.io|efs\.csi\.aws\.com|file\.csi\.azure\.com|filestore\.csi\.storage\.gke\.io)$/;
 

@@ -33,7 +33,10 @@ export function fieldsInOrder(text: string): readonly WrittenField[] {
   return found;
 }
 
-/** False if no object of a valid JSON text has a field twice. Much faster than {@link fieldsInOrder}. */
+/**
+ * A quick check for duplicate fields in a valid JSON text. False means that no object has a field twice; true means
+ * that one may. Much faster than {@link fieldsInOrder}.
+ */
 export function mayRepeatFields(text: string): boolean {
   const around: Set<string>[] = [];
   for (let at = 0; at < text.length; at++) {

@@ -65,12 +65,12 @@ export function namespaceFor({ namespaced }: ResourceInfo, flags: Flags): string
   return namespaced ? (flags.text(KUBECTL_FLAGS.namespace) ?? "default") : "";
 }
 
-/** `deployment.apps`, as messages name a kind. */
+/** Returns a kind's name as kubectl's messages print it, such as `deployment.apps`. */
 export function kindName({ kind, group }: Pick<ResourceInfo, "kind" | "group">): string {
   return `${kind.toLowerCase()}${group === "" ? "" : `.${group}`}`;
 }
 
-/** `deployments.apps "web" not found`, as the API says it. */
+/** Returns the API's message for a missing object, such as `deployments.apps "web" not found`. */
 export function notFound({ plural, group }: ServedResource, name: string): string {
   return `Error from server (NotFound): ${plural}${group === "" ? "" : `.${group}`} "${name}" not found`;
 }

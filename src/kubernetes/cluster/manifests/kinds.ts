@@ -1,6 +1,6 @@
 import { KNOWN_RESOURCES, parseApiVersion } from "../../../../models/machinery/resources.ts";
 
-/** The version whose behaviour the models have. */
+/** The Kubernetes version whose behaviour the models implement. */
 export const KUBERNETES_VERSION = "v1.36.3";
 
 /** The built-in Kubernetes kinds that the models do not know, by API version. They are accepted as plain objects. */

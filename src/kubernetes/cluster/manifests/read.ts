@@ -258,7 +258,10 @@ function keepIfValid(candidate: Candidate, given: KubeObject, known: readonly Fi
   }
 }
 
-/** Computes the line of an object only when it is needed, because that is slow in a large file. */
+/**
+ * Wraps an object together with its place in the manifests. The line number is computed only when it is needed, because
+ * that is slow in a large file.
+ */
 function manifestObject(candidate: Candidate, object: KubeObject): ManifestObject {
   return {
     object,

@@ -139,7 +139,7 @@ function fieldsOf(value: unknown): Plain | null {
   return Object.fromEntries(value.map((element, i) => [names[i] as string, element]));
 }
 
-/** The text for a new condition. */
+/** Returns the text that describes a newly added condition of an object. */
 function stateText(path: readonly string[], after: unknown): string | null {
   if (typeof after !== "object" || after === null) return null;
   const { status, reason } = after as Plain;
@@ -147,7 +147,7 @@ function stateText(path: readonly string[], after: unknown): string | null {
   return `${path.at(-1)} ${status}${typeof reason === "string" ? ` (${reason})` : ""}`;
 }
 
-/** The text for a part that was added or removed. */
+/** Returns the text that describes a part of an object that was added or removed. */
 function partText(after: unknown): string {
   if (after === undefined) return "removed";
   return typeof after === "object" && after !== null && !Array.isArray(after) ? "added" : valueText(after);

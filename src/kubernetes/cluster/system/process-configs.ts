@@ -33,8 +33,8 @@ export class ProcessConfigs {
   }
 
   /**
-   * Returns the configuration of a store member. The Raft settings come from the scenario; the others are etcd's
-   * defaults.
+   * Returns the configuration of a store member. The Raft settings come from the scenario; the store's other settings
+   * are chosen here, modelled on etcd's.
    */
   member(id: ProcessId): MemberConfig {
     const { members } = this.#topology;

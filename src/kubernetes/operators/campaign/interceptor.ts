@@ -50,7 +50,7 @@ class ServerMemory {
   /** For each pending request id, the handler that passes on, replaces or drops the response. */
   readonly waiting = new Map<string, (response: ApiResponse, turn: Turn) => ApiResponse | null>();
   readonly watches = new Map<string, Message<"apiWatch">["request"]>();
-  /** The messages that are held back, by the resource that lags. */
+  /** The watch messages that are held back from the operator, by the resource whose cache is made to lag. */
   readonly held = new Map<ResourceName, Send[]>();
 }
 

@@ -64,7 +64,7 @@ export class Recorder {
   readonly ledger: ClusterLedger;
   readonly observer: Observer<OperatorTypes>;
   readonly writes: RecordedWrite[] = [];
-  /** The last error of each cause. */
+  /** The operator's most recent error for each distinct cause. */
   readonly errors = new Map<string, RecordedError>();
   /** The answers to the user's operations. */
   readonly answers = new Map<RequestId, KubectlResponse>();

@@ -58,7 +58,7 @@ export const REFERENCE_SEED = 1;
  * the usual requeue interval of 30 s.
  */
 export const QUIET_US = 25_000_000;
-/** The operator starts at 3 s. */
+/** The time at which the operator starts: 3 s into the run. */
 const START_MS = 3000;
 
 /** The number of reference runs that every run is compared with. Two are enough to show which fields are random. */

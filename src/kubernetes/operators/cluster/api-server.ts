@@ -166,7 +166,7 @@ function send(to: ProcessId, message: ProgramTypes["message"]): Effect<HttpApiTy
 /** The state after a step of the API server, with the connections as they were before. */
 function joined(after: ApiServerState, before: ServedState): ServedState {
   if (after === before) return before;
-  // Nobody else has the new state yet, so it needs no copy.
+  // Mutate the new state instead of copying it, because nothing else refers to it yet.
   return Object.assign(after, { connections: before.connections, webhooks: before.webhooks });
 }
 

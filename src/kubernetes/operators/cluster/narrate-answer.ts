@@ -55,7 +55,7 @@ function eventsIn(chunk: string): readonly StreamedEvent[] {
 function narrateEvent({ type, object }: StreamedEvent): readonly Line[] {
   if (type === "ERROR")
     return [{ what: `ends its watch: ${JSON.stringify(object)}`, weight: WEIGHT.change, about: [] }];
-  // A bookmark has only a version, and a table has only rows.
+  // Skip events without an object name: a bookmark has only a resource version, and a table has only rows.
   if (object.metadata.name === undefined) return [];
   return [{ what: `watch: ${type} ${objectLabel(object)}`, weight: WEIGHT.detail, about: relatedNames(object) }];
 }

@@ -28,7 +28,7 @@ export class SecretCollector implements TraceSink {
     if ("text" in message && message.kind === "data")
       this.#sent(`${process?.id} ${message.connection}`, message.text ?? "");
     else if ("request" in message && message.kind === "call" && message.request.kind === "txn")
-      // A webhook may have added values.
+      // Also collect the Secrets that are written to the store, because a webhook may have added values.
       for (const op of message.request.success)
         if (op.kind === "put" && op.key.startsWith(SECRET_KEY_PREFIX)) this.#collect(JSON.parse(op.value));
   }

@@ -240,7 +240,7 @@ function specOf(options: Omit<ClusterSetup, "manifests" | "objects">): ClusterSp
   throw new Error(`${renderPath(["cluster", ...path])}: ${message}`);
 }
 
-/** The scenario without the operations that concern programs. */
+/** Returns the scenario with only the operations on the cluster, without those that concern the user's programs. */
 function ofCluster(scenario: OperatorScenario): ClusterScenario {
   const isOfCluster = (operation: OperatorOperation): operation is ClusterOperation =>
     operation.kind !== "request" && !isApiFault(operation);

@@ -2,11 +2,11 @@ interface Properties {
   readonly title: string;
   readonly nowMs: number;
   readonly speed: number;
-  /** How much faster than real time the cluster runs now. */
+  /** The factor by which the cluster currently runs faster than real time. */
   readonly pace: number;
   readonly isPaused: boolean;
   readonly saved: string | null;
-  /** Whether the page has no say in how time passes. */
+  /** Whether the cluster is run by `serve`, in which case the page does not control how time passes. */
   readonly isServed: boolean;
   readonly onSpeed: (speed: number) => void;
   readonly onPause: () => void;
@@ -59,7 +59,7 @@ function Controls({ speed, pace, isPaused, saved, onSpeed, onPause, onReview, on
   );
 }
 
-/** `1:02:03` */
+/** Formats a duration as hours, minutes and seconds, such as `1:02:03`. */
 export function clockText(ms: number): string {
   const seconds = Math.floor(ms / 1000);
   const two = (number: number) => String(number).padStart(2, "0");

@@ -3,7 +3,7 @@ import type { ConsoleOutput } from "../../cluster/driver/command-runner.ts";
 import type { WorkloadSummary } from "../../cluster/driver/health.ts";
 import { useAutoScroll } from "./feed.tsx";
 
-/** A line that was typed, with what came of it so far. */
+/** A command line that was typed into the console, with its output so far. */
 export interface Entry {
   readonly id: number;
   readonly line: string;
@@ -16,14 +16,14 @@ export interface Entry {
 interface Properties {
   readonly entries: readonly Entry[];
   readonly workloads: readonly WorkloadSummary[];
-  /** The answer to the last question for completions. */
+  /** The completions for the text that they were last requested for, or null. */
   readonly completions: { readonly text: string; readonly words: readonly string[] } | null;
   readonly onType: (line: string) => void;
   readonly onStop: (id: number) => void;
   readonly onComplete: (text: string) => void;
 }
 
-/** Commands to begin with. */
+/** Returns the example commands that the console suggests at first. */
 function suggestionsFor([first]: readonly WorkloadSummary[]): readonly string[] {
   if (first === undefined) return ["get pods -o wide", "get nodes", "help"];
   const where = first.namespace === "default" ? "" : ` -n ${first.namespace}`;
@@ -34,7 +34,7 @@ function suggestionsFor([first]: readonly WorkloadSummary[]): readonly string[] 
 /** A command line for kubectl, with history and completion. */
 export function Console({ entries, workloads, completions, onType, onStop, onComplete }: Properties) {
   const [text, setText] = useState("");
-  /** How far back in the history the line is; 0: it is new. */
+  /** How many entries back in the command history the current line is. 0 means a new line. */
   const [back, setBack] = useState(0);
   const [offered, setOffered] = useState<readonly string[]>([]);
   const output = useRef<HTMLDivElement>(null);

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { EXAMPLES } from "../examples.ts";
 
-/** A text of manifests that can be applied. */
+/** An editor for manifests, which the user can then apply to the cluster. */
 export function Editor({ onApply }: { readonly onApply: (text: string) => void }) {
   const [text, setText] = useState(Object.values(EXAMPLES)[0]!);
   return (

@@ -6,7 +6,7 @@ interface Properties {
   readonly onTry: (deeds: readonly UserAction[], speed: number) => void;
 }
 
-/** Questions to begin with. The cluster answers them. */
+/** A list of "What happens if …" questions, each of which the user can try out on the cluster. */
 export function Experiments({ summary, onTry }: Properties) {
   return (
     <details class="experiments" open>

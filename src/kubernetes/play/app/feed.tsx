@@ -2,7 +2,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { FeedEvent } from "../protocol.ts";
 import { clockText } from "./bar.tsx";
 
-/** The events in words, the latest last. */
+/** Shows the feed of cluster events in words, the latest last. */
 export function EventFeed({ news }: { readonly news: readonly FeedEvent[] }) {
   const list = useRef<HTMLOListElement>(null);
   useAutoScroll(list, news);

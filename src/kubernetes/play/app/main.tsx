@@ -17,9 +17,9 @@ import { Services, Workloads } from "./services.tsx";
 type Source = Pick<Worker, "onmessage"> & { postMessage(message: InitialScenario | PageRequest): unknown };
 
 /**
- * Shows a cluster that runs in a worker.
+ * Renders the page for a cluster that runs in a worker.
  *
- * @param isServed whether other clients use it, too: then its time is not for the page to decide
+ * @param isServed whether other clients also use the cluster, in which case the page does not control its time
  */
 export function startPlay(initial: InitialScenario, worker: Source, isServed = false): void {
   worker.postMessage(initial);
@@ -36,7 +36,7 @@ interface State {
 
 const NEWS_MAX = 300;
 const ENTRIES_MAX = 200;
-/** So that a report takes no longer than a few pictures of the screen. */
+/** The most events simulated for one update, so that an update takes no longer than a few animation frames. */
 const EVENTS_MAX = 6000;
 const SLOWEST_MS = 200;
 
@@ -186,7 +186,10 @@ function download(text: string, name: string): void {
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
 }
 
-/** This page again, as a file that shows what was done: its script shows whatever its data is. */
+/**
+ * Returns the HTML of a copy of this page with `data` embedded, which shows the run so far. The same script works,
+ * because it displays whatever data the page has.
+ */
 function pageOf(data: PageData): string {
   const [policy, viewport] = ["meta[http-equiv]", "meta[name=viewport]"].map(
     (one) => document.querySelector(one)!.outerHTML,
@@ -201,7 +204,10 @@ function pageOf(data: PageData): string {
   return URL.createObjectURL(new Blob(parts, { type: "text/html" }));
 }
 
-/** Lets time pass with each picture of the screen, as soon as the cluster has caught up. */
+/**
+ * A hook that advances the cluster's time on each animation frame, provided that the cluster has finished the previous
+ * advance.
+ */
 function useClock(speed: number, isWaiting: { current: boolean }, send: (request: PageRequest) => void): void {
   useEffect(() => {
     if (speed === 0) return;

@@ -12,7 +12,7 @@ interface Properties extends Actions {
   readonly summary: ClusterSummary;
 }
 
-/** The hosts of the cluster with all that runs on them, and buttons that break them. */
+/** Shows the cluster's hosts with everything that runs on them, and buttons that inject faults into them. */
 export function Nodes({ summary, onToggle, onType }: Properties) {
   const { nodes, masters, waiting, incidents, faults = [] } = summary;
   const hosts = [...new Set(masters.map(({ host }) => host))];
@@ -59,7 +59,7 @@ interface IncidentsProperties extends Pick<Actions, "onToggle"> {
   readonly hosts: readonly string[];
 }
 
-/** The active incidents, and the links between hosts. */
+/** Shows the active incidents, and controls for cutting the link between two hosts. */
 function Incidents({ incidents, hosts, onToggle }: IncidentsProperties) {
   const [chosen, setOne] = useState<string | null>(null);
   const [chosenOther, setOther] = useState<string | null>(null);

@@ -1,14 +1,17 @@
 import type { InitialScenario, PageRequest, PageUpdate } from "../protocol.ts";
 
-/** How often the page looks at the cluster, in milliseconds. */
+/** The interval at which the page polls the cluster, in milliseconds. */
 const LOOK_MS = 100;
 
-/** Stands for the worker of a page whose cluster is served to other clients as well. */
+/** Stands in for the page's Worker when the cluster runs in `serve` and is shared with other clients. */
 export class RemoteWorker {
   onmessage: ((event: MessageEvent<PageUpdate>) => void) | null = null;
   readonly #url: string;
 
-  /** @param url each page adds a name of its own, because it is told what is new to it */
+  /**
+   * @param url the URL to poll. Each page appends a random ID, because the server tracks which updates each page has
+   *   already received
+   */
   constructor(url: string) {
     this.#url = `${url}?${Math.random().toString(36).slice(2)}`;
   }

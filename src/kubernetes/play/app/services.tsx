@@ -3,7 +3,7 @@ import { BROKEN_REGISTRY } from "../../cluster/driver/images.ts";
 import { toneOfShare } from "../../cluster/driver/status.ts";
 import type { AvailabilitySample, ServiceSummary } from "../protocol.ts";
 
-/** The last minutes that a service's line shows. */
+/** The length of the recent history that a service's chart shows. */
 const WINDOW_MS = 10 * 60_000;
 
 interface ServicesProperties {
@@ -11,7 +11,7 @@ interface ServicesProperties {
   readonly nowMs: number;
 }
 
-/** How many requests each service answers, now and in the last minutes. */
+/** Shows the share of requests that each service answers, now and over the last minutes. */
 export function Services({ services, nowMs }: ServicesProperties) {
   return (
     <>
@@ -42,7 +42,7 @@ function History({ history, nowMs }: { readonly history: readonly AvailabilitySa
         const toMs = history[i + 1]?.[0] ?? nowMs;
         if (toMs < start) return null;
         const height = share === 0 ? 10 : share * 10;
-        // What lasts a moment is seen, too.
+        // Use a minimum width, so that even a very short interval is visible.
         const width = Math.max(0.4, x(toMs) - x(fromMs));
         return (
           <rect key={fromMs} x={x(fromMs)} y={10 - height} width={width} height={height} class={toneOfShare(share)} />
@@ -57,7 +57,7 @@ interface WorkloadsProperties {
   readonly onType: (line: string) => void;
 }
 
-/** Deployments and the like, with buttons that stand for commands of kubectl. */
+/** Lists Deployments and other workloads, with buttons that run kubectl commands on them. */
 export function Workloads({ workloads, onType }: WorkloadsProperties) {
   return (
     <>

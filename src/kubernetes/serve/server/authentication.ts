@@ -22,18 +22,18 @@ interface AccountKubeconfig extends AccountName {
 
 /** The credentials of one served cluster. They are random. */
 export class Credentials {
-  /** The token of the administrator. */
+  /** The bearer token of the cluster administrator. */
   readonly token = randomBytes(16).toString("hex");
-  /** For the tokens in Secrets. Unlike the others, it is a part of the scenario. */
+  /** The key for the service account tokens in Secrets. Unlike the other credentials, it is stored in the scenario. */
   readonly secretKey = randomBytes(16).toString("hex");
   readonly #key = hmacKey(randomBytes(32));
   readonly #kubeconfig: string;
   readonly #accounts: readonly AccountKubeconfig[];
 
   /**
-   * @param kubeconfig the file for the administrator's
+   * @param kubeconfig the file for the administrator's kubeconfig
    * @param accounts the values of `--service-account`
-   * @param record the file for the recording, which no kubeconfig may replace
+   * @param record the file for the recording, which no kubeconfig may overwrite
    * @throws UsageError if a value is malformed, or its file cannot be written
    */
   constructor(kubeconfig: string, accounts: readonly string[], record: string) {
@@ -50,7 +50,10 @@ export class Credentials {
       throw new UsageError(`--record: ${printable(record)} is also named for a kubeconfig`);
   }
 
-  /** The administrator's comes last, because clients wait for it. */
+  /**
+   * Writes the kubeconfigs of the service accounts and of the administrator. The administrator's is written last,
+   * because clients wait for it to appear.
+   */
   writeKubeconfigs(port: number, authority: string): void {
     for (const account of this.#accounts)
       writeKubeconfig(account.file, port, authority, lastingToken(account, this.#key), account.namespace);
@@ -58,9 +61,11 @@ export class Credentials {
   }
 
   /**
-   * Checks the clients of a cluster. Tokens expire by the clients' clock, which never skips ahead.
+   * Returns the context for authenticating and authorizing the clients of a cluster. Tokens expire by the clients'
+   * clock, which never skips ahead.
    *
-   * @param warn hears once of each thing that an account with a kubeconfig may not do, and of accounts that are missing
+   * @param warn called once for each action that is forbidden to an account with a kubeconfig, and for each such
+   *   account that does not exist
    */
   authFor(cluster: ServedCluster, warn: (line: string) => void): () => AuthContext {
     const users = this.#accounts.map(accountUserName);

@@ -15,13 +15,13 @@ import {
 export interface TlsIdentity {
   readonly key: string;
   readonly cert: string;
-  /** The authority that clients have to trust. */
+  /** The certificate of the authority that clients have to trust. */
   readonly ca: string;
-  /** The authority of client certificates. Left out: clients are not asked for one. */
+  /** The certificate authority for client certificates. If omitted, clients are not asked for a certificate. */
   readonly clientCa?: string;
 }
 
-/** RFC 5280, 4.2.1. */
+/** The object identifiers of the common name and of certificate extensions (RFC 5280, 4.2.1). */
 const COMMON_NAME = "2.5.4.3";
 const SUBJECT_KEY_IDENTIFIER = "2.5.29.14";
 const KEY_USAGE = "2.5.29.15";
@@ -30,13 +30,16 @@ const BASIC_CONSTRAINTS = "2.5.29.19";
 const AUTHORITY_KEY_IDENTIFIER = "2.5.29.35";
 const EXTENDED_KEY_USAGE = "2.5.29.37";
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-/** Key usages. Bit 0 is the highest one. */
+/** Values of the key usage extension. In these bit strings, bit 0 is the most significant bit. */
 const DIGITAL_SIGNATURE = new BitString({ valueHex: new Uint8Array([0b1000_0000]), unusedBits: 7 });
 const KEY_CERT_SIGN = new BitString({ valueHex: new Uint8Array([0b0000_0100]), unusedBits: 2 });
 
 const DAY_MS = 86_400_000;
 
-/** Makes an authority, and the certificate of a server on this machine. The authority's key is forgotten. */
+/**
+ * Creates a certificate authority, and a certificate for a server on this machine. The authority's private key is
+ * discarded.
+ */
 export async function createTlsIdentity(): Promise<TlsIdentity> {
   const authority = await newKeys();
   const server = await newKeys();

@@ -16,7 +16,7 @@ export const RECORDING_FORMAT: ScenarioFormat = {
   read: (file) => readRecording(file, warn),
 };
 
-/** The end of the first line of a recording. */
+/** The text with which the first line of a recording ends, just before the list of events. */
 const BEGINNING = '"workload":[';
 
 function endAfter(lastMs: number): string {
@@ -24,8 +24,8 @@ function endAfter(lastMs: number): string {
 }
 
 /**
- * Reads a recording. One whose server was killed has no end, and perhaps a part of an event in its last line. It is
- * read up to the last whole event, and the file stays as it is.
+ * Reads a recording. If its server was killed, the file lacks its ending, and its last line may hold a partial event.
+ * Such a file is read up to its last complete event, and is not modified.
  *
  * @throws UsageError
  */
@@ -39,7 +39,8 @@ export function readRecording(file: string, warn: (line: string) => void): Sourc
   const first = text.indexOf("\n");
   const hasEnd = /"chaosMs":\s*[\d.e+]+\s*\}\s*\}\s*$/.test(text.slice(-100));
   if (hasEnd || !text.slice(0, first).endsWith(BEGINNING)) return new SourceDocument(file, text);
-  // Each event has a line of its own, so at most the last two are no events: a part of the end, and an empty one.
+  // Search backwards for the last complete event. Each event has its own line, so at most the last two lines are
+  // something else: a partial ending, and an empty line.
   for (let end = text.length, tries = 0; tries < 3; end = text.lastIndexOf("\n", end - 1), tries++) {
     const start = text.lastIndexOf("\n", end - 1) + 1;
     const line = text.slice(start, end).replace(/,?\s*$/, "");
@@ -60,12 +61,12 @@ function timeOfEvent(line: string): number | null {
   }
 }
 
-/** A recording has the values of Secrets. */
+/** The file mode of a recording. Only the owner may read it, because it contains the values of Secrets. */
 const OWNER_ONLY = 0o600;
 
 /**
- * Writes what happens to a served cluster as a scenario, event by event. What {@link flush} has written survives the
- * death of the process; see {@link readRecording}.
+ * Writes the events of a served cluster to a scenario file as they happen. Everything that {@link flush} has written
+ * survives if the process dies; see {@link readRecording}.
  */
 export class RecordingWriter {
   readonly #descriptor: number;
@@ -73,7 +74,7 @@ export class RecordingWriter {
   /** Text that is not written yet. */
   #text: string;
   #lastMs = 0;
-  /** After a write has failed, nothing more is written, so that the file has no gap. */
+  /** The first write error, if any. Nothing more is written after it, so that the file has no gap. */
   #failure: UsageError | null = null;
   readonly #file: string;
 
@@ -105,7 +106,11 @@ export class RecordingWriter {
     }
   }
 
-  /** @throws UsageError if a part of the recording could not be written */
+  /**
+   * Finishes and closes the recording.
+   *
+   * @throws UsageError if a part of the recording could not be written
+   */
   async end(): Promise<void> {
     this.#text += endAfter(this.#lastMs);
     this.flush();

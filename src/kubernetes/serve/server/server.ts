@@ -12,15 +12,19 @@ import { type ApiBackend, createApiListener, toStatusResponse } from "../../clus
 import { CONNECTION_HEADER } from "../cluster.ts";
 import type { TlsIdentity } from "./certificates.ts";
 
-/** Longer than clients keep a connection that they do not use, so that they are the ones who close it. */
+/**
+ * The server's keep-alive timeout. It is longer than clients keep an idle connection, so that the clients are the ones
+ * that close it.
+ */
 const KEEP_ALIVE_MS = 120_000;
 
 /**
- * Serves the API to clients with the token: in the header `Authorization` or, for browsers, first in the path.
+ * Creates the request listener that serves the API to clients that have the token. The token goes in the
+ * `Authorization` header or, for browsers, at the start of the path.
  *
- * @param page answers what is asked of `/page`
- * @param auth checks the tokens of service accounts and the roles of users. Left out: there are no such clients
- * @param isOpen whether `auth` also decides on requests with other tokens, or none
+ * @param page the listener for requests to `/page`
+ * @param auth checks the tokens of service accounts and the roles of users. If omitted, there are no such clients
+ * @param isOpen whether `auth` also decides on requests that have another token, or none
  */
 export function apiListener(
   executor: ApiBackend,
@@ -75,8 +79,9 @@ function refuse(response: ServerResponse, status: ReturnType<typeof unauthorized
 const TLS_HANDSHAKE = 22;
 
 /**
- * Serves on this machine only, with and without TLS on one port. Clients of the API use TLS, because Go's sends no
- * credentials without it. Browsers open the page without, because they would warn of an unknown certificate.
+ * A server that listens only on the loopback address, and accepts both TLS and plain connections on one port. API
+ * clients use TLS, because Go's client sends no credentials without it. Browsers open the page without TLS, because
+ * they would warn about the unknown certificate.
  */
 export class LocalServer {
   readonly #sockets = new Set<Socket>();
@@ -108,8 +113,10 @@ export class LocalServer {
   }
 
   /**
-   * @param port 0: any free one
-   * @returns the port
+   * Starts listening.
+   *
+   * @param port the port, or 0 for any free port
+   * @returns the port on which the server listens
    * @throws UsageError if the port is taken
    */
   async listen(port: number): Promise<number> {

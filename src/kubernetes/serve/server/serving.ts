@@ -33,13 +33,13 @@ import { callWebhook } from "./webhooks.ts";
 /** The options of `serve`. */
 export interface ServeCommandOptions {
   readonly kubeconfig: string;
-  /** Further kubeconfigs, as `namespace/name=file`. */
+  /** Additional kubeconfigs to write for service accounts, each as `namespace/name=file`. */
   readonly serviceAccount?: readonly string[];
   readonly manifests?: readonly string[];
   readonly nodes?: readonly string[];
-  /** Only the API, without nodes, controllers or a scheduler. */
+  /** Whether to serve only the API, without nodes, controllers or a scheduler. */
   readonly bare?: boolean;
-  /** Pods start without the Secrets and ConfigMaps that they need. */
+  /** Whether pods start even if the Secrets and ConfigMaps that they need are missing. */
   readonly assumeSecrets?: boolean;
   /** Patterns of images that cannot be pulled. */
   readonly missingImages?: readonly string[];
@@ -80,15 +80,18 @@ export async function startServing(
 /** The options that concern the cluster itself. Without `record`, nothing is recorded. */
 type ServedOptions = Omit<ServeCommandOptions, "kubeconfig" | "record"> & { readonly record?: string };
 
-/** What a command gives its cluster, and how its clients get in. */
+/**
+ * The setup that a command provides for a served cluster: its initial objects, its TLS identity, and how clients are
+ * authenticated.
+ */
 interface ServedSetup {
   readonly objects: readonly KubeObject[];
   readonly identity: TlsIdentity;
-  /** For the tokens in Secrets. */
+  /** The key for the service account tokens in Secrets. */
   readonly secretKey: string;
-  /** Settings that replace those of `serve`. */
+  /** API server settings that override the defaults of `serve`. */
   readonly apiServer?: NonNullable<ClusterOptions["config"]>["apiServer"];
-  /** Left out: the cluster gets a default storage class. */
+  /** Whether to add a default StorageClass if the objects have none. Defaults to true. */
   readonly addsStorageClass?: boolean;
   listenerFor(cluster: ReturnType<typeof startServedCluster>, control: FaultController): Listener;
 }

@@ -1,16 +1,16 @@
-/** Lets the cluster's time pass, again and again. */
+/** Repeatedly calls a function that advances the cluster's time. */
 export class Ticker {
   readonly #tick: () => number;
   #timer: NodeJS.Timeout | null = null;
   #isStopped = false;
   #end: { resolve(): void; reject(error: unknown): void } | null = null;
 
-  /** @param tick returns after how many milliseconds it wants to be called again */
+  /** @param tick advances the time, and returns the number of milliseconds until it should be called again */
   constructor(tick: () => number) {
     this.#tick = tick;
   }
 
-  /** Ticks until it is stopped. */
+  /** Starts ticking. The promise resolves when the ticker is stopped. */
   beats(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#end = { resolve, reject };
@@ -18,7 +18,7 @@ export class Ticker {
     });
   }
 
-  /** Something has happened, so there is no reason to wait. */
+  /** Runs the next tick at once instead of waiting for its timer. Call it when something has happened. */
   wake(): void {
     if (this.#timer === null) return;
     clearTimeout(this.#timer);

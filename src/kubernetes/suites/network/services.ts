@@ -157,7 +157,10 @@ export function userServiceTrafficPlans(objects: readonly ManifestSpec[]): Traff
   });
 }
 
-/** Limits the requests on one TCP connection, because a connection stays with its pod even if the service changes. */
+/**
+ * Returns the number of requests to send on one flow. For TCP it is limited, because a connection stays with its pod
+ * even if the Service changes.
+ */
 function perFlowOf(protocol: "TCP" | "UDP", perFlow: number): number {
   return protocol === "TCP" ? Math.min(perFlow, 5) : perFlow;
 }

@@ -11,9 +11,9 @@ let hits = new Map<string, Map<number, Float64Array>>();
 const layouts = new Map<string, ReadonlyMap<number, string>>();
 
 /**
- * Adds the counters of one file, and sets them to zero.
+ * Adds the coverage counters of one file to this thread's totals, and resets `counters` to zero.
  *
- * @param module the path of the program's module
+ * @param module the path of the program's WebAssembly module
  */
 export function addGoHits(module: string, file: number, counters: Uint32Array): void {
   addHitSource(takeGoHits);

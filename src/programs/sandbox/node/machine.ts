@@ -71,7 +71,7 @@ export interface ProgramConfig {
   readonly goPeers?: readonly ProcessId[];
   /** The texts of files that are on the host from its start, by their paths. */
   readonly files?: Readonly<Record<string, string>>;
-  /** The port for the requests of clients. Left out: the first on which the program listens. */
+  /** The port to which the requests of clients are sent. Defaults to the first port on which the program listens. */
   readonly port?: number;
   /** The CPU time after which a step is treated as stalled, that is, as never returning: see `watchdog.ts`. */
   readonly stepLimitMs?: number;

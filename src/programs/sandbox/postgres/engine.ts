@@ -190,7 +190,7 @@ function isEmpty(page: Uint8Array): boolean {
   return Buffer.compare(page, NOTHING) === 0;
 }
 
-/** Set once the engine can be used. */
+/** The PGlite engine. Null until it is ready for use. */
 export let engine: Pick<Engine, "open" | "query" | "greeting"> | null = null;
 /** Returns whether this engine can no longer be reused, so that the next process to start needs a new one. */
 export let isSpent: () => boolean = () => true;

@@ -75,7 +75,7 @@ export class Redis {
   readonly scripts = new ScriptCache();
   readonly settings: Map<string, string>;
   readonly stores: readonly Keyspace[];
-  /** The time at which the command began. */
+  /** The wall-clock time in milliseconds at which the current command began. */
   now = 0;
   /** The state of the random number generator for the current command. */
   #seed = 0;

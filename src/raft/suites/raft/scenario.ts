@@ -25,7 +25,10 @@ export const SystemSchema = Schema.Struct({
 });
 
 const at = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
-/** `to` is a member's id, a role such as `leader`, or `self`: the member that reached the point in `on`. */
+/**
+ * The fields of a request to a member. `to` is a member's id, a role such as `leader`, or `self` for the member that
+ * reached the fault point in `on`.
+ */
 const request = { ...at, to: withDefault(Schema.String, "leader") };
 
 const change = <K extends string>(kind: K) => Schema.Struct({ kind: Schema.Literal(kind), member: Schema.String });

@@ -39,7 +39,7 @@ function prepare(edition, sources) {
 /** @param {Iterable<string>} urls Returns these modules and all that import them, directly or not. */
 function withImporters(urls) {
   const found = new Set(urls);
-  // The loop also visits the files that it adds.
+  // This computes the transitive importers, because iterating over a Set also visits the files that the loop adds.
   for (const url of found) for (const importer of importers.get(url) ?? []) found.add(importer);
   return found;
 }

@@ -5,7 +5,7 @@ import { definitionAround, type Location, withComment } from "../code/sources.ts
 import type { LineOrigin } from "../code/steps.ts";
 import { secondsText } from "./view.ts";
 
-/** `models/raft/read.ts:85` */
+/** Formats a source location, such as `models/raft/read.ts:85`. */
 export function locationText({ path, line }: Location): string {
   return `${path}:${line}`;
 }
@@ -19,7 +19,7 @@ interface StepProperties {
   readonly first: StepCode;
 }
 
-/** The code that a step ran: its rules, and one function at a time, with links to callers and callees. */
+/** Shows the code that a step ran: its rules, and one function at a time, with links to callers and callees. */
 export function StepPanel({ finder, first }: StepProperties) {
   const [code, setCode] = useState(first);
   const [site, setSite] = useState(first.site);
@@ -75,12 +75,12 @@ export function StepPanel({ finder, first }: StepProperties) {
 
 interface PropertyProperties {
   readonly finder: CodeFinder;
-  /** The statement that reported the violation; null: it is not known. */
+  /** The statement that reported the violation, or null if it is not known. */
   readonly first: Site | null;
   readonly definition: Location | undefined;
 }
 
-/** The code of the violated property. */
+/** Shows the code of the violated property. */
 export function PropertyPanel({ finder, first, definition }: PropertyProperties) {
   const [site, setSite] = useState(first);
   const lines = finder.linesOf(definition?.path ?? "");
@@ -143,7 +143,7 @@ function CallView({ finder, site, onOpen }: CallProperties) {
 }
 
 interface ExcerptProperties {
-  /** Of the whole file. */
+  /** All lines of the source file. */
   readonly lines: readonly string[];
   /** The line that is marked. */
   readonly at: Location;
@@ -189,7 +189,10 @@ function Excerpt({ lines, at, range: [first, last], call, onOpen }: ExcerptPrope
 
 const COMMENT = /^\s*(\/\/|\/\*|\*)/;
 
-/** Whether the statement of a line ran. Only its first line says so, because it may hold functions that did not. */
+/**
+ * Returns how to mark a source line: "ran", "skipped", or "" for no mark. Only the first line of a statement is marked
+ * "ran", because the statement may contain functions that did not run.
+ */
 function statusOf(call: Call | undefined, line: number, text: string): string {
   const start = call?.function.statements.findLast((first) => first <= line);
   if (start === undefined || COMMENT.test(text) || /^\s*(\}( else.*)?$|case |default:)/.test(text)) return "";

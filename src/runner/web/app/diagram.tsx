@@ -4,14 +4,17 @@ import type { Recording, Row } from "../recording.ts";
 import { actorsText, countRowsUntil, secondsText, type View } from "./view.ts";
 
 const ROW = 24;
-/** A story has few lines, and room for long ones. Many lanes leave less width, so that a line needs more height. */
+/**
+ * The height of a tall row. It is used for the story, which has few but long lines, and when there are many lanes,
+ * which leave less width for the text.
+ */
 const HIGH_ROW = 36;
 const LANES_FEW = 12;
-/** The width of a lane, and of all lanes together if there are many. */
+/** The normal width of a lane, its minimum width, and the total width that many lanes are shrunk to fit. */
 const LANE = 28;
 const LANE_MIN = 14;
 const LANES = 260;
-/** Rows that are rendered above and below the visible ones. */
+/** The number of extra rows that are rendered above and below the visible ones. */
 const OVERSCAN = 8;
 
 interface Properties {
@@ -24,7 +27,10 @@ interface Properties {
   readonly onSelect: (index: number) => void;
 }
 
-/** A lane for each process. Messages are lines between lanes, and faults are shaded. Only visible rows are drawn. */
+/**
+ * The sequence diagram of a run, with a lane for each process. Messages are lines between lanes, and faults are shaded.
+ * Only the visible rows are drawn.
+ */
 export function Diagram({ view, recording, at, isStory, terms, onSelect }: Properties) {
   const box = useRef<HTMLDivElement>(null);
   const [scroll, setScroll] = useState({ top: 0, height: 600 });
@@ -108,14 +114,17 @@ const NAME_FONT_SIZE = 11;
 /** The distance between two slanted names. */
 const NAME_SPACING = 13;
 
-/** Names are slanted as far as the width of their lanes allows, so that long ones fit. Short ones stand upright. */
+/**
+ * Returns the angle of the lane names and the height of the header. Long names are slanted as far as the lane width
+ * allows, so that they fit. Short names are not rotated.
+ */
 function headOf(lanes: readonly ProcessId[], lane: number): { readonly degrees: number; readonly height: number } {
   const length = Math.max(0, ...lanes.map((id) => id.length)) * NAME_FONT_SIZE * 0.6;
   const sine = length <= lane ? 0 : NAME_SPACING / lane;
   return { degrees: (Math.asin(sine) * 180) / Math.PI, height: Math.round(18 + length * sine) };
 }
 
-/** A text with the terms of a search marked. */
+/** Returns a text with the search terms highlighted. */
 function marked(text: string, terms: readonly string[]) {
   if (terms.length === 0) return text;
   const pattern = terms.map((term) => term.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|");

@@ -3,7 +3,7 @@ import type { HistoriesResult, HistoryEvidence, HistoryResult } from "../../../e
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import { truncate } from "../../../engine/narration/text.ts";
 
-/** Shows why recorded histories do not keep what is claimed of them. */
+/** Renders the page that shows why recorded histories violate the consistency that is claimed for them. */
 export function startHistories(data: HistoriesResult): void {
   const root = document.getElementById("app")!;
   render(
@@ -41,7 +41,10 @@ const WIDTH = 1000;
 const NAMES = 110;
 const BAR = 26;
 
-/** A lane for each process, and a bar for each call, from its line in the file to that of its answer. */
+/**
+ * Draws the calls that prove a violation, with a lane for each process. Each call is a bar from the line of its
+ * invocation in the history file to the line of its answer.
+ */
 function Evidence({ evidence: { partition, calls, ordered, last, stuck } }: { readonly evidence: HistoryEvidence }) {
   const all: readonly Call[] = [...last, ...stuck];
   const ends = all.flatMap(({ line, answeredLine }) => [line, answeredLine ?? line]);

@@ -69,7 +69,7 @@ export function startRunPage(
   afterNextPaint(resume);
 }
 
-/** A hidden tab gets no animation frames. */
+/** Calls `work` after the next paint. A hidden tab gets no animation frames, so there it uses only a timeout. */
 function afterNextPaint(work: () => void): void {
   if (document.hidden) setTimeout(work);
   else requestAnimationFrame(() => setTimeout(work));
@@ -81,19 +81,19 @@ function suiteIn(suites: readonly AnySuite[], { suite: wanted, properties }: Pag
   return { ...suite, properties: suite.properties.filter(({ id }) => properties?.includes(id) ?? true) };
 }
 
-/** The place of the violation, or of the last event. */
+/** Returns the index of the row to select initially: the violation, or else the last row. */
 function initialPlace({ rows }: Recording): number {
   const verdict = rows.findIndex(isViolationRow);
   return verdict < 0 ? rows.length - 1 : verdict;
 }
 
-/** How many events a key moves on. */
+/** The number of events by which each key moves the selection. */
 const STEPS: Readonly<Record<string, number>> = {
   ...{ ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1, PageDown: 20, PageUp: -20 },
   ...{ Home: Number.NEGATIVE_INFINITY, End: Number.POSITIVE_INFINITY },
 };
 
-/** Browsers limit how often a page may change its address. */
+/** The delay before the page updates its URL, because browsers limit how often a page may change it. */
 const ADDRESS_DELAY_MS = 150;
 
 interface AppProperties {
@@ -230,7 +230,7 @@ function App({ suite, data, extensions, probes, first }: AppProperties) {
   );
 }
 
-/** Null until the sources are unpacked. */
+/** A hook that returns the `CodeFinder` for the page's sources, or null until they have been unpacked. */
 function useFinder(suite: AnySuite | null, data: PageData, probes: Probes | null, scenario: Scenario) {
   const [sources, setSources] = useState<Sources | null>(null);
   useEffect(() => {
@@ -249,7 +249,9 @@ function viewsOf(recording: Recording, filter: Filter): ReadonlyMap<Detail, View
   return new Map(levels.map((one) => [one, visibleRowsOf(recording, one, places)]));
 }
 
-/** The level of detail and the filter, changed as little as it takes to show a line. */
+/**
+ * Returns a level of detail and a filter that show the row at `place`, changing the current ones as little as possible.
+ */
 function reveal(recording: Recording, place: number, detail: Detail, filter: Filter) {
   const shows = (one: Detail) => place >= 0 && visibleRowsOf(recording, one, [place]).rows.length > 0;
   return {
@@ -259,7 +261,7 @@ function reveal(recording: Recording, place: number, detail: Detail, filter: Fil
   };
 }
 
-/** The view that the fragment of a URL describes. */
+/** Returns the view state that the fragment of a URL describes: the selected row, level of detail, filter and tab. */
 function viewStateOf(fragment: string, recording: Recording) {
   const { place, show, tab, filter } = parseFragment(fragment, recording.rows);
   const detail: Detail = show === "changes" || show === "all" ? show : "story";

@@ -6,7 +6,7 @@ import { secondsText } from "./view.ts";
 
 const COLUMNS = 600;
 const HEIGHT = 40;
-/** The shortest time that fills the width. */
+/** The shortest time span to which the overview can be zoomed. */
 const SPAN_MIN_US = 1000;
 
 /** A part of a run. */
@@ -15,7 +15,10 @@ export interface TimeWindow {
   readonly toUs: Micros;
 }
 
-/** The part that is shown: the chosen one, moved so that the chosen moment is in it. Null stands for the whole run. */
+/**
+ * Returns the time window to show: `span`, moved if necessary so that it contains `atUs`. A null `span` stands for the
+ * whole run.
+ */
 export function windowAround(span: TimeWindow | null, atUs: Micros, { result }: Recording): TimeWindow {
   if (span === null) return { fromUs: 0, toUs: Math.max(1, result.virtualUs) };
   const { fromUs, toUs } = span;
@@ -32,7 +35,7 @@ interface Properties {
   readonly onMove: (us: Micros) => void;
 }
 
-/** A run on a line: how much happened when, and when faults were active. */
+/** A timeline of a run that shows how much happened at each time, and when faults were active. */
 export function Overview({ recording, atUs, span, onSpan, onMove }: Properties) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const { fromUs, toUs } = span;

@@ -22,13 +22,13 @@ interface Properties {
   readonly changed: DisplayedRun | null;
   /** The run that is shown. */
   readonly recording: Recording;
-  /** The place of the chosen line. */
+  /** The index of the selected row in the recording. */
   readonly place: number;
-  /** Null: the page has no sources, or is still unpacking them. */
+  /** Finds the code behind an event. Null if the page has no sources, or is still unpacking them. */
   readonly finder: CodeFinder | null;
-  /** The tab that the reader has chosen; any other text stands for the first. */
+  /** The tab that the reader has selected. An unknown name selects the first tab. */
   readonly tab: string;
-  /** The address of what is shown; null: it has none. */
+  /** The URL of the current view, or null if it has none. */
   readonly link: string | null;
   readonly onTab: (tab: string) => void;
   readonly onGoTo: (row: Row) => void;
@@ -189,7 +189,10 @@ function EventLink({ link, event }: { readonly link: string; readonly event: num
   );
 }
 
-/** The words of a violation and of its rule. */
+/**
+ * Returns the text of a run's violation and of the violated property's summary, or an empty string if there is no
+ * violation.
+ */
 function topicOf({ rules }: PageData, { result: { verdict } }: Recording): string {
   if (verdict.kind !== "violated") return "";
   const { property, explanation, evidence } = verdict.violation;

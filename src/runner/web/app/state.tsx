@@ -9,21 +9,23 @@ import { secondsText } from "./view.ts";
 interface Properties {
   readonly recording: Recording;
   readonly row: Row;
-  /** The process that the reader has chosen; null: that of the event. */
+  /** The process that the reader has selected, or null to show the process that the event is about. */
   readonly chosen: ProcessId | null;
   readonly onChoose: (id: ProcessId | null) => void;
   readonly onGoTo: (row: Row) => void;
   readonly redact: RedactingReplacer;
-  /** The text of the violation. Changes that it mentions come first. */
+  /** The text of the violation. State changes that it mentions are listed first. */
   readonly topic: string;
 }
 
-/** How many changes are shown at first, and at most. */
+/**
+ * The number of state changes that are shown at first (`CHANGES_SHOWN`), and the most that are shown (`CHANGES_MAX`).
+ */
 const CHANGES_SHOWN = 12;
 const CHANGES_MAX = 500;
 const LINES_MAX = 8;
 
-/** A process after an event: what it did last, what its last step changed, and its whole state. */
+/** Shows a process after an event: its latest activity, the changes that its last step made, and its whole state. */
 export function StatePanel({ recording, row, chosen, onChoose, onGoTo, redact, topic }: Properties) {
   const ids = [...recording.states.keys()];
   const id = chosen ?? concernedBy(row, recording, ids);
@@ -62,7 +64,10 @@ export function StatePanel({ recording, row, chosen, onChoose, onGoTo, redact, t
   );
 }
 
-/** The process that a line is about. For a violation: the first in its explanation, or the last in its story. */
+/**
+ * Returns the process that a row is about. For a violation, that is the first process named in its explanation, or else
+ * the last process in its story.
+ */
 function concernedBy(
   { who, whom, what, sentEvent }: Row,
   { rows, story }: Recording,

@@ -9,13 +9,13 @@ import { actorsText, secondsText } from "./view.ts";
 interface Properties {
   readonly data: PageData;
   readonly scenario: Scenario;
-  /** Null while the simulation runs. */
+  /** The recording of the run. Null while the simulation is still running. */
   readonly recording: Recording | null;
-  /** How far it is. */
+  /** The virtual time that the simulation has reached so far. */
   readonly doneUs: Micros;
 }
 
-/** The verdict, and why. */
+/** The page header, which shows the run's verdict and its explanation. */
 export function Summary({ data, scenario, recording, doneUs }: Properties) {
   const verdict = recording?.result.verdict ?? null;
   const violation = verdict === null ? data.violation : verdict.kind === "violated" ? verdict.violation : undefined;
@@ -43,7 +43,7 @@ export function Summary({ data, scenario, recording, doneUs }: Properties) {
   );
 }
 
-/** The events that led to the violation, until the run itself can be shown. */
+/** Shows the events that led to the violation, as a placeholder until the run itself can be shown. */
 export function EarlyStory({ data: { story = [] } }: Pick<Properties, "data">) {
   if (story.length === 0) return null;
   return (
@@ -89,7 +89,7 @@ function Facts({ data, scenario: { network }, recording: { result } }: FactsProp
   );
 }
 
-/** The figures behind a violation. */
+/** Formats the evidence of a violation as a list of names and values, truncated if it is long. */
 function evidenceText(evidence: Readonly<Record<string, unknown>>): string {
   const words = Object.entries(evidence).map(
     ([name, value]) => `${name} ${typeof value === "string" ? value : JSON.stringify(value)}`,

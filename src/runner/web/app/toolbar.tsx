@@ -13,12 +13,12 @@ interface Properties {
   readonly filter: Filter;
   readonly onDetail: (detail: Detail) => void;
   readonly onFilter: (filter: Filter) => void;
-  /** Moves on by this many lines. */
+  /** Moves the selection by the given number of rows. */
   readonly onStep: (lines: number) => void;
   readonly children: ComponentChildren;
 }
 
-/** Chooses which events are shown: the level of detail, a search, a process, an object. */
+/** The toolbar that selects which events are shown: by level of detail, search text, process and object. */
 export function Toolbar({ recording, views, detail, filter, onDetail, onFilter, onStep, children }: Properties) {
   const search = useRef<HTMLInputElement>(null);
   const objects = useMemo(() => objectNamesIn(recording.rows, recording.processes), [recording]);

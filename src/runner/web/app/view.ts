@@ -2,10 +2,10 @@ import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
 import { WEIGHT } from "../../../engine/narration/narrator.ts";
 import { countUpTo, type Recording, type Row } from "../recording.ts";
 
-/** How much of a run is shown. */
+/** The level of detail at which a run is shown. */
 export type Detail = "story" | "changes" | "all";
 
-/** From the fewest lines to the most. */
+/** The label of each level of detail, from the fewest rows to the most. */
 export const DETAIL_LEVELS = { story: "What led to it", changes: "All changes", all: "Everything" } as const;
 
 export const DETAILS = Object.keys(DETAIL_LEVELS) as readonly Detail[];
@@ -14,13 +14,20 @@ export const DETAILS = Object.keys(DETAIL_LEVELS) as readonly Detail[];
 export interface View {
   readonly rows: readonly Row[];
   readonly lanes: readonly ProcessId[];
-  /** The place of each row among all rows of the run. */
+  /** For each shown row, its index among all rows of the run. */
   readonly places: readonly number[];
-  /** The row that has a place in the run, or else the last one before it. */
+  /**
+   * Converts an index among all rows of the run to an index among the shown rows. If that row is not shown, returns the
+   * last shown row before it.
+   */
   indexOf(place: number): number;
 }
 
-/** @param among the places of the rows that pass a filter */
+/**
+ * Returns the rows of a run that are shown at a level of detail.
+ *
+ * @param among the indexes of the rows that pass the filter. Defaults to all rows
+ */
 export function visibleRowsOf(
   recording: Recording,
   detail: Detail,
@@ -47,7 +54,7 @@ export function countRowsUntil(rows: readonly Row[], us: Micros): number {
   return countUpTo(rows, us, ({ atUs }) => atUs);
 }
 
-/** A time as the lines of a run have it: `2.474` */
+/** Formats a time in seconds as the rows of a run show it, such as `2.474`. */
 export function secondsText(us: Micros): string {
   return (us / 1e6).toFixed(3);
 }

@@ -19,7 +19,7 @@ interface Properties {
   readonly shown: DisplayedRun;
   /** The chosen event. */
   readonly event: number;
-  /** Runs what was changed last. Returns whether another run is shown from then on. */
+  /** Runs the scenario with its latest edits. Returns whether that replaces the run that is shown. */
   readonly onStart: () => boolean;
   readonly onGoTo: (row: Row) => void;
 }
@@ -27,20 +27,23 @@ interface Properties {
 type Work = (known: readonly BranchTally[]) => void;
 
 const RUNS = 100;
-/** Runs for each moment while the page looks for the one that decides. */
+/** The number of runs for each candidate event while the page searches for the event that decides the violation. */
 const RUNS_PER_BRANCH = 10;
 
-/** The violation rate when timing is drawn again from some event on. The cause is where the rate rises most. */
+/**
+ * Shows the violation rate of runs whose timing is randomized again from a given event on. The cause of the violation
+ * is where that rate rises most.
+ */
 export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properties) {
   const [branches, setBranches] = useState<readonly BranchTally[]>([]);
   const [last, setLast] = useState<number | null>(null);
   const [isBusy, setIsBusy] = useState(false);
   const [isSearch, setIsSearch] = useState(false);
-  /** Work for an earlier scenario ends when this changes. */
+  /** A counter that is incremented to cancel work in progress for an earlier scenario. */
   const generation = useRef(0);
   const current = useRef(shown);
   current.current = shown;
-  /** Work that begins when the run that was changed last is shown. */
+  /** Work to start once the run of the latest edited scenario is shown. */
   const pending = useRef<Work | null>(null);
   const stop = () => {
     generation.current++;
@@ -56,7 +59,10 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
     return stop;
   }, [shown]);
 
-  /** Each run has a turn of its own, so that the page stays alive. */
+  /**
+   * Runs a batch of variations that diverge after `afterEvent`. Each run gets its own turn of the event loop, so that
+   * the page stays responsive.
+   */
   const runBranch = (
     afterEvent: number,
     runs: number,

@@ -17,14 +17,14 @@ interface Properties {
   readonly suite: AnySuite;
   readonly data: PageData;
   readonly original: DisplayedRun;
-  /** The last changed run; null: there is none yet. */
+  /** The latest run of the edited scenario, or null if there is none yet. */
   readonly changed: DisplayedRun | null;
   /** The chosen event. */
   readonly event: number;
   readonly redact: RedactingReplacer;
   readonly yaml: YamlDialect | undefined;
   readonly onGoTo: (row: Row) => void;
-  /** Runs a scenario. Returns what is wrong with it, or null. */
+  /** Runs a scenario. Returns its validation errors as text, or null if it is valid. */
   readonly onRun: (scenario: Scenario) => string | null;
 }
 
@@ -36,7 +36,10 @@ interface Edit {
   readonly value: unknown;
 }
 
-/** Faults and operations can be left out and moved in time, settings and manifests edited. The page then runs again. */
+/**
+ * The what-if panel, in which the reader can omit or reschedule faults and operations, and edit settings and manifests.
+ * The page then runs the edited scenario.
+ */
 export function WhatIf({ suite, data, original, changed, event, redact, yaml, onGoTo, onRun }: Properties) {
   const [omitted, setOmitted] = useState<ReadonlySet<string>>(new Set());
   const [times, setTimes] = useState<Readonly<Record<string, number>>>({});
@@ -158,7 +161,10 @@ export function WhatIf({ suite, data, original, changed, event, redact, yaml, on
   );
 }
 
-/** Actions in the order in which they took place. `i` is the position in the scenario. */
+/**
+ * Sorts actions into the order in which they took place in the run. In the result, `i` is the action's index in the
+ * scenario.
+ */
 function inOrderOfRun<A extends { readonly atMs: number }>(
   actions: readonly A[],
   described: readonly DescribedAction[],

@@ -14,7 +14,7 @@ interface CodeContext {
   readonly sourceOf: (file: FileCoverage) => string | null;
   readonly unused: ReadonlySet<string>;
   readonly survivorsOf: (file: FileCoverage) => readonly TestedMutant[];
-  /** The baseline's files; undefined if it has none. */
+  /** The coverage of each file in the baseline, or undefined if the baseline has no code coverage. */
   readonly before: ReadonlyMap<string, FileCoverage> | undefined;
 }
 
@@ -59,7 +59,10 @@ function areUnused(files: readonly FileCoverage[], { unused }: CodeContext): boo
   return files.every((file) => unused.has(keyOfFile(file)));
 }
 
-/** Whether some files have more uncovered lines and branches than in the baseline, still some, or no longer any. */
+/**
+ * Compares the uncovered lines and branches of some files with the baseline: whether there are more than before, still
+ * some, or no longer any. Returns null without a baseline.
+ */
 function changeOfFiles(files: readonly FileCoverage[], { before }: CodeContext): BaselineChange | null {
   if (before === undefined) return null;
   const missed = (some: readonly FileCoverage[]): number => {
@@ -90,7 +93,10 @@ function renderComponent(name: string, files: readonly FileCoverage[], context: 
   return html`<details class="folder">${renderSummary(name, files, context)}${rendered}</details>`;
 }
 
-/** The plain source with its counters. The page's script makes a table of it when the file is opened. */
+/**
+ * Renders a file's plain source with its hit counts. The page's script turns it into a table when the reader opens the
+ * file.
+ */
 function renderSource(file: FileCoverage, { sourceOf, survivorsOf }: CodeContext): Markup {
   const source = sourceOf(file);
   if (source === null) {

@@ -10,7 +10,10 @@ const SERIES = [
   ["cells", "rule × fault cells"],
 ] as const;
 
-/** The path of a step curve in a box of 100 by 100. It rises by one at each of the sorted positions. */
+/**
+ * Returns the SVG path of a step curve in a 100 by 100 box. The curve rises by one step at each of the sorted
+ * positions.
+ */
 function pathOf(positions: readonly number[], runs: number): string {
   const round = (value: number): number => Math.round(value * 10) / 10;
   const heights = new Map<number, number>();
@@ -20,7 +23,7 @@ function pathOf(positions: readonly number[], runs: number): string {
   return `M0 100${[...heights].map(([x, y]) => `H${x}V${y}`).join("")}H100`;
 }
 
-/** All behaviours of a suite as one small curve. */
+/** Renders the growth of a suite's coverage over its runs as one small curve. */
 export function renderSparkline({ situations, rules, cells, runs }: CoverageGrowth): Markup {
   const path = pathOf(
     [...situations, ...rules, ...cells].sort((a, b) => a - b),

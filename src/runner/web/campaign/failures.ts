@@ -74,7 +74,9 @@ function renderLinks({ page, scenarioFile }: Failure, linkTo: (path: string) => 
   return links.length > 0 && html`<p class="links">${links}</p>`;
 }
 
-/** A failure that only the baseline has. It is resolved only if this campaign could have shown it. */
+/**
+ * Renders a failure that only the baseline has. It is marked as resolved only if this campaign could have detected it.
+ */
 function renderEarlierFailure(failure: Failure, result: CampaignResult): Markup {
   const reason = whyUnchecked(failure, result);
   const suite = findSuite(result, failure.suite);

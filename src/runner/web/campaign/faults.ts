@@ -38,7 +38,10 @@ export function faultsSection({ suites }: CampaignResult): Section {
   };
 }
 
-/** The runs and the single objects for which `eventually` properties were not checked, or only in part. */
+/**
+ * Builds the section that lists the runs and individual objects for which `eventually` properties were not checked, or
+ * were checked only in part.
+ */
 export function exemptionsSection({ suites }: CampaignResult): Section | null {
   const items = suites
     .filter(({ excused, exemptObjects }) => excused > 0 || Object.keys(exemptObjects).length > 0)
@@ -59,7 +62,7 @@ export function exemptionsSection({ suites }: CampaignResult): Section | null {
   };
 }
 
-/** What the clients of programs were told. */
+/** Builds the section that shows the answers that the clients of programs received. */
 export function answersSection({ suites }: CampaignResult): Section | null {
   const items = suites
     .filter((suite) => describeClients(suite).length > 0)

@@ -16,18 +16,21 @@ import { describeFault } from "./faults.ts";
 import { type Content, html, Markup } from "./html.ts";
 import { renderBadge, renderBar, renderChange, type Section, toneOf } from "./widgets.ts";
 
-/** The table of one suite, or of all together. */
+/** The heat map of rule hits for one suite, or for all suites together. */
 interface HeatMap {
   readonly name: string;
   readonly columns: readonly string[];
   readonly rows: readonly RuleRow[];
-  /** The same rows in the baseline; undefined without one. */
+  /** The corresponding rows in the baseline, or undefined if there is no baseline. */
   readonly before: readonly RuleRow[] | undefined;
 }
 
-/** The most rows of a component, because a user's messages may have names without limit. */
+/**
+ * The most rows shown for one component. A limit is needed because a user's messages may have any number of different
+ * names.
+ */
 const ROWS_MAX = 400;
-/** With at most this many components, they begin unfolded. */
+/** The components start unfolded if there are at most this many. */
 const UNFOLDED_COMPONENTS_MAX = 2;
 const LEVELS = 5;
 
@@ -113,7 +116,10 @@ function renderComponent(
   return html`<tr class="component"><th><button type="button" title="${component}" aria-expanded="${String(isOpen)}">${folder !== undefined && html`<small>${folder}</small>`}${name}</button>${badges}</th><td>${taken}</td>${new Markup(cells.join(""))}</tr>`;
 }
 
-/** Rules that were never taken come first. End tags are left out, because these rows are most of the page. */
+/**
+ * Renders the table rows of rules, with the rules that were never taken first. HTML end tags are omitted to save space,
+ * because these rows make up most of the page.
+ */
 function renderRules(
   rows: readonly RuleRow[],
   columns: readonly number[],
@@ -135,7 +141,7 @@ function renderRules(
   ];
 }
 
-/** The colour of a cell is the number of digits of its count. */
+/** Renders the hit counts of a row as table cells. A cell's colour depends on the number of digits in its count. */
 function renderHits(counts: readonly number[], columns: readonly number[]): Markup {
   let cells = "";
   for (const column of columns) {
@@ -149,7 +155,7 @@ function renderCell(value: number, level: number): string {
   return value === 0 ? "<td>" : `<td class=h${level}>${abbreviate(value)}`;
 }
 
-/** At most four characters: `950`, `12k`, `4M`. */
+/** Abbreviates a count to at most four characters, such as `950`, `12k` or `4M`. */
 function abbreviate(value: number): string {
   if (value < 1000) return String(value);
   const power = Math.min(Math.floor((String(value).length - 1) / 3), 4);

@@ -14,7 +14,9 @@ export type Content = Markup | string | number | null | undefined | false | read
 
 const ENTITIES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
 
-/** A template of HTML. Values in attributes need double quotes around them. */
+/**
+ * A tagged template for HTML, which escapes the inserted values. A value in an attribute must be inside double quotes.
+ */
 export function html(strings: TemplateStringsArray, ...values: readonly Content[]): Markup {
   let text = strings[0]!;
   for (let i = 0; i < values.length; i++) text += serialize(values[i]) + strings[i + 1]!;

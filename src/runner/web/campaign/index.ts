@@ -23,7 +23,10 @@ export interface CampaignPageOptions {
   readonly baseline?: CampaignResult | undefined;
   /** The mutants that were tried against the runs of this campaign. */
   readonly mutation?: MutationResult | undefined;
-  /** The source that was measured; null if it is missing or has another `sourceHash` now. */
+  /**
+   * Returns the source text of a file as it was measured. Returns null if the file is missing, or its `sourceHash` has
+   * changed.
+   */
   readonly sourceOf: (file: FileCoverage) => string | null;
   /** Turns the `page` or `scenarioFile` of a violation into an href. */
   readonly linkTo: (path: string) => string;

@@ -11,7 +11,7 @@ import {
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderCommand, renderFolded, type Section } from "./widgets.ts";
 
-/** The mutants by outcome. The survivors come first, and are open. */
+/** Builds the section that lists the mutants by outcome. The surviving mutants come first, and are unfolded. */
 export function mutantsSection(result: MutationResult): Section {
   const groups = OUTCOME_LABELS.toReversed().map(([kind, label]): Content => {
     const mutants = withOutcome(result.mutants, kind);

@@ -6,7 +6,7 @@ import { groupBy } from "../../../engine/simulator/collections.ts";
 import { html, type Markup } from "./html.ts";
 import { renderBadge, renderCommand, type Section, type Tone } from "./widgets.ts";
 
-/** The statuses of a property, the most urgent first. */
+/** The colour for each status of a property, the most urgent status first. */
 const TONES = {
   violated: "bad",
   "not checked": "part",

@@ -6,7 +6,10 @@ import { renderBadge, renderBar, renderChange, renderFolded, type Section } from
 
 const SHOWN = 24;
 
-/** All `sometimes` properties, the rarest first. Changes against the baseline come before all others. */
+/**
+ * Builds the section that lists all `sometimes` properties, the rarest first. Those that changed since the baseline
+ * come before all others.
+ */
 export function situationsSection(result: CampaignResult, baseline: CampaignResult | undefined): Section | null {
   const situations = result.suites.flatMap((suite) =>
     Object.entries(suite.reached).map(([id, runs]) => {

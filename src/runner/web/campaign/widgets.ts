@@ -12,7 +12,7 @@ export const VERDICTS: Readonly<Record<CampaignResult["verdict"], { word: string
   unknown: { word: "Undecided", mark: "?", tone: "part" },
 };
 
-/** A part of the page. One with a `label` is in the navigation. */
+/** A section of the campaign page. It appears in the navigation if it has a `label`. */
 export interface Section {
   readonly id: string;
   readonly label?: string;
@@ -37,7 +37,7 @@ export function renderChange(change: BaselineChange | null | undefined): Content
   return change != null && html` ${renderBadge(change, TONE_OF_CHANGE[change])}`;
 }
 
-/** A bar that is filled to a part between 0 and 1. */
+/** Renders a bar that is filled to the fraction `part`, between 0 and 1. */
 export function renderBar(part: number, tone: Tone | "accent" = "accent"): Markup {
   return html`<span class="bar ${tone}"><i style="width:${(Math.min(part, 1) * 100).toFixed(1)}%"></i></span>`;
 }
@@ -62,7 +62,7 @@ export function renderCommand(command: string | null): Content {
   );
 }
 
-/** The first items, and the others behind a summary. */
+/** Renders the first `shown` items, and folds the rest into a `<details>` element. */
 export function renderFolded(items: readonly Content[], shown: number): Content {
   if (items.length <= shown + 1) return items;
   return html`${items.slice(0, shown)}<details class="more"><summary>${items.length - shown} more</summary>${items.slice(shown)}</details>`;

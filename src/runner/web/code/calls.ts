@@ -1,31 +1,34 @@
 import type { SourceFunction } from "./sources.ts";
 
 /**
- * The latest probes that the script of a page has passed. A positive number is the line of a statement, a negative one
- * the start of a function, and 0 its end.
+ * A ring buffer of the latest probes (instrumentation points) that the page's script has executed. A positive entry is
+ * the line of a statement, a negative entry marks the start of a function, and 0 marks its end.
  */
 export interface Probes {
-  /** Its length is a power of two. */
+  /** The buffer of probe entries. Its length is a power of two. */
   readonly ring: Int32Array;
-  /** How many probes were passed, modulo 2³². */
+  /** The total number of probes executed, modulo 2³². */
   count: number;
 }
 
-/** The probes that were passed since `count` was `from`; null: the ring no longer has them all. */
+/**
+ * Returns the probes that were executed since `count` had the value `from`, or null if the ring buffer no longer holds
+ * them all.
+ */
 export function probesSince({ ring, count }: Probes, from: number): Int32Array | null {
   const length = (count - from) >>> 0;
   if (length > ring.length) return null;
   return new Int32Array(length).map((_, i) => ring[(from + i) & (ring.length - 1)]!);
 }
 
-/** All calls of one function from one statement. */
+/** A node of a call tree, which merges all calls of one function from one statement. */
 export interface Call {
   readonly function: SourceFunction;
   readonly caller: Call | null;
-  /** The statement of the caller. */
+  /** The line of the caller's statement that made the call. */
   readonly fromLine: number;
   times: number;
-  /** The statements that ran, each with the number of probes before its last run. */
+  /** The statements that ran, by line. Each value is the number of probes executed before that statement last ran. */
   readonly lines: Map<number, number>;
   readonly calls: Call[];
 }
@@ -33,7 +36,10 @@ export interface Call {
 /** The functions that ran, as a tree. */
 export interface CallTree {
   readonly roots: readonly Call[];
-  /** The innermost call that had not returned at the end, and its statement. */
+  /**
+   * The innermost call that had not returned when the probes ended, with its current statement. Null if all calls
+   * returned.
+   */
   readonly open: Site | null;
 }
 
@@ -68,7 +74,7 @@ export function callTreeOf(probes: Int32Array, functions: readonly SourceFunctio
   return { roots, open: stack.at(-1) ?? null };
 }
 
-/** These calls and all below them, each before those that it made. */
+/** Returns the given calls and all their descendants, each call before its callees. */
 export function allCalls(calls: readonly Call[]): readonly Call[] {
   return calls.flatMap((call) => [call, ...allCalls(call.calls)]);
 }

@@ -9,28 +9,37 @@ import type { LineHint, LineOrigin, RecordedStep } from "./steps.ts";
 /** The code that ran in a step. */
 export interface StepCode {
   readonly step: RecordedStep;
-  /** The earlier step that took the request which this one answers. */
+  /** The earlier step that received the request which this step answers, or null. */
   readonly request: LineOrigin | null;
   readonly rules: readonly RuleTaken[];
-  /** The statement to look at first; null: no function with probes ran. */
+  /** The statement to show first, or null if no instrumented function ran. */
   readonly site: Site | null;
 }
 
 type AnyEffect = Effect<MachineTypes>;
 
-/** While an fsync hangs, an effect may be carried out this many steps after its own. */
+/**
+ * The number of steps to search back for the step that produced an effect. While an fsync is pending, an effect may be
+ * carried out many steps later.
+ */
 const STEPS_BACK_MAX = 200;
 
-/** Runs steps again with probes, and finds the rules in what they ran. */
+/**
+ * Finds the code behind a step, by running the step again with probes and locating its rules in the statements that
+ * ran.
+ */
 export class CodeFinder {
   readonly #sources: Sources;
   readonly #probes: Probes | null;
   readonly #processes: readonly ProcessSpec<MachineTypes>[];
   readonly #lines = new Map<string, readonly string[]>();
-  /** The key of each note in its table of notes, and the folder of that table. */
+  /** For the name of each rule note, its key in the table that defines it, and the folder of that table. */
   readonly #notes = new Map<string, { readonly key: string; readonly folder: string }>();
 
-  /** @param probes null for a recorded run, of which only the definitions of properties are known */
+  /**
+   * @param probes the page's probes, or null for a recorded run, for which only the definitions of properties are
+   *   available
+   */
   constructor(sources: Sources, probes: Probes | null, processes: readonly ProcessSpec<MachineTypes>[]) {
     this.#sources = sources;
     this.#probes = probes;
@@ -40,7 +49,7 @@ export class CodeFinder {
         this.#notes.set(name!, { key: key!, folder: path.replace(/[^/]*$/, "") });
   }
 
-  /** The lines of a file; none if the page does not have it. */
+  /** Returns the lines of a source file, or an empty list if the page does not include the file. */
   linesOf(path: string): readonly string[] {
     const lines =
       this.#lines.get(path) ?? this.#sources.files.find((file) => file.path === path)?.text.split(/\r?\n/) ?? [];
@@ -48,7 +57,11 @@ export class CodeFinder {
     return lines;
   }
 
-  /** @param row the line about it, if there is one; its words choose between the rules of a step */
+  /**
+   * Returns the code that ran in the step behind a row of the run.
+   *
+   * @param row the row, if there is one. Its text is used to choose among the step's rules
+   */
   codeOf(origin: LineOrigin, row: LineHint | null = null): StepCode {
     const step = this.#stepOf(origin);
     const { roots, effects } = this.#run(step);
@@ -61,7 +74,10 @@ export class CodeFinder {
     return { step, request, rules, site };
   }
 
-  /** The step that has made an effect. That is the last one before it, unless an fsync hangs. */
+  /**
+   * Returns the step that produced an effect. That is the step just before the effect, unless a pending fsync delayed
+   * it.
+   */
   #stepOf({ step, effect }: LineOrigin): RecordedStep {
     if (effect === null) return step;
     let one: RecordedStep | null = step;
@@ -71,9 +87,9 @@ export class CodeFinder {
   }
 
   /**
-   * The statement of a property that reported a violation, or the last one of its condition.
+   * Returns the statement of a property that reported a violation, or else the last statement of its condition.
    *
-   * @param probes those between the last entry of the trace and the violation
+   * @param probes the probes executed between the last trace entry and the violation
    */
   siteOfViolation(probes: Int32Array | null, definition: Location | undefined): Site | null {
     const { roots, open } = callTreeOf(probes ?? new Int32Array(), this.#sources.functions);
@@ -120,7 +136,10 @@ export class CodeFinder {
   }
 }
 
-/** A machine that is not pure may fail when a step runs again. The page then shows how far it came. */
+/**
+ * Runs a step again and returns its effects, or none if it throws. A machine that is not pure may fail on a rerun, and
+ * the page then shows how far it got.
+ */
 function effectsOf(step: () => { readonly effects: readonly AnyEffect[] }): readonly AnyEffect[] {
   try {
     return step().effects;

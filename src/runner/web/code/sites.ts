@@ -1,4 +1,4 @@
-/** A step runs hundreds of statements. These functions choose the one that a reader should see first. */
+/** Functions that choose the statement that a reader should see first, among the hundreds that a step runs. */
 
 import { deepEqual } from "../../../../models/kernel/equality.ts";
 import type { Effect, MachineTypes } from "../../../../models/kernel/index.ts";
@@ -10,7 +10,7 @@ type AnyEffect = Effect<MachineTypes>;
 /** A rule that a step took, by the name that coverage gives it. */
 export interface RuleTaken {
   readonly name: string;
-  /** The statement that notes it; null: it was not found. */
+  /** The statement that records the rule, or null if it was not found. */
   readonly site: Site | null;
 }
 
@@ -28,7 +28,10 @@ interface ProbedStep {
   readonly rules: readonly RuleTaken[];
 }
 
-/** For a line about a whole step: the function named after its verb, or else the step's first rule or request. */
+/**
+ * Chooses the statement to show for a row about a whole step: one in the function named after the row's verb, or else
+ * the step's first rule or request.
+ */
 export function siteOfStep(ran: ProbedStep, row: LineHint | null): Site | null {
   const isArrival = row !== null && row.sentEvent !== null;
   // `commits entry 5`. Shorter verbs are parts of too many names.
@@ -40,14 +43,18 @@ export function siteOfStep(ran: ProbedStep, row: LineHint | null): Site | null {
   return noted ?? (request === undefined ? null : siteOfRequest(ran, request)) ?? handlerOf(ran);
 }
 
-/** For a line about an effect: the statement that makes it, or else the last rule before it. */
+/**
+ * Chooses the statement to show for a row about an effect: the statement that produces the effect, or else the last
+ * rule before it.
+ */
 export function siteOfEffect(ran: ProbedStep, effect: AnyEffect, what: string): Site | null {
   const at = ran.effects.findIndex((other) => deepEqual(other, effect));
   const noted = notedIn(ran, rulesTakenIn(ran.effects.slice(0, at + 1))).toReversed();
   const request = siteOfRequest(ran, effect);
   if (request === null)
     return siteOfContent(ran, effect) ?? siteOfOperation(ran, effect, what) ?? noted[0] ?? handlerOf(ran);
-  // One step may run several controllers and keys. The rule of the same sync says why it makes the request.
+  // A single step may sync several controllers and keys. Prefer a rule from the same sync as the request, because that
+  // rule explains it.
   const stack = stackOf(request.call);
   const isOwn = (site: Site) => {
     const entry = stackOf(site.call).find((call) => folderOf({ call }) === folderOf(site))!;
@@ -57,7 +64,10 @@ export function siteOfEffect(ran: ProbedStep, effect: AnyEffect, what: string): 
   return noted.find(isOwn) ?? outsideShared(request);
 }
 
-/** The statement of a controller that calls what all controllers share. */
+/**
+ * If a statement is in code that all controllers share, returns the controller's own statement that called into it.
+ * Otherwise returns the statement itself.
+ */
 function outsideShared(site: Site): Site {
   const { caller, fromLine } = site.call;
   return caller !== null && folderOf(site).endsWith("/shared/")
@@ -69,7 +79,10 @@ export function rulesTakenIn(effects: readonly AnyEffect[]): readonly string[] {
   return effects.flatMap((effect) => (effect.kind === "note" ? [effect.name] : []));
 }
 
-/** The lines of these statements that match, apart from comments. */
+/**
+ * For each of the statements, returns its first line for which `matches` is true, if it has one. Comment lines are
+ * ignored.
+ */
 export function matchingLines(sites: readonly TextSite[], matches: (text: string) => boolean): readonly Site[] {
   return sites.flatMap(({ call, line, lines }) => {
     const at = lines.findIndex((text) => !/^\s*(\/\/|\/?\*)/.test(text) && matches(text));
@@ -100,10 +113,16 @@ function siteOfRequest({ effects, sites }: ProbedStep, effect: AnyEffect): Site 
   return found[position] ?? found.at(-1) ?? null;
 }
 
-/** Messages of these kinds carry any request or answer, and one function makes them all. */
+/**
+ * The message kinds that only wrap a request or an answer. A single function creates all of them, so its statement
+ * tells the reader nothing.
+ */
 const ENVELOPES: readonly string[] = ["call", "answer", "apiCall", "apiAnswer"];
 
-/** The statement that makes a message, a reply or a record of this kind, if only one does. */
+/**
+ * Returns the statement that creates a message, reply or record of the effect's kind. Returns null unless exactly one
+ * such statement ran.
+ */
 function siteOfContent({ sites }: ProbedStep, effect: AnyEffect): Site | null {
   const { message, response, record } = effect as Partial<Record<"message" | "response" | "record", unknown>>;
   const kind = kindOf(message ?? response ?? record);
@@ -112,7 +131,10 @@ function siteOfContent({ sites }: ProbedStep, effect: AnyEffect): Site | null {
   return new Set(found.map(({ call, line }) => `${call.function.path}:${line}`)).size === 1 ? found[0]! : null;
 }
 
-/** For an answer of the store: the function that is named after the operation, such as `put`. */
+/**
+ * For an answer from the store, returns the last statement of the function named after the operation, such as `put`.
+ * Returns null for any other effect.
+ */
 function siteOfOperation({ roots }: ProbedStep, effect: AnyEffect, what: string): Site | null {
   if (effect.kind !== "send" || kindOf(effect.message) !== "answer") return null;
   const [operation] = what.split(" ", 1);
@@ -121,10 +143,13 @@ function siteOfOperation({ roots }: ProbedStep, effect: AnyEffect, what: string)
   return call === null ? null : lastSiteOf(call);
 }
 
-/** A function that runs no more statements than this only passes its input on. */
+/** A function that runs at most this many statements is treated as a dispatcher that only passes its input on. */
 const DISPATCH_STATEMENTS_MAX = 5;
 
-/** The function that is named after the input, or the first that does more than pass it on. */
+/**
+ * Finds the handler of a step's input: the function named after the input, or else the first function that does more
+ * than dispatch it.
+ */
 function handlerOf({ step, roots }: ProbedStep): Site | null {
   const named = callNamed(inputKindOf(step), roots);
   let call = named ?? largestOf(roots);
@@ -141,7 +166,7 @@ function callNamed(word: string, roots: readonly Call[]): Call | null {
   return word === "" ? null : (allCalls(roots).find(isNamed) ?? null);
 }
 
-/** The call that ran the most statements, with those of its callees. */
+/** Returns the call that ran the most statements, counting those of its callees. */
 function largestOf(calls: readonly Call[]): Call | null {
   const sizeOf = (call: Call) => allCalls([call]).reduce((sum, { lines }) => sum + lines.size, 0);
   return calls.reduce<Call | null>((best, call) => (best === null || sizeOf(call) > sizeOf(best) ? call : best), null);
@@ -158,7 +183,7 @@ function kindOf(value: unknown): string {
   return typeof kind === "string" ? kind : "";
 }
 
-/** False in the client library that all components share. */
+/** Returns whether a call is in a model's own code, rather than in the client library that all components share. */
 function isInModel({ call }: Pick<Site, "call">): boolean {
   return !call.function.path.includes("models/machinery/");
 }
@@ -167,7 +192,10 @@ function folderOf({ call }: Pick<Site, "call">): string {
   return call.function.path.replace(/[^/]*$/, "");
 }
 
-/** The number of probes before a statement last ran. The site may be a later line of it. */
+/**
+ * Returns the number of probes executed before a statement last ran, as a measure of time. The site's line may be any
+ * line of the statement.
+ */
 function timeOf({ call, line }: Site): number {
   return call.lines.get(call.function.statements.findLast((first) => first <= line) ?? line) ?? 0;
 }

@@ -1,33 +1,36 @@
 /** A source file of the models, of the properties, or of the user. */
 export interface SourceFile {
-  /** `models/raft/read.ts` */
+  /** The path of the file, such as `models/raft/read.ts`. */
   readonly path: string;
-  /** Empty: the page leaves it out. */
+  /** The file's text. Empty if the page omits it. */
   readonly text: string;
 }
 
-/** A line of a file, from 1. */
+/** A line in a source file. Lines count from 1. */
 export interface Location {
   readonly path: string;
   readonly line: number;
 }
 
-/** A function that has probes. */
+/** A function that is instrumented with probes. */
 export interface SourceFunction extends Location {
   readonly name: string;
   readonly lastLine: number;
-  /** The first line of each of its own statements, in ascending order. */
+  /** The first line of each of the function's own statements, in ascending order. */
   readonly statements: readonly number[];
 }
 
 /** The code that a page can show. */
 export interface Sources {
   readonly files: readonly SourceFile[];
-  /** A probe names a function by its position in this list, from 1. */
+  /** The instrumented functions. A probe identifies a function by its position in this list, counting from 1. */
   readonly functions: readonly SourceFunction[];
 }
 
-/** {@link Sources} in a page. The user's files stay readable, so that anybody can check what a page gives away. */
+/**
+ * {@link Sources} in the form that is embedded in a page. The user's files are stored as plain text, so that anybody
+ * can check what the page discloses.
+ */
 export interface PackedSources {
   readonly own: readonly SourceFile[];
   /** seatrial's files and all functions: {@link Sources} as JSON, in gzip and base64. */
@@ -67,7 +70,7 @@ export function locateProperty(
 /** The longest excerpt of a definition, in lines. */
 const DEFINITION_MAX = 80;
 
-/** The first and the last line of the definition around a line, as its indentation shows it. */
+/** Returns the first and last line of the definition that contains `line`, judging by indentation. */
 export function definitionAround(lines: readonly string[], line: number): readonly [number, number] {
   const first = /^\s*id:/.test(lines[line - 1] ?? "") && line > 1 ? line - 1 : line;
   const indentOf = (number: number) => lines[number - 1]?.search(/\S/) ?? 0;

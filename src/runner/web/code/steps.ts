@@ -7,31 +7,34 @@ import { type Probes, probesSince } from "./calls.ts";
 export interface RecordedStep {
   readonly process: ProcessId;
   readonly atUs: Micros;
-  /** A step is pure, so it can run again. A start keeps its probes. */
+  /**
+   * How to find the code that ran. A step is pure, so its state and input are kept to run it again. For a boot, the
+   * probes themselves are kept.
+   */
   readonly how:
     | { readonly kind: "step"; readonly before: unknown; readonly input: Input<MachineTypes> }
     | { readonly kind: "boot"; readonly probes: Int32Array | null };
-  /** The step that sent its message. */
+  /** The step that sent the message which this step received, or null. */
   readonly sender: LineOrigin | null;
-  /** The step before it, of the same process. */
+  /** The previous step of the same process, or null. */
   readonly previous: RecordedStep | null;
-  /** The names of the rules that it took. */
+  /** The names of the rules that the step took. */
   readonly notes: string[];
 }
 
-/** The step that made a line of a run. */
+/** The step, and the effect if any, that produced a row of a run. */
 export interface LineOrigin {
   readonly step: RecordedStep;
-  /** Null: the line is about the step as a whole. */
+  /** The effect that the row describes, or null if the row is about the step as a whole. */
   readonly effect: Effect<MachineTypes> | null;
-  /** For an answer to a client: the step that took the request. */
+  /** For an answer to a client, the step that received the request. */
   readonly request?: LineOrigin | undefined;
 }
 
-/** The part of a line that decides which rule of its step is shown. */
+/** The fields of a row that determine which rule of its step is shown. */
 export interface LineHint {
   readonly what: string;
-  /** Null unless the line is about the arrival of a message. */
+  /** The event in which the message was sent, if the row is about a message's arrival. Otherwise null. */
   readonly sentEvent: number | null;
 }
 
@@ -40,10 +43,10 @@ interface Request {
   readonly origin: LineOrigin;
 }
 
-/** How many requests of each process are remembered, at least. */
+/** The minimum number of recent requests that are remembered for each process. */
 const REQUESTS_MAX = 500;
 
-/** Follows a run, and knows the step behind each of its lines. */
+/** Observes a run, and records which step produced each of its rows. */
 export class StepLog {
   readonly #probes: Probes;
   readonly #last = new Map<ProcessId, RecordedStep>();
@@ -51,7 +54,7 @@ export class StepLog {
   readonly #requests = new Map<ProcessId, Request[]>();
   readonly #requestSteps = new Map<RequestId, LineOrigin>();
   #current: LineOrigin | null = null;
-  /** The number of probes at the end of the last entry. */
+  /** The probe count at the end of the last trace entry. */
   #count: number;
 
   constructor(probes: Probes) {
@@ -59,12 +62,15 @@ export class StepLog {
     this.#count = probes.count;
   }
 
-  /** The probes since the last entry. */
+  /** Returns the probes executed since the last trace entry, or null if the ring buffer no longer holds them all. */
   probes(): Int32Array | null {
     return probesSince(this.#probes, this.#count);
   }
 
-  /** Returns the origin of each line about the entry; null for a line that no step made. */
+  /**
+   * Processes a trace entry, and returns the origin of each of its lines. The origin is null for a line that no step
+   * produced.
+   */
   take(entry: TraceEntry, lines: readonly NarratedLine[]): readonly (LineOrigin | null)[] {
     const origin = this.#originOf(entry);
     this.#current = origin;
@@ -116,8 +122,9 @@ export class StepLog {
   }
 
   /**
-   * A write to a cluster has its line when the store commits it. The rule behind it is that of the client, so this
-   * finds the client's latest request about the same object, with the same verb if there is one.
+   * Returns the client request that caused a write to the cluster: the client's latest request about the same object,
+   * preferably with the same verb. This is needed because a write's row appears when the store commits it, but the rule
+   * behind it is the client's.
    */
   #requestOf({ who, whom, what, about }: NarratedLine): LineOrigin | null {
     const verb = what.split(" ", 1)[0]!;

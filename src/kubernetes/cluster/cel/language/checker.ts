@@ -49,7 +49,10 @@ export interface Reference {
   readonly name: string;
 }
 
-/** A call with its overloads. In `sets.contains(a, b)`, `sets` is a part of the name and no argument. */
+/**
+ * A function call with the overloads that it may dispatch to. In `sets.contains(a, b)`, `sets` is part of the
+ * function's name, not an argument.
+ */
 export interface Resolved {
   readonly name: string;
   readonly args: readonly Expr[];

@@ -298,7 +298,7 @@ function haveEqualElements(one: List, other: List): boolean {
   });
 }
 
-/** -1, 0 or 1. Fails for values that have no order. */
+/** Returns -1, 0 or 1 if `one` is less than, equal to or greater than `other`. Throws for values that have no order. */
 export function compare(one: Value, other: Value): number {
   const result = order(one, other);
   return Number.isNaN(result) ? fail("NaN values cannot be ordered") : result;

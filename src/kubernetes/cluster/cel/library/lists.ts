@@ -87,7 +87,7 @@ function afford(cost: number): void {
   if (cost > CALL_COST_MAX) throw new CostLimitError();
 }
 
-/** The cost of a function that makes a list. `work` gives a size, and the cost for each unit of it. */
+/** The cost of a function that creates a list. `work` returns a size, and the cost per unit of that size. */
 function allocating(
   work: (args: readonly Operand[]) => readonly [Size, number],
   actual: (args: List, result: Value) => number,

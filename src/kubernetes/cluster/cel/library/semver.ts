@@ -58,7 +58,7 @@ function compareVersions(one: Version, other: Version): number {
   );
 }
 
-/** `isLessThan`, `isGreaterThan` and `compareTo` of a type. */
+/** Declares the member functions `isLessThan`, `isGreaterThan` and `compareTo` for a type, given its order. */
 export function comparisons<T>(type: string, order: (one: T, other: T) => number): Overload[] {
   const of = (one: Opaque<T>, other: Opaque<T>) => order(one.content, other.content);
   return [

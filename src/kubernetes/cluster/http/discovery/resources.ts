@@ -201,7 +201,10 @@ export function undefinedResource(name: string, { apiVersion, kind, metadata }: 
   };
 }
 
-/** Stable before beta before alpha, and higher numbers first (apimachinery version.CompareKubeAwareVersionStrings). */
+/**
+ * Orders API versions by priority: stable before beta before alpha, and higher numbers first (apimachinery
+ * version.CompareKubeAwareVersionStrings).
+ */
 export function compareVersions(one: { readonly name: string }, two: { readonly name: string }): number {
   const [a, b] = [rankOf(one.name), rankOf(two.name)];
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return b[i]! - a[i]!;

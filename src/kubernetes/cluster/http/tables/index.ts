@@ -69,7 +69,7 @@ const CELLS: Readonly<Record<string, Cells>> = {
   VolumeAttributesClass: small.volumeAttributesClassCells,
 };
 
-/** The subresource `scale` has one table for all kinds. */
+/** The table for the subresource `scale`, which is the same for all kinds. */
 const SCALE = {
   columns: ["Name", "Desired", "Available", "Age"].map((name, i) => {
     return { name, type: i === 1 || i === 2 ? "integer" : "string", format: "", description: "", priority: 0 };

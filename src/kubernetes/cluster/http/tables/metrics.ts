@@ -16,7 +16,10 @@ interface Source {
 
 type Metric = { readonly type: string } & { readonly [type: string]: Source | string | undefined };
 
-/** The current values and the targets (kubernetes pkg/printers/internalversion/printers.go, formatHPAMetrics). */
+/**
+ * Formats the current values and the targets of an autoscaler's metrics (kubernetes
+ * pkg/printers/internalversion/printers.go, formatHPAMetrics).
+ */
 export function metricsText(scaler: HorizontalPodAutoscaler): string {
   const { wanted, found } = metricsOf(scaler);
   return wanted.length === 0

@@ -25,7 +25,7 @@ export interface TableColumn {
   readonly type: string;
   readonly format: string;
   readonly description: string;
-  /** Columns above 0 are for `-o wide`. */
+  /** The column's priority. Columns with a priority above 0 are shown only with `-o wide`. */
   readonly priority: number;
 }
 

@@ -1,7 +1,7 @@
 import type { Container, LabelSelector, Quantity, StringMap } from "../../../../../models/machinery/kinds/index.ts";
 import { formatQuantity, milliValue } from "../../../../../models/machinery/quantity.ts";
 
-/** Labels in their order: `a=b,c=d` (apimachinery labels.FormatLabels). */
+/** Formats labels as `a=b,c=d`, sorted by key (apimachinery labels.FormatLabels). */
 export function labelsText(labels: StringMap | undefined): string {
   const pairs = Object.entries(labels ?? {}).map(([key, value]) => `${key}=${value}`);
   return pairs.toSorted().join(",") || "<none>";

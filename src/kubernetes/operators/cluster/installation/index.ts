@@ -84,7 +84,10 @@ export function installOperator(
   return { ...read, namespace: "default", account, podOf: null, settingsOf: null };
 }
 
-/** The installation with what a real cluster would add: certificates and StorageClasses. */
+/**
+ * Builds the operator's installation from its manifests, and adds what a real cluster would provide: certificates and
+ * StorageClasses.
+ */
 function fitted(read: ReadManifests, deployment: Deployment | null): Omit<Installation, "account"> {
   const { objects: given = [] } = read;
   const certificate = certificateFiles(given);

@@ -13,7 +13,7 @@ export interface Endpoint {
 
 /** Returns the pods that a Service selects, ready or not, each with the target port for the given Service port. */
 export function selectedEndpoints(objects: Objects, { metadata, spec }: Service, port: number): readonly Endpoint[] {
-  // The name of a headless Service stands for the addresses of its pods.
+  // A headless Service does not map ports, because its name resolves directly to the addresses of its pods.
   const served = spec.clusterIP === "None" ? { port } : spec.ports?.find((one) => one.port === port);
   if (served === undefined || spec.selector === undefined) return [];
   const target = served.targetPort ?? port;

@@ -55,7 +55,8 @@ export function guardUnanswered<T extends MachineTypes>(property: Property<T>): 
           stillPending = unanswered().length > 0 ? reason : null;
           return stillPending === null ? reason : null;
         },
-        // The property gets as much time as it would without the guard.
+        // Keep the run going while the property is still pending, so that it gets as much time as it would without this
+        // wrapper.
         isWaiting: () => stillPending !== null || monitor.isWaiting?.() === true,
       };
     },

@@ -1,4 +1,4 @@
-/** What becomes of each flag of kube-apiserver. A flag without a rule is refused. */
+/** Defines how each flag of kube-apiserver is handled. A flag without a rule is rejected. */
 import { join } from "node:path";
 import { PLUGINS } from "../../../../../models/apiserver/admission/dynamic/types.ts";
 import { DEFAULT_ADMISSION } from "../../../../../models/apiserver/admission/index.ts";
@@ -12,19 +12,22 @@ import { BUILT_IN_RESOURCES } from "../../../cluster/http/discovery/resources.ts
 import { defaultOfGate } from "./feature-gates.ts";
 import { anyValue, eachItem, type FlagRule, Flags, loopbackPortOf, loopbackUrl, only, parseBoolean } from "./flags.ts";
 
-/** The plugins that can be turned on and off. */
+/** The admission plugins that seatrial implements and that flags can turn on and off. */
 const OUR_PLUGINS: readonly string[] = [
   ...DEFAULT_ADMISSION.filter((plugin) => plugin !== serviceAccountToken).map(({ name }) => name),
   ...Object.values(PLUGINS).flatMap(Object.values<string>),
 ];
 
-/** The other plugins of kube-apiserver (kubernetes pkg/kubeapiserver/options/plugins.go). They never run here. */
+/**
+ * The other admission plugins of kube-apiserver (kubernetes pkg/kubeapiserver/options/plugins.go). seatrial never runs
+ * them.
+ */
 const OTHER_PLUGINS = `AlwaysAdmit AlwaysDeny AlwaysPullImages ClusterTrustBundleAttest DenyServiceExternalIPs
   EventRateLimit ExtendedResourceToleration ImagePolicyWebhook JobValidation LimitPodHardAntiAffinityTopology
   NamespaceAutoProvision NamespaceExists NodeDeclaredFeatureValidator OwnerReferencesPermissionEnforcement
   PodGroupProtection PodGroupWorkloadExists PodNodeSelector PodTolerationRestriction`.split(/\s+/);
 
-/** These concern only logs, the store and the shutdown. */
+/** The kube-apiserver flags that are accepted and ignored, because they concern only logging, storage and shutdown. */
 const WITHOUT_EFFECT = [
   "v",
   "vmodule",
@@ -82,7 +85,10 @@ function featureGate(item: string): string | null {
   return parseBoolean(value) === usual ? null : `seatrial supports only the default, ${name}=${usual}`;
 }
 
-/** The keys of --runtime-config that stand for several versions, or have a special name. */
+/**
+ * Whether seatrial serves each special key of `--runtime-config`. These keys stand for several versions, or have a
+ * special name.
+ */
 const SERVED_SETS = new Map([
   ["api/v1", true],
   ["api/ga", true],
@@ -102,7 +108,10 @@ function runtimeConfig(item: string): string | null {
   return `seatrial ${isServed ? "always serves" : "does not serve"} ${key}`;
 }
 
-/** Tokens have seatrial's own issuer and key. That is as good as those that envtest makes up, but not as a suite's own. */
+/**
+ * Returns the rules for the flags about service account tokens. seatrial signs tokens with its own issuer and key, so
+ * it accepts the values that envtest generates, but not values that a test suite chooses.
+ */
 function tokenRules(flags: Flags): Readonly<Record<string, FlagRule>> {
   const made = (file: string) => (value: string) =>
     value === join(flags.value("cert-dir") ?? "", file) ? null : "seatrial signs tokens with a key of its own";

@@ -1,4 +1,4 @@
-/** `serve --bare` behind the flags of kube-apiserver. */
+/** Runs `serve --bare` with the command-line flags of kube-apiserver. */
 import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { describeFsError } from "../../../../os/files.ts";
@@ -35,7 +35,10 @@ export async function startApiServer(args: readonly string[], warn: (line: strin
   });
 }
 
-/** Clients without credentials are anonymous, as envtest's health check is. */
+/**
+ * Returns the request listener for envtest's API server. Clients without credentials, such as envtest's health check,
+ * are treated as anonymous.
+ */
 function listenerFor(cluster: ServedCluster): Listener {
   const users = new CertificateUsers();
   const fixed = {

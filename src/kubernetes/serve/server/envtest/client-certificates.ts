@@ -6,8 +6,8 @@ import { AUTHENTICATED_GROUP, type UserInfo } from "../../../../../models/machin
 
 /**
  * Authenticates clients by their certificates: the common name is the user, and the organisations are its groups
- * (apiserver pkg/authentication/request/x509). The API knows only tokens, so each connection gets a random one, which
- * never leaves this process.
+ * (apiserver pkg/authentication/request/x509). The simulated API server understands only tokens, so each connection
+ * gets a random token, which never leaves this process.
  */
 export class CertificateUsers {
   readonly #users = new Map<string, UserInfo>();
@@ -17,7 +17,10 @@ export class CertificateUsers {
     return this.#users.get(token) ?? null;
   }
 
-  /** A valid certificate wins over a token. An invalid one is refused, unless the request has a token. */
+  /**
+   * Sets a request's `Authorization` header from its client certificate. A valid certificate takes precedence over a
+   * token. A request with an invalid certificate is rejected unless it has a token.
+   */
   authenticate({ socket, headers }: IncomingMessage): void {
     if (!this.#tokens.has(socket)) this.#tokens.set(socket, this.#newToken(socket));
     const token = this.#tokens.get(socket);
@@ -25,7 +28,10 @@ export class CertificateUsers {
       headers.authorization = `Bearer ${token}`;
   }
 
-  /** Null: the client has no certificate. The token for an invalid one has no user. */
+  /**
+   * Creates the token that represents a connection's client certificate. Returns null if the client sent no
+   * certificate. The token for an invalid certificate maps to no user.
+   */
   #newToken(socket: Socket): string | null {
     if (!(socket instanceof TLSSocket)) return null;
     const { raw, subject } = socket.getPeerCertificate() ?? {};

@@ -6,12 +6,15 @@ import { basename, join } from "node:path";
 import { UsageError } from "../../../../runner/loader/usage-error.ts";
 import { anyValue, type FlagRule, Flags, loopbackPortOf, loopbackUrl } from "./flags.ts";
 
-/** An API server says here that it belongs to this etcd. */
+/** The HTTP path at which an API server registers itself with this stand-in for etcd. */
 const CLAIM_PATH = "/seatrial/api-server";
 const CLAIM_TIMEOUT_MS = 10_000;
 const NO_DATA = "a client has called etcd directly, but seatrial's etcd has no data and no API";
 
-/** These concern only logs, the disk and the peers of a single member. */
+/**
+ * The etcd flags that are accepted and ignored, because they concern only logging, the disk, and the peer settings of a
+ * single member.
+ */
 const WITHOUT_EFFECT = `advertise-client-urls election-timeout heartbeat-interval initial-advertise-peer-urls
   listen-peer-urls log-level log-outputs logger name snapshot-count unsafe-no-fsync`.split(/\s+/);
 
@@ -57,7 +60,8 @@ export async function startEtcd(args: readonly string[], warn: (line: string) =>
 }
 
 /**
- * Makes sure that an API server is the first one of its etcd. A later one would be expected to have the same objects.
+ * Registers an API server with the stand-in etcd on `port`, and fails if another has registered before. A second API
+ * server would be expected to share the first one's objects, which it cannot.
  *
  * @throws UsageError
  */

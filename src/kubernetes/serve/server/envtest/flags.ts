@@ -4,15 +4,19 @@ import { UsageError } from "../../../../runner/loader/usage-error.ts";
 /** Says why a value of a flag cannot be honoured, or returns null. */
 export type FlagRule = (value: string) => string | null;
 
-/** For a flag whose every value is honoured, or changes nothing that a client can see. */
+/**
+ * The rule for a flag that accepts any value, because every value is honoured or changes nothing that a client can see.
+ */
 export const anyValue: FlagRule = () => null;
 
-/** For a flag that may only ask for what happens anyway. */
+/**
+ * Creates a rule that accepts only the given values. It is for flags that may only ask for what seatrial does anyway.
+ */
 export function only(...values: readonly string[]): FlagRule {
   return (value) => (values.includes(value) ? null : `seatrial supports only ${values.join(" or ")}`);
 }
 
-/** Checks each item of a list with commas. */
+/** Creates a rule that applies `rule` to each item of a comma-separated list. */
 export function eachItem(rule: FlagRule): FlagRule {
   return (value) => {
     const reasons = itemsOf(value).flatMap((item) => rule(item) ?? []);
@@ -27,12 +31,12 @@ function itemsOf(value: string): readonly string[] {
     .filter((item) => item !== "");
 }
 
-/** A boolean as Go reads it, or null. */
+/** Parses a boolean as Go does. Returns null if the text is not a boolean. */
 export function parseBoolean(text: string): boolean | null {
   return /^(1|t|T|true|TRUE|True)$/.test(text) ? true : /^(0|f|F|false|FALSE|False)$/.test(text) ? false : null;
 }
 
-/** The port of an `http` URL on the IPv4 loopback address. Null: the text is anything else. */
+/** Returns the port of an `http` URL on the IPv4 loopback address, or null for any other text. */
 export function loopbackPortOf(text: string): number | null {
   const port = Number(/^http:\/\/(?:127\.0\.0\.1|localhost):(\d+)\/?$/.exec(text)?.[1]);
   return port >= 1 && port <= 65_535 ? port : null;
@@ -41,11 +45,18 @@ export function loopbackPortOf(text: string): number | null {
 export const loopbackUrl: FlagRule = (value) =>
   loopbackPortOf(value) === null ? "seatrial supports only one URL of the form http://127.0.0.1:PORT" : null;
 
-/** Flags as `--name=value`, `--name value` or `--name`, which means true. A flag may be repeated. */
+/**
+ * Parsed command-line flags, written as `--name=value`, `--name value`, or just `--name` for true. A flag may be
+ * repeated.
+ */
 export class Flags {
   readonly #given: (readonly [name: string, value: string])[] = [];
 
-  /** @throws UsageError for a word that belongs to no flag */
+  /**
+   * Parses the words of a command line into flags.
+   *
+   * @throws UsageError for a word that belongs to no flag
+   */
   constructor(args: readonly string[]) {
     // envtest's templates leave empty words.
     const words = args.filter((word) => word !== "");
@@ -67,7 +78,11 @@ export class Flags {
     return this.#given.flatMap(([given, value]) => (given === name ? itemsOf(value) : []));
   }
 
-  /** @throws UsageError that names each flag that has no rule, breaks its rule, or is required and missing */
+  /**
+   * Validates the given flags against `rules`, and checks that the `required` flags are present.
+   *
+   * @throws UsageError that names each flag that has no rule, breaks its rule, or is required and missing
+   */
   check(rules: Readonly<Record<string, FlagRule>>, required: readonly string[]): void {
     const lines = this.#given.flatMap(([name, value]) => {
       const reason = Object.hasOwn(rules, name) ? rules[name]!(value) : "seatrial does not support this flag";

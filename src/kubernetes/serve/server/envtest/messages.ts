@@ -1,4 +1,4 @@
-/** Gets messages to the user, although envtest sends the output of its programs to /dev/null. */
+/** Delivers messages to the user, although envtest redirects the output of its programs to /dev/null. */
 import { closeSync, constants, fstatSync, openSync, statSync, writeSync } from "node:fs";
 import { devNull } from "node:os";
 import { join } from "node:path";
@@ -6,14 +6,17 @@ import process from "node:process";
 import { writeAtomically } from "../../../../runner/loader/writing.ts";
 import { cacheFolder } from "./programs.ts";
 
-/** Writes to standard error. If that is discarded, to that of the test, which Linux allows, or else to the terminal. */
+/**
+ * Writes a message to stderr. If stderr is /dev/null, writes to the stderr of the parent test process instead, which
+ * Linux allows, or else to the terminal.
+ */
 export function tellUser(text: string): void {
   const own = fstatSync(2);
   if (!own.isCharacterDevice() || own.rdev !== statSync(devNull).rdev) process.stderr.write(text);
   else if (!append(`/proc/${process.ppid}/fd/2`, text)) append("/dev/tty", text);
 }
 
-/** Keeps a message for users who have neither. */
+/** Saves a message in `last-error.txt` in the cache folder, for users who can see neither stderr nor a terminal. */
 export function keepLastError(text: string): void {
   try {
     writeAtomically(join(cacheFolder(), "last-error.txt"), `${new Date().toISOString()}\n${text}`);
@@ -22,7 +25,10 @@ export function keepLastError(text: string): void {
   }
 }
 
-/** Returns whether the text is sure to stay. In an ordinary file, the test may write over it. */
+/**
+ * Appends text to a file or device, and returns whether the user is sure to see it. Returns false for a regular file,
+ * where the test may overwrite the text.
+ */
 function append(file: string, text: string): boolean {
   try {
     const descriptor = openSync(

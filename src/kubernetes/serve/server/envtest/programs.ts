@@ -9,12 +9,12 @@ import { PROJECT_ROOT, VERSION } from "../../../../runner/loader/project.ts";
 import { UsageError } from "../../../../runner/loader/usage-error.ts";
 import { writeAtomically } from "../../../../runner/loader/writing.ts";
 
-/** Only a file that begins like this is ever replaced. */
+/** The marker at the start of each generated script. Only a file that begins with it is ever overwritten. */
 const MARK = "# Written by seatrial envtest.";
 const HEAD = `#!/bin/sh\n${MARK}\n`;
 const SCRIPT_BYTES_MAX = 65_536;
 
-/** The first kubectl on the PATH that is not one of these scripts. */
+/** A shell script that runs the first kubectl on the PATH that is not itself one of the generated scripts. */
 const KUBECTL = `${HEAD}set -f
 IFS=:
 for folder in $PATH; do
@@ -25,7 +25,10 @@ echo "seatrial envtest: there is no kubectl on the PATH" >&2
 exit 127
 `;
 
-/** envtest looks in the output of --help for optional flags. It finds none, and needs no start of Node.js for that. */
+/**
+ * Returns the shell script that stands in for kube-apiserver or etcd. The script answers `--help` without starting
+ * Node.js. envtest searches that output for optional flags, and finds none.
+ */
 function serverScript(name: string): string {
   const command = [process.execPath, join(PROJECT_ROOT, "src/cli/seatrial.mjs")].map(quoted).join(" ");
   return `${HEAD}case "$1" in
@@ -52,9 +55,10 @@ export function cacheFolder(): string {
 }
 
 /**
- * Writes the programs, and returns their folder. A kubectl that is there already stays.
+ * Writes the stand-in programs for envtest, and returns their folder. An existing kubectl in that folder is kept.
  *
- * @param named the value of `--dir`. Left out: a folder in the cache, one for each installation of seatrial and Node.js
+ * @param named the value of `--dir`. Defaults to a folder in the cache that is specific to this installation of
+ *   seatrial and Node.js
  * @throws UsageError if the folder has another kube-apiserver or etcd, or cannot be written
  */
 export function writePrograms(named?: string): string {

@@ -89,7 +89,9 @@ export const STORAGE_OBSTACLES: ObstacleTable = {
       }),
     remedies: [deleteOccupant, (name) => kubectl.apply(0, 3, [csiNode(name, 2)])],
   },
-  /** A volume that no pod uses is still attached to the node. */
+  /**
+   * A volume that no pod uses is still attached to the node, and counts towards the node's limit of attached volumes.
+   */
   "left-attached": {
     draw: (name) => {
       const spec = { attacher: DRIVER, nodeName: name, source: { persistentVolumeName: `${name}-old` } };
@@ -125,7 +127,8 @@ export const STORAGE_OBSTACLES: ObstacleTable = {
     remedies: [(name) => relabel("persistentvolumes", name, ownKey(name), "a")],
   },
   /**
-   * The only volume that the claim selects does not match it otherwise, or the volume or the claim is being deleted.
+   * The only volume that the claim's selector matches is unsuitable for the claim, or the volume or the claim is being
+   * deleted.
    */
   "unsuitable-volume": {
     draw: (name) => {

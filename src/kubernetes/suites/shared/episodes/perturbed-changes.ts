@@ -83,7 +83,7 @@ function writePoint({ process, writes }: Component): Arbitrary<FaultPointSpec> {
     .map(([point, edge]) => ({ process, effect: "send", edge, ...point }));
 }
 
-/** The parameters that all perturbations share. */
+/** The parameters that all perturbations share: the affected component, and when the fault starts. */
 interface Site {
   readonly context: ClusterEpisodeContext;
   readonly component: Component;

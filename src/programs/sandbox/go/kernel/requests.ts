@@ -28,7 +28,10 @@ export class RequestSocket extends Socket {
   #respond: ((answer: HttpAnswer) => void) | null;
   #answer: HttpAnswer | null = null;
 
-  /** Throws if the request cannot be sent. */
+  /**
+   * Opens a connection to the listener and queues the request for the server to read. Throws if the request cannot be
+   * sent.
+   */
   constructor({ local }: Listener, port: number, request: HttpRequest, respond: (answer: HttpAnswer) => void) {
     super();
     this.local = { address: LOOPBACK, port: local.port };

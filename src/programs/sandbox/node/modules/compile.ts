@@ -106,7 +106,7 @@ function fromTypeScript({ file, declared, options, tsc }: ModuleSource, text: st
 
 /**
  * Parses a module, and determines whether it is an ES module. As in Node, a file that is not declared as an ES module
- * counts as one only if it does not parse otherwise.
+ * counts as one only if it has syntax that is valid only in ES modules.
  */
 function parse(code: string, format: ModuleSource["declared"]): { program: SyntaxNode; isModule: boolean } {
   const errors: SourceError[] = [];

@@ -4,18 +4,22 @@ import type { Runtime } from "./process.ts";
 export type Bindings = ReturnType<typeof createBindings>;
 type Binding = Record<string | symbol, unknown>;
 
-/** Replaces the C++ that Node's library calls (`internalBinding`), except for sockets and files. */
+/**
+ * Creates replacements for the C++ bindings that Node's library calls (`internalBinding`), except those for sockets and
+ * files.
+ */
 export function createBindings(host: Host, runtime: Runtime, later: Later, isLoading: () => boolean) {
   const { clock, gaps, requireModule } = runtime;
   const { timerSlackMs } = host;
   const LENIENT = Symbol("lenient");
 
   /**
-   * A binding that also has the members that nobody has written. A constant is 0. A function or class does nothing
-   * while a module of the library loads, which only sets things up. A later call would pretend to have done something,
-   * and so it is a gap.
+   * Wraps a binding so that it also has the members that seatrial does not implement. A missing constant is 0. A
+   * missing function or class does nothing while a module of Node's library is loading, because that only sets things
+   * up. A later call would pretend to have done something, so it is reported as an unsupported call.
    *
-   * @param known gets those members, so it must not be an object of the host, which all realms share
+   * @param known the implemented members. The missing ones are added to this object, so it must not be an object of the
+   *   host, which all realms share
    */
   function lenient(name: string, known: Binding) {
     return new Proxy(known, {
@@ -47,12 +51,13 @@ export function createBindings(host: Host, runtime: Runtime, later: Later, isLoa
   const isolateSymbols = symbols();
   const milliseconds = () => Math.floor(clock.now / 1000);
   const immediates = new Uint32Array(3);
-  /** When Node's timers are due next, in microseconds; null: there are none. */
+  /** Tracks when Node's next timer is due. `dueUs` is in microseconds, and null if there is no timer. */
   const timers = {
     dueUs: null as number | null,
     /**
-     * Node promises that a timer is not early, and it may be late. In runs with slack, longer timers of all processes
-     * are due at the same few moments, so that timers coincide which otherwise miss each other by milliseconds.
+     * Sets the time at which Node's next timer is due. Node guarantees that a timer never fires early, but it may fire
+     * late. In runs with timer slack, longer timers are rounded up to a multiple of the slack in all processes, so that
+     * timers coincide which would otherwise miss each other by milliseconds.
      */
     setDue(ms: number) {
       const isLong = ms - milliseconds() >= 3 * timerSlackMs;
@@ -72,7 +77,11 @@ export function createBindings(host: Host, runtime: Runtime, later: Later, isLoa
     decRef() {}
   }
 
-  /** @param from the module that exports all keys; or, for each key, the module that is its value */
+  /**
+   * Defines properties on `target` whose values are loaded from modules on first access.
+   *
+   * @param from the module that exports all keys; or, for each key, the module that is its value
+   */
   function defineLazyProperties(
     target: object,
     from: string | Record<string, string>,
@@ -107,14 +116,20 @@ export function createBindings(host: Host, runtime: Runtime, later: Later, isLoa
         (!(filter & KEY_FILTERS.ONLY_ENUMERABLE) || Object.prototype.propertyIsEnumerable.call(object, key)),
     );
   }
-  /** Web streams ask whether a promise is pending. Only the inspector's text tells. */
+  /**
+   * Returns the state of a promise as Node's binding does: 0 for pending, 1 for fulfilled, 2 for rejected. Web streams
+   * need it. The state is read from the output of `inspect`, because nothing else exposes it.
+   */
   function getPromiseDetails(promise: Promise<unknown>) {
     const text = host.inspecting.inspect(promise, { depth: 0, customInspect: false });
     const [, state] = /^[^{]*\{\s*<(pending|rejected)>/.exec(text) ?? [];
     return [state === "pending" ? 0 : state === "rejected" ? 2 : 1];
   }
 
-  /** Compresses in this turn of the event loop, and tells in a later one. Node does it in a thread. */
+  /**
+   * Wraps a class of the zlib binding so that it compresses synchronously, and calls back in a later turn of the event
+   * loop. Real Node compresses in a thread.
+   */
   function atOnce(Native: Host["zlibBinding"][string]): unknown {
     return class extends Native {
       declare done: Callback;
@@ -196,7 +211,10 @@ export function createBindings(host: Host, runtime: Runtime, later: Later, isLoa
       getCategoryEnabledBuffer: () => new Uint8Array(1),
     },
     buffer: {
-      /** For WebSocket frames. `key` has the first of its four bytes in the lowest bits. */
+      /**
+       * Applies the XOR mask of a WebSocket frame to `source`, and writes the result to `output`. `key` has the first
+       * of its four bytes in the lowest bits.
+       */
       mask(source: Uint8Array, output: Uint8Array, offset: number, length: number, key: number) {
         const [from, to] = [bytesOf(source), bytesOf(output)];
         for (let i = 0; i < length; i++) to[offset + i] = from[i] ^ (key >>> (8 * (i % 4)));

@@ -120,7 +120,7 @@ export function createModules(
     return partial("cluster", { isPrimary: !isWorker, isMaster: !isWorker, isWorker, ...events, ...ofRole });
   }
 
-  /** Modules that are not evaluated from Node's sources. */
+  /** Factories for the built-in modules that are not evaluated from Node's own sources, by module name. */
   const given: Record<string, () => unknown> = {
     buffer: () => host.buffer,
     "internal/buffer": () => ({

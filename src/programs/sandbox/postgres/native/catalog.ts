@@ -119,7 +119,7 @@ const saltOf = (rounds: string) => `CASE lower($1)
   WHEN 'md5' THEN '$1$' || left(seatrial_hex(), 8) WHEN 'des' THEN left(seatrial_hex(), 2)
   WHEN 'xdes' THEN '_J9..' || left(seatrial_hex(), 4) END`;
 
-/** Functions of uuid-ossp and pgcrypto, with their new bodies. */
+/** The functions of the extensions uuid-ossp and pgcrypto that seatrial replaces, with their new bodies. */
 const OF_EXTENSIONS = {
   "uuid_generate_v1()": "seatrial_uuid(1)",
   "uuid_generate_v1mc()": "seatrial_uuid(1)",

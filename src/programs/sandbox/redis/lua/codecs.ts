@@ -7,7 +7,7 @@ type Table = Map<LuaValue, LuaValue>;
 
 const utf8Of = (text: string) => Buffer.from(text).toString("latin1");
 
-/** The greatest key, if all keys are positive integers; else null. */
+/** Returns the largest key of a Lua table if all its keys are positive integers, and otherwise null. */
 function lengthOf(table: Table): number | null {
   let length = 0;
   for (const key of table.keys()) {

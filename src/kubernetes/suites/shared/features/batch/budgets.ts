@@ -25,7 +25,7 @@ const limit: Arbitrary<ManifestSpec> = fc.oneof(
 
 const unhealthyPolicy = fc.constantFrom(null, "IfHealthyBudget", "AlwaysAllow");
 
-/** Allows an eviction however few pods are healthy. */
+/** The limits of a disruption budget that allows an eviction however few pods are healthy. */
 const NO_LIMIT = { minAvailable: 0, maxUnavailable: null };
 
 /** Limits that allow evictions from all workloads, or from most. */

@@ -1,6 +1,7 @@
 /**
- * A CronJob that fires each minute would start its first Job after the faults have ended, and then keep the run from
- * converging. So generated CronJobs fire within seconds, and are suspended when the faults end.
+ * Fits generated CronJobs into the fault phase. A CronJob that fires each minute would start its first Job after the
+ * faults have ended, and then keep the run from converging. So generated CronJobs fire within seconds, and are
+ * suspended when the faults end.
  */
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../../../cluster/scenario/scenario.ts";

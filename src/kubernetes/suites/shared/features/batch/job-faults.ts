@@ -8,7 +8,7 @@ import type { FeatureContext, FeatureTable } from "../feature.ts";
 import { jobRef, upTo } from "./changes.ts";
 import { anyRule, heldRequests, lateEvents, restartAfter } from "./disturbances.ts";
 
-/** Rules of the controller, with the requests that follow them. */
+/** The rules of the Job controller, each with the API request that follows it. */
 const REQUESTS = [
   [note.creating, "create pods"],
   [note.deleting, "delete pods"],

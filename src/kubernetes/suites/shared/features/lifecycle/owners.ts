@@ -11,7 +11,7 @@ import { overlay } from "../../overlay.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
 import { type Action, hold, joined, type ObjectRef, propagation, release, sequence } from "./actions.ts";
 
-/** An object that can own others, and be owned. */
+/** A member of an ownership graph: an object that can own others, and be owned. */
 export interface Member {
   readonly ref: ObjectRef;
   readonly manifest: ManifestSpec & { readonly apiVersion: string; readonly kind: string };

@@ -8,7 +8,10 @@ import { anyNode, type ClusterEpisodeContext, episodeStart, objectRef, session }
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { type PlacementSubject, type PlacementTable, PREFERRED, REQUIRED } from "./placement.ts";
 
-/** The labels, the extended resource and the taint in which nodes differ. The rack is a number. */
+/**
+ * The keys of the labels, the extended resource and the taint in which nodes differ. The value of the rack label is a
+ * number.
+ */
 export const DISK = "example.com/disk";
 export const RACK = "example.com/rack";
 export const GPU = "example.com/gpu";
