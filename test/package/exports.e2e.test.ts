@@ -4,7 +4,7 @@ import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { InstalledProject } from "../package.ts";
-import { RELEASED_MODULES } from "./released.ts";
+import { RELEASED_ENTRIES, RELEASED_MODULES } from "./released.ts";
 
 let project: InstalledProject;
 
@@ -42,7 +42,7 @@ test("each released path has exactly its released values", () => {
 });
 
 test("tsc finds each released value and type", () => {
-  const lines = RELEASED_MODULES.map(({ specifier, values, types }, i) => {
+  const lines = [...RELEASED_MODULES, ...RELEASED_ENTRIES].map(({ specifier, values, types }, i) => {
     const clauses = [...values, ...types.map((name) => `type ${name}`)].map((name, j) => `${name} as _${i}_${j}`);
     return `export { ${clauses.join(", ")} } from "${specifier}";`;
   });
@@ -58,8 +58,9 @@ test("the entry points have the values in entries.txt (UPDATE=1 rewrites it), th
   const { exports } = JSON.parse(project.read("node_modules/seatrial/package.json"));
   const entries = Object.keys(exports).flatMap((path) => (/\.(ts|json)$/.test(path) ? [] : `seatrial${path.slice(1)}`));
   const names = importAll(entries);
-  for (const { specifier, values } of RELEASED_MODULES.filter(({ specifier }) => !specifier.endsWith(".ts")))
-    expect(names[specifier]).toEqual(expect.arrayContaining(values));
+  const earlier = RELEASED_MODULES.filter(({ specifier }) => !specifier.endsWith(".ts"));
+  for (const { specifier, values } of [...earlier, ...RELEASED_ENTRIES])
+    expect(names[specifier], specifier).toEqual(expect.arrayContaining(values));
   const text = entries
     .map(
       (entry) =>

@@ -1,4 +1,4 @@
-// `testdata` is a project that was written for 366bd7d. That release wrote its JSON files.
+// `testdata` is a project that was written for 366bd7d. That release wrote the JSON files outside `0d0f7a5e`.
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
