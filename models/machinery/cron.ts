@@ -1,6 +1,7 @@
 /** The one parser of cron schedules, with the messages of the real one (robfig/cron v3 parser.go, ParseStandard). */
+
+import { parseDuration } from "../kernel/duration.ts";
 import type { Micros } from "../kernel/index.ts";
-import { parseDuration } from "./duration.ts";
 
 /**
  * A parsed cron schedule: the allowed values of each field, and whether the day of the month and the day of the week

@@ -1,6 +1,7 @@
 /** The formats of strings in OpenAPI schemas (kube-openapi pkg/validation/strfmt). */
+
+import { parseDuration } from "../kernel/duration.ts";
 import { utf8Length } from "./base64.ts";
-import { parseDuration } from "./duration.ts";
 import { parseAddress, parseAddressSloppy } from "./net/address.ts";
 import { parseCidrSloppy } from "./net/cidr.ts";
 import { parseRequestUri } from "./net/url.ts";

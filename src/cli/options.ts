@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import { parseSeconds } from "../../models/machinery/duration.ts";
+import { parseSeconds } from "../../models/kernel/duration.ts";
 import type { ReplayCheck } from "../runner/replay/command.ts";
 
 /** Parses an integer in a range. */

@@ -17,7 +17,7 @@ if (enableCompileCache !== undefined) {
 }
 const { acceptOwnSources, isCheckout } = await import("../runner/loader/hooks/typescript.mjs");
 if (isCheckout) {
-  await import("../runner/loader/hooks/packages.mjs");
+  await Promise.all([import("../runner/loader/hooks/packages.mjs"), import("commander"), import("yaml")]);
   acceptOwnSources();
 }
 const { main } = await import(isCheckout ? "./main.ts" : "../../dist/src/cli/main.js");

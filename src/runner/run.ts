@@ -1,4 +1,5 @@
 /** Plans a campaign from its options, and runs it on worker threads or on a queue. */
+
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { localBackend, RUNS_UNBOUNDED } from "./campaign/batches.ts";
 import type { CampaignReports, ReportingOptions } from "./campaign/reports.ts";
 import { campaignResultOf, runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import type { Session } from "./campaign/suite-run.ts";
+import { BUILT_IN_NAMES } from "./loader/built-in.ts";
 import { type CorpusEntry, corpusAtPaths, filesAt, namedScenarios, savedFailures } from "./loader/corpus.ts";
 import { modulesNamedIn } from "./loader/scenarios.ts";
 import { loadNamedSuites, pickSuites, suitesIn } from "./loader/suites.ts";
@@ -71,8 +73,21 @@ export async function planCampaign(given: readonly string[], seed: number, optio
     options.scenario === undefined
       ? picked.map((suite) => withCorpus(suites, suite, planOf(suite), options))
       : planFiles(corpusAtPaths(suites, options.scenario), picked, planOf);
-  const tasks = plans.map(({ plan, corpus }) => Math.max(1, Math.ceil(plan.runs / plan.shard.of), corpus.length));
-  return { plans, modules, findings, workers: Math.min(options.workers ?? availableParallelism(), Math.max(...tasks)) };
+  const workers = Math.max(...plans.map((plan) => usefulWorkers(plan, options.workers !== undefined)));
+  return { plans, modules, findings, workers: Math.min(options.workers ?? availableParallelism(), workers) };
+}
+
+/** A worker's start costs about as much as this share of the runs of a built-in suite's profile `quick`. */
+const START_SHARE = 1 / 100;
+
+/**
+ * Returns the number of workers that a suite can keep busy. Unless the user asks for more, a few short corpus files
+ * share a worker, because they take less time than the start of another one.
+ */
+function usefulWorkers({ suite, plan, corpus }: SuitePlan, isAsked: boolean): number {
+  const quickRuns = isAsked || !BUILT_IN_NAMES.includes(suite.name) ? 0 : (suite.profiles["quick"]?.runs ?? 0);
+  const filesPerWorker = Math.max(1, quickRuns * START_SHARE);
+  return Math.ceil(Math.max(1, plan.runs / plan.shard.of, corpus.length / filesPerWorker));
 }
 
 /**

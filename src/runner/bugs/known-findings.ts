@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Finding, FindingSchema } from "../../engine/harness/known-findings.ts";
 import type { KnownFindingRow } from "../../engine/harness/result.ts";
@@ -9,7 +9,7 @@ import { displayPath } from "../../os/files.ts";
 import { fileReplayCommand } from "../failure-files.ts";
 import { filesAt, filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
-import { libraryRoots } from "../loader/project.ts";
+import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
 import { patchOf } from "./catalogue.ts";
@@ -39,9 +39,17 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
   }
   for (const root of libraryRoots())
     for (const file of filesIn(join(root, "scenarios", "findings"), YAML_OR_JSON))
-      for (const entry of findingsIn(file, suites, false))
+      for (const entry of root === PROJECT_ROOT && !mentionsAny(file, suites) ? [] : findingsIn(file, suites, false))
         if (!byId.has(entry.finding.id)) byId.set(entry.finding.id, entry);
   return [...byId.values()].sort((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
+}
+
+/** Whether one of seatrial's own findings may be about these suites. Parsing all findings would slow down each start. */
+function mentionsAny(file: string, suites: readonly AnySuite[]): boolean {
+  const named = /^suites: \[(.*)\]$/m.exec(readFileSync(file, "utf8"))?.[1];
+  return (
+    named === undefined || suites.some(({ name, basedOn = name }) => named.includes(name) || named.includes(basedOn))
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 /** How long programs take to start and to stop. */
+
+import { parseSeconds } from "../../../../models/kernel/duration.ts";
 import { isEndless, sleepOf } from "../../../../models/machinery/commands.ts";
-import { parseSeconds } from "../../../../models/machinery/duration.ts";
 import type { Container } from "../../../../models/machinery/kinds/index.ts";
 import { imageNameOf, knownProgramOf } from "./known-programs.ts";
 import { type Configured, lineOf, type Setting } from "./settings.ts";

@@ -1,6 +1,6 @@
+import { parseSeconds } from "../../../../models/kernel/duration.ts";
 import { sleepOf } from "../../../../models/machinery/commands.ts";
 import { parseCron } from "../../../../models/machinery/cron.ts";
-import { parseSeconds } from "../../../../models/machinery/duration.ts";
 import type { Container, CronJob, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { value } from "../../../../models/machinery/quantity.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";

@@ -1,5 +1,5 @@
 /** Writes objects of built-in kinds as protobuf; `protobuf.ts` reads them. One character is one byte. */
-import { parseDuration } from "../../../../models/machinery/duration.ts";
+import { parseDuration } from "../../../../models/kernel/duration.ts";
 import { UNIX_EPOCH_US, wallOf } from "../../../../models/machinery/time.ts";
 import { type FieldType, type Struct, structNamed, structOfKind } from "../../../../models/machinery/types/index.ts";
 import { toGoJson } from "./http.ts";

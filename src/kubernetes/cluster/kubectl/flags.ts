@@ -1,4 +1,4 @@
-import { parseSeconds } from "../../../../models/machinery/duration.ts";
+import { parseSeconds } from "../../../../models/kernel/duration.ts";
 import { didYouMean } from "../../../engine/narration/nearest.ts";
 import { CommandError } from "./types.ts";
 

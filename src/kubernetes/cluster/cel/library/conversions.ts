@@ -1,6 +1,6 @@
 /** Conversions between the types of CEL (cel-go common/stdlib, common/types). */
 import { goFloat } from "../../../../../models/apiserver/kinds/custom/numbers.ts";
-import { parseDuration } from "../../../../../models/machinery/duration.ts";
+import { parseDuration } from "../../../../../models/kernel/duration.ts";
 import { type Overload, overload, reading } from "../language/functions.ts";
 import { Issue } from "../language/syntax.ts";
 import { DURATION, TIMESTAMP } from "../language/types.ts";
