@@ -3,23 +3,14 @@
  * report loads no model, so the component follows from the name: it is the first part, with the exceptions below.
  */
 
-/** A built-in model whose rules do not begin with the name of its folder. */
-interface Exception {
-  readonly component: string;
-  /** A rule that only this model has. A suite without it keeps the first parts, which may be those of a user's rules. */
-  readonly marker: string;
-  readonly prefixes: readonly string[];
-}
-
-const EXCEPTIONS: readonly Exception[] = [
-  {
-    component: "raft",
-    marker: "vote/pre-vote-refused-stale-term",
-    prefixes: "append commit configuration election progress proposal read snapshot transfer vote".split(" "),
-  },
-  { component: "network", marker: "dns/headless", prefixes: ["dns", "traffic"] },
-  { component: "machinery", marker: "client/informer/bookmark", prefixes: ["client"] },
-];
+/** The first parts of the rules of the built-in models whose rules do not begin with the name of their folder. */
+const PREFIXES: Readonly<Record<string, readonly string[]>> = {
+  raft: "append commit configuration election progress proposal read snapshot transfer vote".split(" "),
+  network: ["dns", "traffic"],
+};
+const BUILT_IN_SUITES = /^(raft|store|control-plane|scheduler|network)$/;
+/** A custom suite runs one of those models if it has such a rule. Otherwise `vote/…` is a rule of the user's. */
+const MARKERS = ["vote/pre-vote-refused-stale-term", "dns/headless"];
 
 /**
  * Returns a function that names the component of a rule.
@@ -28,11 +19,14 @@ const EXCEPTIONS: readonly Exception[] = [
  * @param rules the names of all rules of the suite
  */
 export function componentsOfRules(suite: string, rules: readonly string[]): (rule: string) => string {
-  const exceptions = EXCEPTIONS.filter(({ marker }) => rules.includes(marker));
+  const hasModels = BUILT_IN_SUITES.test(suite) || MARKERS.some((marker) => rules.includes(marker));
+  // The clients of the store and of the API share some rule names, but no suite has both.
+  const hasApiClient = rules.some((rule) => rule.startsWith("client/informer/"));
   return (rule) => {
     const parts = rule.split("/");
     if (parts.length === 1) return suite;
-    const exception = exceptions.find(({ prefixes }) => prefixes.includes(parts[0]!));
-    return exception?.component ?? parts.slice(0, parts[0] === "controllers" ? 2 : 1).join("/");
+    if (hasApiClient && parts[0] === "client") return "machinery";
+    const model = hasModels ? Object.keys(PREFIXES).find((name) => PREFIXES[name]!.includes(parts[0]!)) : undefined;
+    return model ?? parts.slice(0, parts[0] === "controllers" ? 2 : 1).join("/");
   };
 }

@@ -6,7 +6,7 @@ import { tableOf } from "./index.ts";
 const NOW = wallOf("2000-01-01T00:00:00Z");
 
 const linesOf = (path: string) =>
-  readFileSync(new URL(`../../../../upstream/${path}`, import.meta.url), "utf8")
+  readFileSync(new URL(`../../../../../upstream/${path}`, import.meta.url), "utf8")
     .trimEnd()
     .split("\n")
     .map((line) => JSON.parse(line));
