@@ -357,11 +357,8 @@ function addBugs(root: Command): Command {
         "try each bug's scenario from this file first, and search only if it finds nothing; add what a search finds",
       ).conflicts(["record", "recorded", "guided"]),
     )
-    .option("--record <file>", "add to this file which run found each bug")
-    .option(
-      "--recorded <file>",
-      "try each bug's run from a file of --record first, and search only if it finds nothing",
-    )
+    .option("--record <file>", "like --counterexamples, but only add to the file")
+    .option("--recorded <file>", "like --counterexamples, but only read the file")
     .addOption(workersOption())
     .addOption(reportsOption())
     .option("--json <file>", "write the table as JSON (seatrial schema bugs describes it)")

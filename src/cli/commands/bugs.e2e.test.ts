@@ -135,7 +135,7 @@ describe("recorded runs", () => {
   const [file, json] = [reports.at("recorded.json"), reports.at("recorded-table.json")];
   const write = (runs: object, seed = 1) =>
     writeFileSync(file, JSON.stringify({ format: 1, seed, profile: "quick", runs }));
-  const recordedRuns = () => reports.json<{ runs: Record<string, number> }>("recorded.json").runs;
+  const stored = () => reports.json<{ runs?: object; scenarios: object }>("recorded.json");
   const rows = () => reports.json<BugsResult>("recorded-table.json").bugs;
   const bugs = (...args: readonly string[]) =>
     inProcess(["bugs", ...SUITES, "--workers", "1", "--no-shrink", "--reports", reports.path, "--json", json, ...args]);
@@ -147,13 +147,19 @@ describe("recorded runs", () => {
     expect((await bugs("C06", "--seed", `${seed}`, "--record", file)).status).toBe(0);
     const searched = reports.json<Failure>("bugs", "C06.json");
     expect(rows()[0]!.runs).toBeGreaterThan(1);
-    expect(recordedRuns()).toEqual({ C04: 7, C06: searched.origin!.run });
+    expect(stored()).toMatchObject({ runs: { C04: 7 }, scenarios: { C06: expect.any(String) } });
     // A search of one run would not find it.
     const { status, stdout } = await bugs("C06", "--seed", `${seed}`, "--runs", "1", "--recorded", file);
     expect(status).toBe(0);
     expect(stdout).toContain("Found by the recorded run: 1 of 1. Their runs and seconds do not measure a search.");
     expect(rows()).toMatchObject([{ found: true, runs: 1, replays: true }]);
-    expect(reports.json<Failure>("bugs", "C06.json")).toEqual(searched);
+    expect(reports.json<Failure>("bugs", "C06.json").traceHash).toBe(searched.traceHash);
+
+    // A file with the run's number gives the same run, and `--recorded` does not rewrite the file.
+    write({ C06: searched.origin!.run }, seed);
+    expect((await bugs("C06", "--seed", `${seed}`, "--runs", "1", "--recorded", file)).status).toBe(0);
+    expect(reports.json<Failure>("bugs", "C06.json").traceHash).toBe(searched.traceHash);
+    expect(stored().scenarios).toBeUndefined();
   });
 
   test("a search follows if the recorded run also fails without the bug, or if there is none", async () => {
@@ -162,8 +168,7 @@ describe("recorded runs", () => {
     expect(status).toBe(0);
     expect(stdout).toContain("Found by the recorded run: 0 of 2.");
     expect(stdout).toContain("Found only by a search: C06, C01.\n");
-    expect(recordedRuns()).toEqual({ C06: rows()[0]!.runs - 1, C01: rows()[1]!.runs - 1 });
-    expect(recordedRuns()["C06"]).toBeGreaterThan(0);
+    expect(stored()).toEqual({ format: 1, scenarios: { C01: expect.any(String), C06: expect.any(String) } });
   });
 
   test("a recorded run is no proof: a bug that no run shows is not found", async () => {

@@ -5,7 +5,6 @@ import type { BugResult, BugsResult } from "../../engine/harness/result.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { formatSeconds, formatTable } from "../../engine/reporters/format.ts";
 import { Counterexamples } from "../../runner/bug-search/counterexamples.ts";
-import { readRecordedRuns, renderRecordedRuns } from "../../runner/bug-search/recorded-runs.ts";
 import * as search from "../../runner/bug-search/search.ts";
 import { RESULT_HEADER } from "../../runner/loader/project.ts";
 import { assertWritable } from "../../runner/loader/writing.ts";
@@ -15,28 +14,26 @@ import { colorsFor } from "../paint.ts";
 
 /** Looks for seeded bugs, and prints a table of those found. */
 export async function bugsCommand(ids: readonly string[], options: search.BugSearchOptions): Promise<ExitStatus> {
-  const { record, json, seed, seconds, counterexamples: kept } = options;
-  assertWritable({ "--json": json, "--record": record, "--counterexamples": kept });
-  const counterexamples = kept === undefined ? undefined : new Counterexamples(kept);
-  const recorded = new Map(options.recorded === undefined ? [] : readRecordedRuns(options.recorded, options));
-  const toRecord = new Map(record !== undefined && existsSync(record) ? readRecordedRuns(record, options) : []);
+  const { record, recorded, counterexamples, json, seed, seconds } = options;
+  assertWritable({ "--json": json, "--record": record, "--counterexamples": counterexamples });
+  // `--counterexamples` reads and writes its file. `--recorded` only reads, and `--record` only adds.
+  const keptFile = counterexamples ?? record;
+  const kept = keptFile === undefined ? null : new Counterexamples(existsSync(keptFile) ? keptFile : null, options);
+  const known = recorded !== undefined ? new Counterexamples(recorded, options) : record === undefined ? kept : null;
   const searches = await search.planSearches(ids, options);
   return withSession(seconds, async (session) => {
     const { output, progress, signal } = session;
     output.prepare(join(options.reports, "bugs"));
     const onResult = (result: search.BugSearchResult) => progress.say(describeResult(result));
-    const results = await search.searchBugs(searches, { ...session, options, recorded, counterexamples, onResult });
+    const results = await search.searchBugs(searches, { ...session, options, known, kept, onResult });
     progress.clear();
     const bugs = results.map(({ row }) => row);
     const unbroken = ids.length === 0 && !signal.aborted ? search.unbrokenProperties(searches, bugs) : [];
     const result: BugsResult = { ...RESULT_HEADER, seed, secondsMax: seconds, bugs, unbroken };
     if (json !== undefined) output.write(json, `${JSON.stringify(result, null, 2)}\n`);
-    for (const { row, run } of results) if (run !== undefined) toRecord.set(row.id, run);
-    if (record !== undefined) output.write(record, renderRecordedRuns(toRecord, options));
-    if (kept !== undefined) output.write(kept, counterexamples!.render());
+    if (keptFile !== undefined) output.write(keptFile, kept!.render());
     process.stdout.write(render(result));
-    if ((options.recorded ?? kept) !== undefined)
-      process.stdout.write(renderRecorded(bugs, (record ?? kept) !== undefined));
+    if (known !== null) process.stdout.write(renderRecorded(bugs, kept !== null));
     if (signal.aborted) {
       process.stdout.write(`Interrupted: ${bugs.length} of ${searches.length} bugs were tried.\n`);
       return EXIT.interrupted;
@@ -62,7 +59,7 @@ function describeResult({
 function renderRecorded(rows: readonly BugResult[], isRecording: boolean): string {
   const count = rows.filter(({ recorded }) => recorded).length;
   const searched = rows.filter(({ found, recorded }) => found && !recorded).map(({ id }) => id);
-  const hint = isRecording ? "" : " --record adds their runs to the file.";
+  const hint = isRecording ? "" : " --counterexamples adds their scenarios to the file.";
   return [
     `Found by the recorded run: ${count} of ${rows.length}. Their runs and seconds do not measure a search.\n`,
     searched.length > 0 ? `Found only by a search: ${searched.join(", ")}.${hint}\n` : "",

@@ -1,16 +1,28 @@
 /** The file of `bugs --counterexamples`: for each seeded bug, a scenario that has shown it. */
-import { existsSync } from "node:fs";
 import * as Schema from "effect/Schema";
+import { type CampaignPlan, scenarioOf } from "../../engine/harness/campaign.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import { integer } from "../../engine/harness/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { RUNS_UNBOUNDED } from "../campaign/batches.ts";
 import { readDocument } from "../loader/document.ts";
 import { validateScenario } from "../loader/scenarios.ts";
 import { decodeInline, encodeInline } from "../replay/inline.ts";
 
 const CounterexamplesSchema = Schema.Struct({
   format: Schema.Literal(1),
-  scenarios: Schema.Record(Schema.String, Schema.String),
+  scenarios: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
+  // Earlier releases stored the number of a generated run for `--record`, with the options that generated it.
+  seed: Schema.optionalKey(Schema.Int),
+  profile: Schema.optionalKey(Schema.String),
+  runs: Schema.optionalKey(Schema.Record(Schema.String, integer(0, RUNS_UNBOUNDED - 1))),
 });
+
+/** The options that determine which scenario a run number stands for. */
+interface Search {
+  readonly seed: number;
+  readonly profile: string;
+}
 
 /**
  * Counterexample scenarios by bug id, encoded as for `replay --inline`. Unlike a run number, a scenario stays valid
@@ -18,12 +30,27 @@ const CounterexamplesSchema = Schema.Struct({
  */
 export class Counterexamples {
   readonly #encoded = new Map<string, string>();
+  readonly #runs = new Map<string, number>();
+  readonly #search: Search;
 
-  /** Loads the counterexamples from a file, if it exists. Throws UsageError if it is invalid. */
-  constructor(file: string) {
-    if (!existsSync(file)) return;
+  /**
+   * Loads the counterexamples from a file, or starts with none if `file` is null.
+   *
+   * @throws UsageError if the file is invalid, or has run numbers of another seed or profile
+   */
+  constructor(file: string | null, { seed, profile }: Search) {
+    this.#search = { seed, profile };
+    if (file === null) return;
     const document = readDocument(file);
-    for (const [id, word] of Object.entries(document.decode(CounterexamplesSchema).scenarios)) {
+    const { scenarios, runs, ...content } = document.decode(CounterexamplesSchema);
+    if ((scenarios ?? runs) === undefined) document.reject([{ path: [], message: "the field scenarios is missing" }]);
+    for (const field of runs === undefined ? [] : (["seed", "profile"] as const)) {
+      const [recorded, asked] = [content[field] ?? null, this.#search[field]].map((value) => JSON.stringify(value));
+      const message = `these runs were recorded with --${field} ${recorded}, and this command has ${asked}`;
+      if (recorded !== asked) document.reject([{ path: [field], message }]);
+    }
+    this.#runs = new Map(Object.entries(runs ?? {}));
+    for (const [id, word] of Object.entries(scenarios ?? {})) {
       try {
         decodeInline(word);
       } catch {
@@ -35,20 +62,26 @@ export class Counterexamples {
 
   /**
    * Returns the stored scenario for a bug. Returns null if there is none, or if it is no longer valid for the suite.
+   *
+   * @param plan generates the scenario if the file has only a run number
    */
-  get(id: string, suite: AnySuite): Scenario | null {
-    const word = this.#encoded.get(id);
+  get(id: string, suite: AnySuite, plan: CampaignPlan): Scenario | null {
+    const [word, run] = [this.#encoded.get(id), this.#runs.get(id)];
+    if (word === undefined && run !== undefined) return scenarioOf(suite, plan, run);
     const checked = word === undefined ? null : validateScenario(suite, decodeInline(word));
     return checked?.kind === "fits" ? checked.value : null;
   }
 
   set(id: string, scenario: Scenario): void {
     this.#encoded.set(id, encodeInline(scenario));
+    this.#runs.delete(id);
   }
 
   /** The text of the file, with one line for each bug in the order of the ids. */
   render(): string {
-    const sorted = [...this.#encoded].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
-    return `${JSON.stringify({ format: 1, scenarios: Object.fromEntries(sorted) }, null, 2)}\n`;
+    const sorted = <T>(byId: ReadonlyMap<string, T>) =>
+      Object.fromEntries([...byId].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true })));
+    const numbered = this.#runs.size > 0 && { ...this.#search, runs: sorted(this.#runs) };
+    return `${JSON.stringify({ format: 1, ...numbered, scenarios: sorted(this.#encoded) }, null, 2)}\n`;
   }
 }

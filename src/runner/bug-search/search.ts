@@ -33,7 +33,6 @@ import { profileOf } from "../plan.ts";
 import { progressOf, secondsSince } from "../progress.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import type { Counterexamples } from "./counterexamples.ts";
-import type { RecordedRuns } from "./recorded-runs.ts";
 
 export interface BugSearchOptions {
   readonly suites?: readonly string[];
@@ -63,10 +62,10 @@ export interface BugSearchResult {
 
 interface SearchContext extends Session {
   readonly options: BugSearchOptions;
-  /** The runs to try before a search. */
-  readonly recorded: RecordedRuns;
-  /** The scenarios to try before a search. A search adds the one that it finds. */
-  readonly counterexamples?: Counterexamples | undefined;
+  /** The scenarios to try before a search. */
+  readonly known: Counterexamples | null;
+  /** Collects the scenarios that find a bug. */
+  readonly kept: Counterexamples | null;
   readonly onResult: (result: BugSearchResult) => void;
 }
 
@@ -172,7 +171,7 @@ export async function searchBugs(
 
 async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchContext): Promise<BugSearchResult> {
   const { options, progress, signal } = context;
-  const { bug, plan, patched } = search;
+  const { bug, suite, plan, patched } = search;
   progress.begin(`${bug.id}: starting`);
   await pool.load(plan.suite, patched);
   progress.begin(bug.id);
@@ -182,12 +181,14 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
   const guide = options.guided === true ? new Guide(plan) : undefined;
   const campaign = (runs: CampaignPlan) =>
     localBackend(pool).campaign(runs, { ...limits, selfCheck: false, bug: patched, onBatch, guide });
-  const firstTry = firstTryOf(search, context);
+  const { known, kept } = context;
+  const scenario = known && (await outsidePromiseJobs([suite], () => known.get(bug.id, suite, plan)));
+  const firstTry = scenario ? { ...plan, runs: 1, parents: new Map([[0, { scenario, atMs: null }]]) } : null;
   const tried = firstTry === null ? null : await campaign(firstTry);
   const isRecorded = tried !== null && tried.tally.violations.length > 0;
   const { violations, faults, sums } = (isRecorded ? tried : await campaign(plan)).tally;
   const [first] = violations;
-  if (first !== undefined && !isRecorded) context.counterexamples?.set(bug.id, first.scenario);
+  if (first !== undefined && (!isRecorded || kept !== known)) kept?.set(bug.id, first.scenario);
   if (faults[0] !== undefined)
     progress.say(
       `! ${bug.id}: ${pluralize(faults.length, "run")} ended with an internal error, first run ${faults[0].run}: ${faults[0].message}`,
@@ -203,18 +204,6 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
     ...(isRecorded && { recorded: true }),
   };
   return { row, run: first?.run };
-}
-
-/** Returns a plan with only the run that has found the bug before, or null if none is known. */
-function firstTryOf(
-  { bug, suite, plan }: BugSearch,
-  { recorded, counterexamples }: SearchContext,
-): CampaignPlan | null {
-  const scenario = counterexamples?.get(bug.id, suite) ?? null;
-  if (scenario !== null) return { ...plan, runs: 1, parents: new Map([[0, { scenario, atMs: null }]]) };
-  const run = recorded.get(bug.id);
-  // Choose the shard so that it contains only the recorded run.
-  return run === undefined ? null : { ...plan, runs: run + 1, shard: { index: run, of: run + 1 } };
 }
 
 const NO_COUNTEREXAMPLE = {
