@@ -192,11 +192,11 @@ test("a stated start that the liveness probe does not wait for is a crash loop",
 test("findings name a probe that is too impatient, a budget below a quorum, and a database that runs twice", () => {
   const selector = { matchLabels: { app: "etcd" } };
   const volumes = [{ name: "data", hostPath: { path: "/srv/db" } }];
-  const { assessed } = checked(
+  const probe = { tcpSocket: { port: 80 } };
+  const { assessed, steady } = checked(
     [
-      ...app("login", 1, {
-        container: { ...PROBED, image: "keycloak:26", livenessProbe: { tcpSocket: { port: 80 } } },
-      }),
+      ...app("login", 1, { container: { ...PROBED, image: "keycloak:26", livenessProbe: probe } }),
+      ...app("sso", 1, { container: { ...PROBED, image: "keycloak:26", startupProbe: probe } }),
       ...app("etcd", 3, { kind: "StatefulSet", container: { image: "etcd:3" } }),
       {
         apiVersion: "policy/v1",
@@ -212,8 +212,12 @@ test("findings name a probe that is too impatient, a budget below a quorum, and 
     "a",
     "",
   );
+  const impatient = steady.findings.filter(({ id }) => id === "probe-kills-start");
+  expect(impatient.map(({ name, field, key }) => [name, field, key])).toEqual([
+    ["login", "spec.template.spec.containers[0].livenessProbe", undefined],
+    ["sso", "spec.template.spec.containers[0].startupProbe", undefined],
+  ]);
   expect(assessed().findings.map(({ name, id }) => `${name}: ${id}`)).toEqual([
-    "login: probe-kills-start",
     "few: budget-below-quorum",
     "data: two-instances",
   ]);

@@ -11,7 +11,7 @@ import type { Program } from "./types.ts";
 
 /** Returns the findings that follow from the inferred model of a running program. */
 export function findingsAbout(program: Program, budgets: readonly PodDisruptionBudget[]): readonly Finding[] {
-  return [...slowStart(program), ...impatientProbe(program), ...twoInstances(program), ...weakBudget(program, budgets)];
+  return [...slowStart(program), ...twoInstances(program), ...weakBudget(program, budgets)];
 }
 
 const LONG_START_SECONDS = 60;
@@ -67,26 +67,6 @@ function twoInstances({ object, single }: Program): readonly Finding[] {
     return [];
   const text = `starts a second pod in each rollout, although its program must run once (${single.evidence})`;
   return [{ ...about, field: "spec.strategy", text, fix: "set strategy.type: Recreate" }];
-}
-
-/**
- * Reports a startup or liveness probe that kills the container before this kind of program usually finishes starting.
- */
-function impatientProbe({ object, start }: Program): readonly Finding[] {
-  const container = containersOf(object).find(({ name }) => name === start?.value.container);
-  const { usualSeconds = 0 } = start?.value ?? {};
-  if (container === undefined || usualSeconds < allowedStartSeconds(container)) return [];
-  const probe = container.startupProbe === undefined ? "liveness" : "startup";
-  return [
-    {
-      ...objectNameOf(object),
-      id: "probe-kills-start",
-      severity: "warning",
-      field: `${fieldOfContainer(object, container)}.${probe}Probe`,
-      text: `may never start: its ${probe} probe can kill it after ${allowedStartSeconds(container)} s, and it probably needs ${usualSeconds} s (${start!.evidence})`,
-      fix: "allow several minutes with a startupProbe",
-    },
-  ];
 }
 
 /**

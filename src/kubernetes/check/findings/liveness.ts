@@ -14,7 +14,9 @@ import { besides, type Context, finding, type Rule, runningContainersOf } from "
 interface Probed {
   readonly workload: KubeObject;
   readonly container: Container;
+  /** The liveness probe, or the startup probe if the container has no liveness probe. */
   readonly probe: Probe;
+  readonly program: Program | undefined;
   readonly settings: readonly Setting[];
   /**
    * The program that this container serves. Undefined if the container answers no Service, or only assists the
@@ -26,7 +28,15 @@ interface Probed {
 type Check = (
   probed: Probed,
   context: Context,
-) => { readonly text: string; readonly fix: string; readonly severity?: Severity } | null;
+) => {
+  readonly text: string;
+  readonly fix: string;
+  readonly severity?: Severity;
+  /** The probe that the finding is about. Defaults to the liveness probe. */
+  readonly probeField?: "startupProbe" | "livenessProbe";
+  /** Whether the finding concerns the whole program, so that baselines identify it without the container's name. */
+  readonly isOfProgram?: boolean;
+} | null;
 
 const CHECKS: readonly (readonly [id: string, Check])[] = [
   ["liveness-needs-others", needsOthers],
@@ -37,17 +47,23 @@ const CHECKS: readonly (readonly [id: string, Check])[] = [
 export const livenessProbes: Rule = (context) =>
   context.workloads.flatMap((workload) =>
     runningContainersOf(workload).flatMap(({ container, field }) => {
-      const { livenessProbe: probe, name, image } = container;
+      const { livenessProbe, startupProbe, name, image } = container;
+      const probe = livenessProbe ?? startupProbe;
       if (probe === undefined) return [];
       const program = context.application?.programs.get(displayNameOf(workload));
       const isServer = (program?.services.length ?? 0) > 0 && !/exporter|metrics/.test(`${name} ${image}`);
       const settings = settingsOf(workload, container, context.objects);
-      const probed = { workload, container, probe, settings, server: isServer ? program : undefined };
+      const probed = { workload, container, probe, program, settings, server: isServer ? program : undefined };
       return CHECKS.flatMap(([id, check]) => {
-        const found = check(probed, context);
+        // A startup probe can only kill a container while it starts.
+        const found = livenessProbe !== undefined || check === killsStart ? check(probed, context) : null;
         if (found === null) return [];
-        const { severity = "warning", ...details } = found;
-        return finding(workload, id, severity, { field: `${field}.livenessProbe`, key: name, ...details });
+        const { severity = "warning", probeField = "livenessProbe", isOfProgram, ...details } = found;
+        return finding(workload, id, severity, {
+          field: `${field}.${probeField}`,
+          ...(!isOfProgram && { key: name }),
+          ...details,
+        });
       });
     }),
   );
@@ -105,16 +121,20 @@ const MIGRATION_TASK =
   /migrat|schema|alembic|flyway|liquibase|(init|upgrade|setup)[-_ ]?db|db[-_ :]?(init|upgrade|setup)/i;
 
 function killsStart(probed: Probed, context: Context): ReturnType<Check> {
-  const { workload, container, probe, settings, server } = probed;
-  if (container.startupProbe !== undefined) return null;
+  const { workload, container, probe, program, settings, server } = probed;
   const fix = "allow several minutes with a startupProbe";
   const [expected, allowed] = [container.readinessProbe?.initialDelaySeconds ?? 0, allowedStartSeconds(container)];
-  const limit = `its liveness probe can kill it after ${allowed} s`;
-  if (expected >= Math.max(TELLING_DELAY_SECONDS, 2 * allowed))
+  const kind = container.startupProbe === undefined ? "liveness" : "startup";
+  const limit = `its ${kind} probe can kill it after ${allowed} s`;
+  if (kind === "liveness" && expected >= Math.max(TELLING_DELAY_SECONDS, 2 * allowed))
     return { text: `may never start: its readiness probe expects a start of ${expected} s, but ${limit}`, fix };
-  // The model of the program has its own findings for these.
-  if (server === undefined || server.start?.isStated || (server.start?.value.usualSeconds ?? -1) >= allowed)
-    return null;
+  const start = program?.start;
+  const usual = start?.value.usualSeconds ?? -1;
+  if (start?.value.container === container.name && usual >= allowed) {
+    const text = `may never start: ${limit}, and it probably needs ${usual} s (${start.evidence})`;
+    return { text, fix, probeField: `${kind}Probe`, isOfProgram: true };
+  }
+  if (kind === "startup" || server === undefined || start?.isStated || usual >= allowed) return null;
   if (allowed >= MIGRATION_SECONDS || probe.exec !== undefined) return null;
   const evidence =
     findSetting(
