@@ -22,6 +22,6 @@ export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];
 export function exitStatusOf({ verdict, interrupted, faults }: CampaignResult): ExitStatus {
   if (interrupted) return EXIT.interrupted;
   if (verdict === "violated") return EXIT.violated;
-  if (faults.length > 0) return faults.every(({ message }) => isConditionError(message)) ? EXIT.usage : EXIT.fault;
+  if (faults.length > 0) return faults.every(isConditionError) ? EXIT.usage : EXIT.fault;
   return verdict === "holds" ? EXIT.holds : EXIT.undecided;
 }

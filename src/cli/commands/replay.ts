@@ -104,7 +104,7 @@ async function replayAndPrint(replayer: Replayer, source: report.ReplaySource, o
 
 function statusOf(replayed: report.ReplayedRun, output: OutputFiles): ExitStatus {
   const { outcome, fileFault } = replayed.retold;
-  if (outcome.kind === "fault") return isConditionError(outcome.message) ? EXIT.usage : EXIT.fault;
+  if (outcome.kind === "fault") return isConditionError(outcome) ? EXIT.usage : EXIT.fault;
   if (report.isUnexpected(replayed, outcome.result)) return EXIT.violated;
   if (!output.complete || fileFault !== null) return EXIT.fault;
   return outcome.result.verdict.kind === "unknown" ? EXIT.undecided : EXIT.holds;

@@ -211,7 +211,7 @@ describe("a batch", () => {
       },
     });
     const { faults, sums, hashes } = runBatch(bad, PLAN, [1, 2, 3]);
-    expect(faults).toEqual([{ run: 2, message: expect.stringMatching(/^Error: out of order/) }]);
+    expect(faults).toEqual([{ run: 2, message: expect.stringMatching(/^Error: out of order/), errorName: "Error" }]);
     expect([sums.runs, hashes.map(({ run }) => run)]).toEqual([2, [1, 3]]);
   });
 

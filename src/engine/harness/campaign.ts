@@ -2,6 +2,7 @@ import { sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage } from "./cause.ts";
 import { addTallies, type ClientTally } from "./client-tally.ts";
+import { errorNameOf, type RunError } from "./condition-error.ts";
 import { runSeedOf, sampleArbitrary } from "./fast-check.ts";
 import { notesOfPlan } from "./fault-plan.ts";
 import { type Behaviours, runObserved } from "./guided/behaviours.ts";
@@ -112,7 +113,7 @@ export interface BatchResult {
   readonly known: readonly KnownRun[];
   readonly unknown: readonly { readonly run: number; readonly reason: string }[];
   /** Runs that ended with an error of a model, a property or the harness. They appear nowhere else. */
-  readonly faults: readonly { readonly run: number; readonly message: string }[];
+  readonly faults: readonly (RunError & { readonly run: number })[];
   /** The scenario and behaviours of each run. Present only in guided search. */
   readonly observed?: readonly ObservedRun[];
 }
@@ -171,7 +172,7 @@ export function runBatch(
   const hashes: { run: number; hash: string }[] = [];
   const violations: FoundViolation[] = [];
   const unknown: { run: number; reason: string }[] = [];
-  const faults: { run: number; message: string }[] = [];
+  const faults: (RunError & { run: number })[] = [];
   const observed: ObservedRun[] = [];
   const execute = (run: number, scenario: Scenario): RunResult => {
     if (plan.parents === undefined) return runScenario(suite, scenario);
@@ -194,7 +195,7 @@ export function runBatch(
         violations.push({ run, scenario, violation: verdict.violation, hash, events, ...origin });
       if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
     } catch (error) {
-      faults.push({ run, message: describeError(error) });
+      faults.push({ run, message: describeError(error), errorName: errorNameOf(error) });
     }
     if (stopAtViolation === true && violations.length > 0) break;
   }
@@ -249,7 +250,7 @@ export class BatchCollector {
   /** The runs that show each known finding, keyed by the id of the finding. */
   readonly known = new Map<string, KnownRuns>();
   readonly unknown: { readonly run: number; readonly reason: string }[] = [];
-  readonly faults: { readonly run: number; readonly message: string }[] = [];
+  readonly faults: (RunError & { readonly run: number })[] = [];
   readonly #hashes = new RunHashes();
   /** The number of violating runs, by property and then by cause. */
   readonly #occurrences = new Map<string, Map<string, number>>();

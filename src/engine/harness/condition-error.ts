@@ -3,7 +3,31 @@ export class ConditionError extends Error {
   override readonly name = "ConditionError";
 }
 
-/** Whether the message of a run's error describes a {@link ConditionError}. Errors cross threads and files as text. */
-export function isConditionError(message: string): boolean {
-  return /^(?:[^\n]*?: )?ConditionError: /.test(message);
+/** An error that ended a run, as plain data that can cross threads and be stored. */
+export interface RunError {
+  /** The error's name and message, followed by its stack. */
+  readonly message: string;
+  /** The `name` of the error, such as `ConditionError`. Results of earlier releases lack it. */
+  readonly errorName?: string;
+}
+
+/** An error that a task threw in another thread. Its message describes the original error. */
+export class TaskError extends Error {
+  readonly errorName: string;
+
+  constructor(message: string, errorName: string) {
+    super(message);
+    this.errorName = errorName;
+  }
+}
+
+/** Returns the `name` of a thrown value, or that of the original error if it comes from a task. */
+export function errorNameOf(error: unknown): string {
+  return error instanceof TaskError ? error.errorName : error instanceof Error ? error.name : "Error";
+}
+
+/** Whether a run ended with a {@link ConditionError}. */
+export function isConditionError({ errorName, message }: RunError): boolean {
+  // Results of earlier releases have the name only in their message.
+  return errorName === undefined ? /^(?:[^\n]*?: )?ConditionError: /.test(message) : errorName === "ConditionError";
 }

@@ -186,6 +186,7 @@ export const CampaignResultSchema = Schema.Struct({
         run: Schema.NullOr(Count),
         seed: Count,
         message: described(Schema.String, "What happened, followed by the stack."),
+        errorName: optional(Schema.String, "The name of the error. `ConditionError` is a mistake in the user's code."),
         replay: withDefault(TextOrNull, null, "The command that shows where it happens."),
       }),
     ),
@@ -204,7 +205,7 @@ export const BugResultSchema = Schema.Struct({
   seconds: Schema.Number,
   recorded: optional(
     Schema.Boolean,
-    "Whether a run of `--recorded` found it. `runs` and `seconds` then measure no search.",
+    "Whether a stored counterexample found it. `runs` and `seconds` then measure no search.",
   ),
   faults: described(Schema.NullOr(Count), "How many faults the shrunk scenario has."),
   operations: Schema.NullOr(Count),

@@ -7,6 +7,7 @@ import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.t
 import type { WorldEvent } from "../simulator/process.ts";
 import type { Setup } from "../simulator/system.ts";
 import type { TraceSink } from "../simulator/trace.ts";
+import { noticeEvent } from "../simulator/trace.ts";
 import { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import { ConditionError } from "./condition-error.ts";
@@ -257,7 +258,7 @@ class Run<T extends MachineTypes> {
   /** Heals the faults and waits until the system has converged. Returns the liveness exemption if it does not. */
   *#settle(): Generator<Micros, string | null> {
     const world = this.#world;
-    world.tell(() => "heal");
+    world.tell(() => "heal", noticeEvent({ kind: "heal" }));
     const { stayDown, stayApart } = this.#scenario.phases;
     this.#faults.heal(stayDown, stayApart);
     if (this.#agenda instanceof ChosenAgenda) this.#agenda.chooseByTime();
@@ -388,7 +389,7 @@ class Run<T extends MachineTypes> {
     if (this.#violation !== null) return;
     const world = this.#world;
     this.#violation = { property, explanation, evidence, event: world.events, atUs: world.now };
-    world.tell(() => `violated ${property}: ${explanation}`);
+    world.tell(() => `violated ${property}: ${explanation}`, noticeEvent({ kind: "violation", property, explanation }));
     world.stopped = true;
   }
 

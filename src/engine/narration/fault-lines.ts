@@ -2,7 +2,6 @@ import type { Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import { FAULT_LABEL, SCENARIO_ACTOR } from "./faults.ts";
 import { WEIGHT } from "./narrator.ts";
-import { isNetworkFault } from "./relevance.ts";
 import type { StoryLine, StorySubject } from "./story.ts";
 import { formatMicros, joinNames } from "./text.ts";
 
@@ -38,9 +37,8 @@ export class FaultLines {
     if (line === undefined || this.#seen.size > FAULTS_MAX) return;
     if (what.kind === "fault") this.#seen.add(what.fault);
     else if (what.kind !== "words") return;
-    else if (!/^stays (down|cut off) permanently$/.test(line.what) && !isFaultOfSuite(line)) {
-      const kind = /^FAULT (\w+) finds no target$/.exec(line.what)?.[1];
-      if (kind === undefined) return;
+    else if (what.notice?.kind === "faultMissed") {
+      const kind = what.notice.fault;
       // If the fault's target is down, this event has already produced a line for the fault.
       const hasLine = this.#lines.at(-1)?.event === line.event && [...this.#seen].at(-1)?.kind === kind;
       const due = this.#planned.filter((one) => one.kind === kind && !this.#seen.has(one) && startOf(one) <= atUs);
@@ -50,7 +48,7 @@ export class FaultLines {
         this.#lines.push({ ...line, note: `meant for ${describeTarget(fault)}` });
         return;
       }
-    }
+    } else if (what.notice?.kind !== "permanentLoss" && what.notice?.kind !== "suiteFault") return;
     this.#lines.push(line);
   }
 
@@ -76,11 +74,6 @@ export class FaultLines {
       }),
     ];
   }
-}
-
-/** Whether a line is about a fault that a suite injects itself, such as a stale API server. */
-function isFaultOfSuite(line: StoryLine): boolean {
-  return /^FAULT (?!\w+ finds no target$)/.test(line.what) && !isNetworkFault(line);
 }
 
 function startOf({ atMs }: Fault): number {

@@ -1,6 +1,6 @@
-import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { MachineTypes, Micros } from "../../../models/kernel/index.ts";
 import { durationMsOf, type Fault } from "../simulator/faults.ts";
-import type { TraceEntry, TraceEvent } from "../simulator/trace.ts";
+import { type Notice, noticeKindOf, type TraceEntry, type TraceEvent } from "../simulator/trace.ts";
 import { type NarratedLine, WEIGHT, type Weight } from "./narrator.ts";
 import { formatMicros, joinNames } from "./text.ts";
 
@@ -19,58 +19,70 @@ type FaultEvent = Extract<TraceEvent<MachineTypes>, { readonly kind: "fault" | "
 export function narrateWorldEvent({ what, process, text, atUs }: TraceEntry): NarratedLine | null {
   switch (what.kind) {
     case "fault": {
-      const line = faultLine(what, `${FAULT_LABEL} ${describeFault(what)[0]}`, WEIGHT.turn);
       const { kind } = what.fault;
       // Mark simultaneous faults on links as alike, because one network fault often consists of one fault per link.
       const isOfLink = kind === "link" || kind === "clog" || kind === "refuse";
+      const role = isOfLink || kind === "partition" || kind === "partial" ? "networkFault" : "fault";
+      const line = { ...faultLine(what, `${FAULT_LABEL} ${describeFaultStart(what)}`, WEIGHT.turn), role } as const;
       return isOfLink ? { ...line, alike: `${FAULT_LABEL} ${kind} ${atUs}` } : line;
     }
     case "faultEnds": {
       const [, end] = describeFault(what);
       return end === undefined ? null : faultLine(what, end, WEIGHT.change);
     }
-    case "words": {
-      const words = text().trim();
-      const verdict = /^violated (.*)$/s.exec(words)?.[1];
-      if (verdict !== undefined)
-        return { who: SCENARIO_ACTOR, what: `${VIOLATED_LABEL} ${verdict}`, weight: WEIGHT.turn, about: [] };
-      const missed = /^fault (\w+ finds no target)$/.exec(words)?.[1];
-      if (missed !== undefined)
-        return { who: SCENARIO_ACTOR, what: `${FAULT_LABEL} ${missed}`, weight: WEIGHT.detail, about: [] };
-      const isBoot = words === "boot";
-      return {
-        who: process?.id ?? SCENARIO_ACTOR,
-        what: isBoot ? "starts" : words === "heal" ? "all faults end, and processes start again" : words,
-        weight: isBoot && atUs === 0 ? WEIGHT.detail : weightOf(words),
-        about: [],
-      };
-    }
+    case "words":
+      return { who: process?.id ?? SCENARIO_ACTOR, about: [], ...describeNotice(what.notice, text().trim(), atUs) };
     default:
       return null;
   }
 }
 
 /** Whether a trace entry records that a process exited or crashed, and so lost its memory. */
-export function isProcessExit({ what, process, text }: TraceEntry): boolean {
-  return (
-    what.kind === "words" &&
-    process?.status === "down" &&
-    /^(power lost|killed$|stops: |exits|gets SIGKILL)/.test(text().trim())
-  );
+export function isProcessExit({ what }: TraceEntry): boolean {
+  return noticeKindOf(what) === "exit";
 }
 
 /** Whether a trace entry records the start of a process. */
-export function isProcessStart({ what, text }: TraceEntry): boolean {
-  return what.kind === "words" && text().trim() === "boot";
+export function isProcessStart({ what }: TraceEntry): boolean {
+  return noticeKindOf(what) === "boot";
 }
 
-function weightOf(words: string): Weight {
-  // Give these lines the lowest weight, because every message to a process that is down produces one.
-  if (/ finds it (down|dead)$/.test(words)) return WEIGHT.plumbing;
-  if (words === "heal") return WEIGHT.change;
-  // Give these lines a low weight, because the line about the fault already says the same.
-  if (/^(paused$|killed$|power lost)/.test(words)) return WEIGHT.detail;
-  return /^operation /.test(words) ? WEIGHT.detail : WEIGHT.turn;
+/** @param words the text of the trace entry */
+function describeNotice(
+  notice: Notice | undefined,
+  words: string,
+  atUs: Micros,
+): Pick<NarratedLine, "what" | "weight" | "role"> {
+  switch (notice?.kind) {
+    case "violation": {
+      const what = `${VIOLATED_LABEL} ${notice.property}: ${notice.explanation}`.trim();
+      return { what, weight: WEIGHT.turn, role: "violation" };
+    }
+    case "faultMissed":
+      return { what: `${FAULT_LABEL} ${notice.fault} finds no target`, weight: WEIGHT.detail, role: "fault" };
+    case "suiteFault":
+      return { what: words, weight: WEIGHT.turn, role: "fault" };
+    case "boot":
+      return { what: "starts", weight: atUs === 0 ? WEIGHT.detail : WEIGHT.turn };
+    case "heal":
+      return { what: "all faults end, and processes start again", weight: WEIGHT.change };
+    case "undelivered":
+      // Give these lines the lowest weight, because every message to a process that is down produces one.
+      return { what: words, weight: WEIGHT.plumbing };
+    case "exit":
+      return { what: words, weight: notice.isByFault ? WEIGHT.detail : WEIGHT.turn };
+    case "pause":
+    case "operationMissed":
+      return { what: words, weight: WEIGHT.detail };
+    case "permanentLoss":
+    case undefined:
+      return { what: words, weight: WEIGHT.turn };
+  }
+}
+
+/** Describes the start of a fault, without the label that its line has in a trace. */
+export function describeFaultStart(event: FaultEvent): string {
+  return describeFault(event)[0];
 }
 
 function faultLine({ targets, others }: FaultEvent, what: string, weight: Weight): NarratedLine {

@@ -39,6 +39,13 @@ export interface NarratedLine {
   readonly facts?: readonly string[];
   /** The text that a program printed, if this line reports program output. Traces never truncate such a line. */
   readonly output?: string;
+  /**
+   * For a line that only announces a request: the text with which the line about its response begins. A story that has
+   * the response omits this line.
+   */
+  readonly request?: string;
+  /** Marks the simulator's own lines about the start of a fault, and about a violation. */
+  readonly role?: "fault" | "networkFault" | "violation";
 }
 
 /**

@@ -68,7 +68,7 @@ export class Redactor {
   /** Returns a narrated line with all secrets redacted. */
   line<T extends NarratedLine>(line: T): T {
     if (this.isEmpty) return line;
-    const { who, whom, ...words } = line;
+    const { who, whom, role, ...words } = line;
     return { ...line, ...this.data(words) };
   }
 

@@ -1,4 +1,4 @@
-import { FAULT_LABEL, SCENARIO_ACTOR } from "./faults.ts";
+import { SCENARIO_ACTOR } from "./faults.ts";
 import { WEIGHT } from "./narrator.ts";
 import type { StoryLine, StorySubject } from "./story.ts";
 
@@ -93,13 +93,13 @@ export class RelevanceScorer {
  */
 const TARGETS_MAX = 3;
 
-function isFault({ who, what }: StoryLine): boolean {
-  return who === SCENARIO_ACTOR && what.startsWith(FAULT_LABEL);
+function isFault({ role }: StoryLine): boolean {
+  return role === "fault" || role === "networkFault";
 }
 
 /** Whether a line is about a network fault. A long run has many, and most are unrelated to the incident. */
 export function isNetworkFault(line: StoryLine): boolean {
-  return isFault(line) && line.what.startsWith(`${FAULT_LABEL} network`);
+  return line.role === "networkFault";
 }
 
 function namesOf({ who, whom, about }: StoryLine): Set<string> {

@@ -65,6 +65,7 @@ describe("a story", () => {
     const run = new Run().happens(0, "m1", EVENT_WORDS, {
       who: SCENARIO_ACTOR,
       what: "FAULT m1 is killed",
+      role: "fault",
       weight: WEIGHT.turn,
       about: ["m1"],
     });
@@ -79,7 +80,13 @@ describe("a story", () => {
     const ofSet = { about: ["default/web", "uid-1"] };
     run.happens(1, "m1", EVENT_WORDS, { ...ofSet, what: "create web" });
     for (let i = 2; i < 20; i++)
-      run.happens(i, "m1", EVENT_WORDS, { ...fault, what: `FAULT network ${i}` }, { ...ofSet, what: `update ${i}` });
+      run.happens(
+        i,
+        "m1",
+        EVENT_WORDS,
+        { ...fault, role: "networkFault", what: `FAULT network ${i}` },
+        { ...ofSet, what: `update ${i}` },
+      );
     run.happens(20, "user", EVENT_WORDS, { what: "scale web", weight: WEIGHT.turn, about: ["default/web"] });
     const told = run.of("m1 makes too many pods for uid-1", 21);
     expect(told).toHaveLength(14);

@@ -4,7 +4,6 @@ import type { TraceEntry } from "../simulator/trace.ts";
 import { CausalityTracker } from "./causes.ts";
 import { CitationFinder } from "./citations.ts";
 import { FaultLines } from "./fault-lines.ts";
-import { SCENARIO_ACTOR, VIOLATED_LABEL } from "./faults.ts";
 import { type NarratedLine, WEIGHT } from "./narrator.ts";
 import { isNetworkFault, RelevanceScorer } from "./relevance.ts";
 import { RepeatCounter, repeatKeyOf } from "./repeats.ts";
@@ -73,7 +72,7 @@ export class Story {
     const lines: StoryLine[] = [];
     for (const one of narrated) {
       // Skip the line that announces the violation, because it does not explain it.
-      if (one.who === SCENARIO_ACTOR && one.what.startsWith(VIOLATED_LABEL)) continue;
+      if (one.role === "violation") continue;
       const line = { ...one, event: entry.event, atUs: entry.atUs, number: this.#lineCount++ };
       lines.push(line);
       if (one.weight >= WEIGHT.change) this.#changes.push(line);
@@ -108,7 +107,7 @@ export class Story {
     const scored = lines.map((line) => ({ line, score: relevance.of(line) }));
     const completed = new Set(scored.flatMap(({ line }) => openingsOf(line)));
     // Drop the line of a request if another line shows the same request together with its response.
-    const whole = scored.filter(({ line }) => !completed.has(textOf(line).replace(" asks to ", " ")));
+    const whole = scored.filter(({ line }) => !completed.has(textOf({ ...line, what: line.request ?? line.what })));
     const needed = whole.filter(({ score }) => score >= SCORE_MIN);
     // If no line scores high enough, as when the explanation has no names and the run no faults, use every line that
     // changed something.

@@ -1,6 +1,6 @@
 import type { MachineTypes, Micros } from "../../../models/kernel/index.ts";
 import type { System } from "../simulator/system.ts";
-import type { TraceEntry } from "../simulator/trace.ts";
+import { EVENT_WORDS, type TraceEntry } from "../simulator/trace.ts";
 import { isProcessExit, isProcessStart, narrateWorldEvent } from "./faults.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
 import { PlainNarrator } from "./plain.ts";
@@ -89,8 +89,9 @@ class JsonLines implements LineWriter {
   }
 
   take({ event, atUs, process, hash, what, text }: TraceEntry, lines: readonly NarratedLine[]): void {
+    const data = what.kind === "words" ? EVENT_WORDS : what;
     const fields =
-      what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : { ...what, text: text().trim() };
+      what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : { ...data, text: text().trim() };
     const place = { event, atUs, process: process?.id ?? null, hash: hash.toString(16).padStart(8, "0") };
     this.count++;
     const printed = lines.flatMap(({ output }) => output ?? []);

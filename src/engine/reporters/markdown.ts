@@ -157,8 +157,9 @@ function undecidedPart({ suite, unknown }: SuiteResult): string[] {
     .slice(1);
 }
 
-function errorPart({ suite, run, seed, message, replay }: CampaignResult["faults"][number]): string[] {
-  const kind = isConditionError(message) ? "Error in a condition or a client" : "Internal error";
+function errorPart(error: CampaignResult["faults"][number]): string[] {
+  const { suite, run, seed, message, replay } = error;
+  const kind = isConditionError(error) ? "Error in a condition or a client" : "Internal error";
   return [
     `**${kind}** in ${text(suite)}, ${run === null ? "a corpus file" : `run ${run} (scenario seed ${seed})`}:`,
     ...codeBlock(truncate(message, 4 * TEXT_LENGTH_MAX).split("\n")),

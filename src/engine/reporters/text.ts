@@ -284,8 +284,8 @@ function violationPart(violation: SuiteResult["violations"][number], suite: Suit
 // ---- The whole campaign
 
 function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
-  const ofConditions = faults.filter(({ message }) => isConditionError(message));
-  const internal = faults.filter(({ message }) => !isConditionError(message));
+  const ofConditions = faults.filter(isConditionError);
+  const internal = faults.filter((fault) => !isConditionError(fault));
   const part = (heading: string, errors: CampaignResult["faults"], most: number) => {
     if (errors.length === 0) return "";
     const lines = errors.slice(0, most).flatMap(({ suite, run, seed, message, replay }) => {
@@ -322,7 +322,7 @@ function verdictPart(result: CampaignResult, { paint, paragraph, verbose }: Layo
   const next: string[] = [];
   if (violations.length > 0)
     next.push("Run a replay command to see the cause. With --save, it keeps a regression test.");
-  if (faults.some(({ message }) => !isConditionError(message)))
+  if (faults.some((fault) => !isConditionError(fault)))
     next.push("An internal error is a bug in a model, a property or seatrial. Replay it with --tail 40.");
   if (violations.length + faults.length === 0 && stoppedBy !== "interrupt") {
     // After `npm start`, suggest a full command, because the user has no command line to add options to.

@@ -18,7 +18,7 @@ import { describeSendOutcome, Network, type SendOutcome } from "./network.ts";
 import { ANY_INCARNATION, EVENT, MARK, type Process, STALL, type Timer, WorldEvent } from "./process.ts";
 import { messageDetail, type System } from "./system.ts";
 import { Timers } from "./timers.ts";
-import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
+import { EVENT_WORDS, noticeEvent, type TraceEvent, type TraceSink } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
 /**
@@ -325,14 +325,14 @@ export class Executor<T extends MachineTypes> {
   // ---- Helpers
 
   /** Terminates a process. Its memory and timers are lost, and so are the requests in its inbox. */
-  lose(process: Process<T>, how: string): void {
+  lose(process: Process<T>, how: string, isByFault = false): void {
     this.#timers.drop(process);
     for (const event of process.inbox)
       if (event.kind === EVENT.request)
         for (const observer of this.dispatch.requestsLost) observer.onRequestLost!(process, event.from);
     process.lose();
     this.mark(MARK.end, process.index, process.incarnation);
-    this.tell(process, () => how);
+    this.tell(process, () => how, noticeEvent({ kind: "exit", isByFault }));
     for (const observer of this.dispatch.crashes) observer.onCrash!(process);
     this.network.hangUp(process, this.#processes.values());
   }
@@ -355,7 +355,11 @@ export class Executor<T extends MachineTypes> {
   }
 
   #traceMissed(process: Process<T>, event: WorldEvent<T>): void {
-    this.tell(process, () => `${describeEvent(this.#system, event)} finds it ${process.status}`);
+    this.tell(
+      process,
+      () => `${describeEvent(this.#system, event)} finds it ${process.status}`,
+      noticeEvent({ kind: "undelivered" }),
+    );
   }
 
   #traceEffect(process: Process<T>, effect: Effect<T>): void {

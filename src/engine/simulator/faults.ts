@@ -100,7 +100,7 @@ export class FaultInjector<T extends MachineTypes> {
           ? this.#injectIntoTargets(fault, affected.targets)
           : injectLinkFault(world, fault, affected, (name) => this.#resolve(name, self));
     if (heal === null) {
-      world.tell(() => `fault ${fault.kind} finds no target`);
+      world.tellFaultMissed(fault.kind);
       return null;
     }
     this.struck.set(fault.kind, (this.struck.get(fault.kind) ?? 0) + 1);

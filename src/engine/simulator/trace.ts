@@ -11,10 +11,40 @@ export type TraceEvent<T extends MachineTypes> =
   /** The message that the process has just sent is lost. */
   | { readonly kind: "lost"; readonly to: ProcessId }
   | ({ readonly kind: "fault" | "faultEnds"; readonly fault: Fault } & FaultTargets)
-  /** Any other event. It has no structured data, and only {@link TraceEntry.text} describes it. */
-  | { readonly kind: "words" };
+  /** Any other event. {@link TraceEntry.text} describes it, and `notice` identifies it if code must recognize it. */
+  | { readonly kind: "words"; readonly notice?: Notice };
+
+/** An event of the simulator or of a suite that narrators and pages treat specially. */
+export type Notice =
+  /** A process starts, or is paused. */
+  | { readonly kind: "boot" | "pause" }
+  /** A process ends. `isByFault` means that it was killed or lost power, which the fault's own entry reports too. */
+  | { readonly kind: "exit"; readonly isByFault: boolean }
+  /** A process stays down or partitioned for the rest of the run. */
+  | { readonly kind: "permanentLoss" }
+  /** An input reaches a process that is not up. */
+  | { readonly kind: "undelivered" }
+  /** An operation of the workload has no target. */
+  | { readonly kind: "operationMissed" }
+  /** A fault of the kind `fault` has no target. */
+  | { readonly kind: "faultMissed"; readonly fault: string }
+  /** A suite injects a fault of its own, such as a stale API server. */
+  | { readonly kind: "suiteFault" }
+  /** The fault phase ends. */
+  | { readonly kind: "heal" }
+  | { readonly kind: "violation"; readonly property: string; readonly explanation: string };
 
 export const EVENT_WORDS = { kind: "words" } as const;
+
+/** Returns the trace event for a notice. */
+export function noticeEvent(notice: Notice): { readonly kind: "words"; readonly notice: Notice } {
+  return { kind: "words", notice };
+}
+
+/** Returns the kind of an event's notice, or undefined if it has none. */
+export function noticeKindOf<T extends MachineTypes>(what: TraceEvent<T>): Notice["kind"] | undefined {
+  return what.kind === "words" ? what.notice?.kind : undefined;
+}
 
 /** An entry in the trace of a world, such as a step, an effect or a fault. */
 export interface TraceEntry<T extends MachineTypes = MachineTypes> {

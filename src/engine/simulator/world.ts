@@ -8,7 +8,7 @@ import type { RollingHash } from "./hash.ts";
 import type { Link, Network } from "./network.ts";
 import { EVENT, EventCopies, MARK, type Process, processesOf, STALL, WorldEvent } from "./process.ts";
 import type { Observer, System } from "./system.ts";
-import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
+import { EVENT_WORDS, noticeEvent, type TraceEvent, type TraceSink } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
 /**
@@ -195,7 +195,11 @@ export class World<T extends MachineTypes> {
   request(to: ProcessId, id: RequestId, body: T["request"]): void {
     const process = this.process(to);
     if (process.status !== "up") {
-      this.#executor.tell(process, () => `request ${id} finds it ${process.status}`);
+      this.#executor.tell(
+        process,
+        () => `request ${id} finds it ${process.status}`,
+        noticeEvent({ kind: "undelivered" }),
+      );
       for (const observer of this.#executor.dispatch.requestsLost) observer.onRequestLost!(process, id);
       return;
     }
@@ -217,17 +221,17 @@ export class World<T extends MachineTypes> {
     const step = process.machine.boot(process.disk.durable, process.config, { now, wall, hostBoots });
     process.state = step.state;
     this.#executor.mark(MARK.start, process.index, this.system.digestState(step.state));
-    this.#executor.tell(process, () => "boot");
+    this.#executor.tell(process, () => "boot", noticeEvent({ kind: "boot" }));
     for (const observer of this.#executor.dispatch.boots) observer.onBoot!(process);
     this.#executor.carryOut(process, step.effects);
   }
 
   /** Kills a process while its host stays up. Its unsynced writes are in the host's page cache, and survive. */
-  kill(id: ProcessId, how = "killed"): void {
+  kill(id: ProcessId, how?: string): void {
     const process = this.process(id);
     if (process.status !== "up") return;
     process.disk.sync();
-    this.#executor.lose(process, how);
+    this.#executor.lose(process, how ?? "killed", how === undefined);
   }
 
   /** Sends a message to a process as if from itself, so that no network fault affects it. */
@@ -255,7 +259,7 @@ export class World<T extends MachineTypes> {
       process.hasPower = false;
       if (process.status !== "up") continue;
       process.disk.losePower(torn, byFile);
-      this.#executor.lose(process, torn ? "power lost, last write torn" : "power lost");
+      this.#executor.lose(process, torn ? "power lost, last write torn" : "power lost", true);
     }
   }
 
@@ -285,7 +289,7 @@ export class World<T extends MachineTypes> {
     this.#lost.add(id);
     if (process.status === "up") this.kill(id);
     process.status = "dead";
-    this.#executor.tell(process, () => "stays down permanently");
+    this.#executor.tell(process, () => "stays down permanently", noticeEvent({ kind: "permanentLoss" }));
   }
 
   /**
@@ -295,7 +299,7 @@ export class World<T extends MachineTypes> {
   keepApart(id: ProcessId): void {
     this.#lost.add(id);
     this.process(id).apart = true;
-    this.#executor.tell(this.process(id), () => "stays cut off permanently");
+    this.#executor.tell(this.process(id), () => "stays cut off permanently", noticeEvent({ kind: "permanentLoss" }));
   }
 
   /**
@@ -307,7 +311,7 @@ export class World<T extends MachineTypes> {
     if (process.status !== "up") return;
     if (process.pausedBy++ === 0) process.pausedAt = this.now;
     process.stalls |= STALL.paused;
-    this.#executor.tell(process, () => "paused");
+    this.#executor.tell(process, () => "paused", noticeEvent({ kind: "pause" }));
   }
 
   /** Ends one pause of a process. After the last one, the process handles the inputs that arrived in the meantime. */
@@ -356,5 +360,10 @@ export class World<T extends MachineTypes> {
   /** Adds an entry to the trace, if tracing is on. */
   tell(text: () => string, what: TraceEvent<T> = EVENT_WORDS): void {
     this.#executor.tell(null, text, what);
+  }
+
+  /** Adds an entry to the trace which says that a fault of this kind has no target. */
+  tellFaultMissed(fault: string): void {
+    this.tell(() => `fault ${fault} finds no target`, noticeEvent({ kind: "faultMissed", fault }));
   }
 }

@@ -20,6 +20,6 @@ export function loadNodes(files: readonly string[]): readonly Node[] {
  * result.
  */
 export function printManifestWarnings({ warnings }: Manifests): void {
-  const others = warnings.filter(({ message }) => !message.includes("not simulated"));
+  const others = warnings.filter(({ isNotSimulated }) => !isNotSimulated);
   for (const line of formatDiagnostics(others)) warn(`warning: ${line}`);
 }

@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import { noticeKindOf } from "../../engine/simulator/trace.ts";
 import type { NetworkScenario } from "../cluster/scenario/network.ts";
 import { networkSuite } from "../suites/network/suite.ts";
 
@@ -17,14 +18,11 @@ export interface SavedScenarioResult {
   readonly hashThen: number | null;
 }
 
-/** The text of the trace entry at which all faults are healed. */
-const HEAL = "heal";
-
 /** Runs a scenario as `seatrial replay` does. */
 export function replaySavedScenario(scenario: NetworkScenario): SavedScenarioResult {
   let hashThen: number | null = null;
-  const tell = ({ what, hash, text }: TraceEntry) => {
-    if (hashThen === null && what.kind === "words" && text() === HEAL) hashThen = hash;
+  const tell = ({ what, hash }: TraceEntry) => {
+    if (hashThen === null && noticeKindOf(what) === "heal") hashThen = hash;
   };
   const { verdict, hash } = runScenario(networkSuite, scenario, { trace: { tell } });
   const outcome =

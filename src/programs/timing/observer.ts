@@ -1,5 +1,6 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import { noticeKindOf } from "../../engine/simulator/trace.ts";
 import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import { DatabaseTraffic } from "./database-traffic.ts";
@@ -53,11 +54,11 @@ export class TimingObserver {
     };
   }
 
-  tell({ what, process, atUs, text }: TraceEntry<ProgramTypes>): void {
-    const words = what.kind === "words" ? text() : "";
-    if (words === "heal") this.#idleSteps = this.#stepsUs.filter((us) => us > atUs - IDLE_US).length;
+  tell({ what, process, atUs }: TraceEntry<ProgramTypes>): void {
+    const notice = noticeKindOf(what);
+    if (notice === "heal") this.#idleSteps = this.#stepsUs.filter((us) => us > atUs - IDLE_US).length;
     if (process === null) return;
-    if (words === "boot") this.#starts++;
+    if (notice === "boot") this.#starts++;
     if (what.kind === "step") {
       this.#stepsUs.push(atUs);
       const { input } = what;
@@ -65,7 +66,7 @@ export class TimingObserver {
       if (input.kind === "request" && !("look" in input.body))
         this.#open.set(input.id, { host: process.id, atUs, writes: 0 });
     }
-    if ((what.kind === "step" || words === "boot") && !this.#jobs.includes(process.id))
+    if ((what.kind === "step" || notice === "boot") && !this.#jobs.includes(process.id))
       this.#add(realmOfState(process.state).durations);
     if (what.kind !== "effect") return;
     const { effect } = what;

@@ -63,7 +63,7 @@ export class LocalBatchRunner implements BatchRunner {
       if (!(error instanceof WorkerDeath)) throw error;
       if (giveUp.aborted) return null;
       const at = Math.max(0, runs.indexOf(Atomics.load(current, 0)));
-      const death = internalErrorResult(runs[at]!, `the worker died: ${error.message}`);
+      const death = internalErrorResult(runs[at]!, `the worker died: ${error.message}`, error.name);
       const before = await this.make(runs.slice(0, at), giveUp);
       if (before === null || (bail && before.violations.length > 0)) return before;
       const after = await this.make(runs.slice(at + 1), giveUp);
@@ -98,6 +98,6 @@ function watchRuns(current: Int32Array, runSecondsMax: number, giveUp: AbortSign
 }
 
 /** Returns the batch result for a run that could not be executed because of an internal error. */
-export function internalErrorResult(run: number, message: string): BatchResult {
-  return { ...joinBatches([]), faults: [{ run, message }] };
+export function internalErrorResult(run: number, message: string, errorName = "Error"): BatchResult {
+  return { ...joinBatches([]), faults: [{ run, message, errorName }] };
 }

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { addRun, BatchCollector, type CampaignPlan, emptyTotals, runCount } from "../../engine/harness/campaign.ts";
+import { errorNameOf } from "../../engine/harness/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/fast-check.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
@@ -96,9 +97,9 @@ export async function runSuite(
       : await runGenerated(run);
   if (directory !== undefined) writeSearchCorpus(directory, suite, guide!.finish(), context.output);
   const faults = [...corpus.faults];
-  for (const [i, { run: number, message }] of tally.faults.entries()) {
+  for (const [i, { run: number, ...error }] of tally.faults.entries()) {
     const replay = i < COMMANDS_MAX ? await replayCommandOf(run, number) : null;
-    faults.push({ suite: suite.name, run: number, seed: runSeedOf(plan.seed, number) >>> 0, message, replay });
+    faults.push({ suite: suite.name, run: number, seed: runSeedOf(plan.seed, number) >>> 0, ...error, replay });
   }
   const wallSeconds = secondsSince(started);
   // Take the coverage before shrinking, whose runs are not part of the campaign.
@@ -166,9 +167,18 @@ async function runCorpus(run: SuiteRun, entries: readonly CorpusEntry[]) {
     if (answer instanceof Error) {
       const message = `${entry.file}: ${answer.message}`;
       const { seed } = scenarioOfEntry(entry);
+      const errorName = errorNameOf(answer);
       // A recorded list of choices may not fit a model that has changed since. That is not an internal error.
-      if (answer.message.startsWith("ChoiceError")) unknown.push({ run: null, reason: message.split("\n")[0]! });
-      else faults.push({ suite: plan.suite, run: null, seed, message, replay: commands.forEntry(entry, undefined) });
+      if (errorName === "ChoiceError") unknown.push({ run: null, reason: message.split("\n")[0]! });
+      else
+        faults.push({
+          suite: plan.suite,
+          run: null,
+          seed,
+          message,
+          errorName,
+          replay: commands.forEntry(entry, undefined),
+        });
       continue;
     }
     const { result, findings } = answer;

@@ -1,7 +1,9 @@
 /** Tries one mutant against the runs that reach it. */
+
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import type { FoundViolation } from "../../engine/harness/campaign.ts";
+import { errorNameOf } from "../../engine/harness/condition-error.ts";
 import {
   type MutantOutcome,
   OUTPUTS,
@@ -22,6 +24,7 @@ import { emptyPatchOf, guardedPatchOf, plainPatchOf, renderBugFile } from "./pat
 import type { MutateOptions } from "./plan.ts";
 import type { BaselineRun } from "./reach.ts";
 import type { WorkerSlot } from "./worker-slot.ts";
+import { WorkerTimeout } from "./worker-slot.ts";
 
 export interface TrialContext extends Session {
   readonly options: MutateOptions;
@@ -107,7 +110,7 @@ export class Trial {
     } catch (error) {
       if (!(error instanceof WorkerDeath)) throw error;
       await worker.close();
-      const kind = error.message.startsWith("it took longer") ? "timedOut" : "crashed";
+      const kind = error instanceof WorkerTimeout ? "timedOut" : "crashed";
       // Retry on a fresh worker, because earlier mutants may have filled this one's heap.
       if (kind === "crashed" && isWorkerUsed && !this.#context.signal.aborted) return "again";
       const { plan } = this.#current ?? this.#runs[this.#tried.length] ?? this.#runs[0]!;
@@ -158,7 +161,7 @@ export class Trial {
       const bug = { patch: emptyPatchOf(this.#mutant), properties: null };
       await worker.run("load", { suite, bug }).catch((cause: Error) => {
         if (cause instanceof WorkerDeath) throw cause;
-        const why = cause.message.startsWith("EditError") ? "it has changed since" : cause.message.split("\n")[0];
+        const why = errorNameOf(cause) === "EditError" ? "it has changed since" : cause.message.split("\n")[0];
         throw new UsageError(`${this.#mutant.file.path}: its mutants cannot be loaded: ${why}`);
       });
       return (error as Error).message;

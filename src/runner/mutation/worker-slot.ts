@@ -1,5 +1,8 @@
 import type { SuiteTasks } from "../tasks/tasks.ts";
-import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
+import { type PoolOptions, WorkerDeath, WorkerPool } from "../workers/pool.ts";
+
+/** A worker was stopped because its task exceeded the time limit. */
+export class WorkerTimeout extends WorkerDeath {}
 
 /**
  * The number of mutants after which a worker is replaced. That frees the memory of the edited models, because Node.js
@@ -33,12 +36,15 @@ export class WorkerSlot {
     this.#pool ??= new WorkerPool({ ...this.#options, workers: 1 });
     const controller = new AbortController();
     const interrupt = () => controller.abort("interrupted");
-    const timeOut = () => controller.abort(`it took longer than ${secondsMax} s`);
+    const timeout = new WorkerTimeout(`it took longer than ${secondsMax} s`);
+    const timeOut = () => controller.abort(timeout);
     const timer = setTimeout(timeOut, Math.min(secondsMax * 1000, 2 ** 31 - 1));
     if (this.#signal.aborted) interrupt();
     this.#signal.addEventListener("abort", interrupt);
     try {
       return (await this.#pool.run<keyof SuiteTasks>(kind, input, controller.signal)) as SuiteTasks[K]["output"];
+    } catch (error) {
+      throw error instanceof WorkerDeath && controller.signal.reason === timeout ? timeout : error;
     } finally {
       clearTimeout(timer);
       this.#signal.removeEventListener("abort", interrupt);

@@ -14,11 +14,9 @@ import { recordedRunOf, renderReplayPage } from "./page.ts";
 import type { Regression } from "./regression.ts";
 import type { ReplayedRun, ReplaySource } from "./report.ts";
 
-const WORKER_DIED = "the worker died: ";
-
 /** Whether a run has killed its worker, or was stopped. */
 export function hasDied({ outcome }: ReplayResult): boolean {
-  return outcome.kind === "fault" && outcome.message.startsWith(WORKER_DIED);
+  return outcome.kind === "fault" && outcome.errorName === "WorkerDeath";
 }
 
 export class Replayer {
@@ -57,7 +55,7 @@ export class Replayer {
     const task = { ...taskOf(source), ...kept, recorded: source.failure?.eventHashes };
     const retold = await this.#pool.run("retell", task, this.#timeout()).catch((error): ReplayResult => {
       if (!(error instanceof WorkerDeath)) throw error;
-      const outcome = { kind: "fault", message: WORKER_DIED + error.message } as const;
+      const outcome = { kind: "fault", message: `the worker died: ${error.message}`, errorName: error.name } as const;
       return { outcome, story: [], tail: [], lines: 0, leftOut: 0, changed: null, fileFault: null };
     });
     const violation = violationOf(retold.outcome);

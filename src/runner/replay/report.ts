@@ -50,7 +50,7 @@ export function verdictLines(replayed: ReplayedRun): string[] {
   );
   const { outcome } = retold;
   if (outcome.kind === "fault") {
-    const kind = isConditionError(outcome.message)
+    const kind = isConditionError(outcome)
       ? `${paint.bad("ERROR")} in a condition`
       : `${paint.bad("INTERNAL ERROR")} in a model or in seatrial`;
     const message = `  ${kind}: ${printableLines(outcome.message)}`;

@@ -1,5 +1,6 @@
 import type { MessagePort } from "node:worker_threads";
 import { describeError } from "../../engine/harness/campaign.ts";
+import { errorNameOf, type RunError } from "../../engine/harness/condition-error.ts";
 import { DivergenceFinder } from "../../engine/harness/failure.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
@@ -33,7 +34,7 @@ export interface ReplayTask extends ScenarioTask {
 /** The result of a run, or the error that ended it. */
 export type RunOutcome =
   | { readonly kind: "ended"; readonly result: RunResult }
-  | { readonly kind: "fault"; readonly message: string };
+  | ({ readonly kind: "fault" } & RunError);
 
 /** The result of a replay: the run's outcome, and the requested parts of its trace. */
 export interface ReplayResult {
@@ -97,7 +98,7 @@ function runNarrated(suite: AnySuite, scenario: Scenario, redactor: Redactor, ta
     const result = runScenario(suite, scenario, { trace: { tell: (entry) => take(entry, narrate(entry)) } });
     return { kind: "ended", result: redactResult(result, redactor) };
   } catch (error) {
-    return { kind: "fault", message: redactor.text(describeError(error)) };
+    return { kind: "fault", message: redactor.text(describeError(error)), errorName: errorNameOf(error) };
   }
 }
 

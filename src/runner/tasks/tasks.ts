@@ -9,6 +9,7 @@ import {
   runBatch,
   scenarioOf,
 } from "../../engine/harness/campaign.ts";
+import { errorNameOf, TaskError } from "../../engine/harness/condition-error.ts";
 import { eventHashes, type Failure } from "../../engine/harness/failure.ts";
 import { runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
@@ -152,7 +153,9 @@ export function inThisThread(suite: AnySuite): TaskRunner {
     workers: 1,
     load: async () => {},
     run: (kind, input) =>
-      performTask(kind, attributor, input).catch((error) => Promise.reject(new Error(describeError(error)))),
+      performTask(kind, attributor, input).catch((error) =>
+        Promise.reject(new TaskError(describeError(error), errorNameOf(error))),
+      ),
   };
 }
 
@@ -201,7 +204,7 @@ function withSelfCheck(
   const hashOf = new Map(again.hashes.map(({ run, hash }) => [run, hash]));
   const faults = result.hashes
     .filter(({ run, hash }) => hashOf.get(run) !== hash)
-    .map(({ run }) => ({ run, message: difference(suite, scenarioOf(suite, plan, run)) }));
+    .map(({ run }) => ({ run, message: difference(suite, scenarioOf(suite, plan, run)), errorName: "Error" }));
   return { ...result, faults: [...result.faults, ...faults] };
 }
 

@@ -1,8 +1,7 @@
 import { requestId } from "../../engine/harness/run.ts";
-import { FAULT_LABEL, narrateWorldEvent } from "../../engine/narration/faults.ts";
+import { describeFaultStart } from "../../engine/narration/faults.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import { FAULT_KINDS, type Fault } from "../../engine/simulator/faults.ts";
-import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import type { RedactingReplacer } from "./changes.ts";
 import type { DisplayedRun, Row } from "./recording.ts";
 import { manifestLabel } from "./scenario-parts.ts";
@@ -50,12 +49,10 @@ export interface DescribedAction {
 /** Describes each fault of a scenario, using the text from the run's trace. */
 export function describeFaults({ scenario, recording }: DisplayedRun): readonly DescribedAction[] {
   return scenario.faults.map((fault, i) => {
-    const rows = recording.faults.flatMap(({ index, place = -1 }) =>
-      index === i ? (recording.rows[place] ?? []) : [],
-    );
-    const texts = new Set(rows.map(({ what }) => what.replace(`${FAULT_LABEL} `, "")));
+    const injected = recording.faults.filter(({ index }) => index === i);
+    const texts = new Set(injected.flatMap(({ text }) => text ?? []));
     const text = texts.size === 0 ? `${describeAction(fault)} (did not take place)` : [...texts].join("; ");
-    return { text, row: rows[0] ?? null, trigger: triggerText(fault.on) };
+    return { text, row: recording.rows[injected[0]?.place ?? -1] ?? null, trigger: triggerText(fault.on) };
   });
 }
 
@@ -121,7 +118,7 @@ function roleText(name: string): string {
 function faultText(fault: Fault): string {
   const { targets, others } = namedBy(fault);
   const what = { kind: "fault", fault, targets: targets.map(roleText), others: others.map(roleText) } as const;
-  return narrateWorldEvent({ what } as unknown as TraceEntry)!.what.replace(`${FAULT_LABEL} `, "");
+  return describeFaultStart(what);
 }
 
 function namedBy(fault: Fault): { readonly targets: readonly string[]; readonly others: readonly string[] } {

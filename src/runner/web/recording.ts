@@ -2,10 +2,12 @@ import type { Draft, MachineTypes, Micros, ProcessId } from "../../../models/ker
 import { type RunResult, runInSlices, runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { describeFaultStart } from "../../engine/narration/faults.ts";
 import { type NarratedLine, WEIGHT } from "../../engine/narration/narrator.ts";
 import { Story } from "../../engine/narration/story.ts";
 import { narrationOf } from "../../engine/narration/trace-lines.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
+import { noticeKindOf } from "../../engine/simulator/trace.ts";
 import type { Probes } from "./code/calls.ts";
 import { type LineOrigin, StepLog } from "./code/steps.ts";
 
@@ -32,6 +34,8 @@ export interface FaultInterval {
   readonly index?: number;
   /** The index of the row that describes the fault. */
   readonly place?: number;
+  /** The description of its start. */
+  readonly text?: string;
 }
 
 /** The state of a process from some event on; null while it is down. */
@@ -191,21 +195,21 @@ class Recorder {
     }
   }
 
-  #follow({ event, atUs, process, what, text }: TraceEntry): void {
+  #follow({ event, atUs, process, what }: TraceEntry): void {
     if (what.kind === "effect" && what.effect.kind === "send")
       this.#sent.set(what.effect.message as object, { event, atUs });
     else if (what.kind === "fault") {
       this.#active.set(what.fault, this.#faults.length);
       const [index, place] = [this.#scenario.faults.indexOf(what.fault), this.#rows.length];
-      this.#faults.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs, index, place });
+      const text = describeFaultStart(what);
+      this.#faults.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs, index, place, text });
     } else if (what.kind === "faultEnds") {
       const at = this.#active.get(what.fault);
       if (at !== undefined) this.#faults[at]!.toUs = atUs;
       this.#active.delete(what.fault);
     }
     if (process === null) return;
-    if (what.kind === "step" || (what.kind === "words" && text().trim() === "boot"))
-      this.#remember(process.id, event, process.state);
+    if (what.kind === "step" || noticeKindOf(what) === "boot") this.#remember(process.id, event, process.state);
     else if (what.kind === "words" && process.status !== "up") this.#remember(process.id, event, null);
   }
 
@@ -227,8 +231,8 @@ function keyOf({ event, who, whom, what }: Pick<Row, "event" | "who" | "whom" | 
 }
 
 /** Whether a row is the violation itself. */
-export function isViolationRow({ who, what }: Pick<Row, "who" | "what">): boolean {
-  return who === "" && what.startsWith("VIOLATED");
+export function isViolationRow({ role }: Pick<Row, "who" | "what" | "role">): boolean {
+  return role === "violation";
 }
 
 /**

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { MessagePort } from "node:worker_threads";
 import { Piscina } from "piscina";
 import type { BatchResult } from "../../engine/harness/campaign.ts";
+import { TaskError } from "../../engine/harness/condition-error.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
@@ -26,7 +27,9 @@ export interface PoolOptions {
   readonly coverage?: boolean | CoverageSettings;
 }
 
-type Answer<Output> = { readonly output: Output; readonly hits?: readonly FileHits[] } | { readonly error: string };
+type Answer<Output> =
+  | { readonly output: Output; readonly hits?: readonly FileHits[] }
+  | { readonly error: string; readonly errorName: string };
 
 /** Worker threads that perform tasks. */
 export class WorkerPool implements TaskRunner {
@@ -59,7 +62,7 @@ export class WorkerPool implements TaskRunner {
    * @param signal stops the task and its worker
    * @param ports all message ports in the input: they move to the worker
    * @throws WorkerDeath when the worker ended during the task; the pool has then started another one
-   * @throws Error when the task ended with an error
+   * @throws TaskError when the task ended with an error
    */
   async run<K extends TaskKind>(
     kind: K,
@@ -80,7 +83,7 @@ export class WorkerPool implements TaskRunner {
     }
     if ("error" in answer) {
       addHits([]);
-      throw new Error(answer.error);
+      throw new TaskError(answer.error, answer.errorName);
     }
     if (batch !== null) batch.isViolated = (answer.output as BatchResult).violations.length > 0;
     addHits(answer.hits ?? []);

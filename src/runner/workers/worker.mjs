@@ -23,7 +23,7 @@ export default async function run({ kind, input }) {
       meter ??= new (await import("../coverage/meter.ts")).ThreadCoverage(workerData.coverage);
     return await (await import("./worker.ts")).performAndMeasure(kind, input, meter);
   } catch (error) {
-    return { error: describe(error) };
+    return { error: describe(error), errorName: error instanceof Error ? error.name : "Error" };
   }
 }
 

@@ -19,9 +19,9 @@ import { besides, finding, ofKind, type Rule } from "./context.ts";
 
 export const backends: Rule = (context) =>
   context.objects.filter(hasBackends).flatMap((entry) =>
-    ingressFindings(entry, ofKind<Service>(context, "Service")).map((found): Finding => {
+    ingressFindings(entry, ofKind<Service>(context, "Service")).map(({ hasService, ...found }): Finding => {
       // Operators create Services, too.
-      const mayExist = found.text.endsWith("does not exist") && besides(entry, context.unseen).length > 0;
+      const mayExist = !hasService && besides(entry, context.unseen).length > 0;
       return {
         ...found,
         severity: mayExist ? "note" : "warning",

@@ -1,6 +1,7 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
 import { formatSeconds } from "../../../engine/reporters/format.ts";
+import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import type { ApiFaultCommand } from "./machine.ts";
 
@@ -12,7 +13,7 @@ export function commandApiServers(world: World<ClusterTypes>, command: ApiFaultC
     const { kind, resource = "all resources", when } = fault;
     const start = when === undefined ? "" : `, once ${fault.name ?? "an object"} is ${when}`;
     const end = lastsUs === undefined ? "" : `, within ${formatSeconds(lastsUs / 1e6)}`;
-    world.tell(() => `${FAULT_LABEL} ${kind} for ${resource}${start}${end}`);
+    world.tell(() => `${FAULT_LABEL} ${kind} for ${resource}${start}${end}`, noticeEvent({ kind: "suiteFault" }));
   }
   for (const { id, config, status } of world.processes)
     if (config.kind === "apiServer" && status === "up") world.request(id, name, command as never);

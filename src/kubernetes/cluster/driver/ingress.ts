@@ -112,7 +112,7 @@ const ACTION_PORT = "use-annotation";
 export function ingressFindings(
   entry: KubeObject,
   services: readonly Service[],
-): readonly (CheckFinding & { readonly field: string; readonly key: string })[] {
+): readonly (CheckFinding & { readonly field: string; readonly key: string; readonly hasService: boolean })[] {
   return backendFieldsOf(entry).flatMap(({ backend, field }) => {
     const { service: name, port } = backend;
     const service = backendService(entry, backend, services);
@@ -124,7 +124,14 @@ export function ingressFindings(
         ? `Service ${name}, which does not exist`
         : `port ${port} of Service ${name}, which has no such port`;
     return [
-      { ...objectNameOf(entry), id: "no-backend", text: `sends requests to ${target}`, field, key: `${name}:${port}` },
+      {
+        ...objectNameOf(entry),
+        id: "no-backend",
+        text: `sends requests to ${target}`,
+        field,
+        key: `${name}:${port}`,
+        hasService: service !== undefined,
+      },
     ];
   });
 }

@@ -385,7 +385,7 @@ function warnOfIgnored(found: Reading): void {
     const others = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
     const what = ignored.field === "" ? "not simulated" : `${ignored.field} is not simulated`;
     const message = `${kind} ${shown}${others}: ${what}, ${ignored.why}`;
-    found.warnings.push(diagnosticAt(candidate, ignored.field, message));
+    found.warnings.push({ ...diagnosticAt(candidate, ignored.field, message), isNotSimulated: true });
   }
 }
 

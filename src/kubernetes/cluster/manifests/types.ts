@@ -32,6 +32,8 @@ export interface ManifestObject {
 
 /** An error or a warning about a manifest. */
 export interface ManifestDiagnostic {
+  /** Whether this is a warning about a kind or a field that no model uses. */
+  readonly isNotSimulated?: boolean;
   /** The object that the diagnostic is about. Omitted if no object can be identified. */
   readonly object?: { readonly kind: string; readonly namespace: string; readonly name: string };
   readonly file: string;

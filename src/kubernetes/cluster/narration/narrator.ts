@@ -138,7 +138,8 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
       // A write that succeeds gets another line when it is committed.
       const { what, about } = requestText(message.request);
       const changes = message.request.verb === "update" ? this.#writes.changesTo(message.request.object) : "";
-      return [{ who: id, whom: effect.to, what: `asks to ${what}${changes}`, weight: WEIGHT.plumbing, about }];
+      const text = `${what}${changes}`;
+      return [{ who: id, whom: effect.to, what: `asks to ${text}`, request: text, weight: WEIGHT.plumbing, about }];
     }
     if (state.kind === "apiServer" && message.kind === "call")
       this.#writes.sent(id, state, message as StoreMessage, atUs);

@@ -1,9 +1,11 @@
 /** Extends a cluster's suite with a {@link Recorder} in each run, and with the faults that are triggered by a write. */
+
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
 import type { Suite } from "../../../engine/harness/suite.ts";
 import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
 import { formatMicros } from "../../../engine/narration/text.ts";
+import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
@@ -97,7 +99,7 @@ interface Strike {
 function strike(world: World<OperatorTypes>, what: Strike, recorder: Recorder): void {
   const { fault, program, us } = what;
   world.countFault(fault.kind);
-  world.tell(() => `${FAULT_LABEL} ${describeStrike(what)}`);
+  world.tell(() => `${FAULT_LABEL} ${describeStrike(what)}`, noticeEvent({ kind: "suiteFault" }));
   if (fault.kind === "crashAfterWrite") {
     world.kill(program);
     world.schedule(world.now + us, () => world.boot(program));

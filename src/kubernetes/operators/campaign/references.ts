@@ -178,11 +178,25 @@ export class References {
         },
       }),
     };
-    const { verdict, virtualUs } = runScenario({ ...suite, properties: this.#parts.adapt([rests]) }, scenario);
+    let undecidedReason: string | undefined;
+    const properties = this.#parts.adapt([rests]).map(
+      (property): Property<OperatorTypes> => ({
+        ...property,
+        monitor: (context) =>
+          property.monitor({
+            ...context,
+            undecided(reason) {
+              undecidedReason ??= reason;
+              context.undecided(reason);
+            },
+          }),
+      }),
+    );
+    const { verdict, virtualUs } = runScenario({ ...suite, properties }, scenario);
     const steps = scenario.workload.filter(isStep);
     const answers = answersIn(scenario, recorder);
     const [lastMs, restUs] = [steps.at(-1)?.atMs ?? 0, recorder.activeUs];
-    const gap = verdict.kind === "unknown" ? verdict.reason.replace(/^\S+ is not decided: /, "") : null;
+    const gap = verdict.kind === "unknown" ? (undecidedReason ?? verdict.reason) : null;
     const isCutShort =
       verdict.kind === "violated" &&
       recorder.probedUs > Math.max(0, virtualUs - 2 * QUIET_US) &&

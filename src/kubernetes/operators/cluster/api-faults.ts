@@ -47,7 +47,7 @@ export function performApiFault(world: World<ClusterTypes>, operation: ApiFaultO
     else countOnceBegun(world, name, fault.kind, world.now + lastsUs);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    world.tell(() => `fault ${fault.kind} finds no target`);
+    world.tellFaultMissed(fault.kind);
   }
 }
 
@@ -62,7 +62,7 @@ function countOnceBegun(world: World<ClusterTypes>, name: string, kind: string, 
       config.kind === "apiServer" && state !== null && progressOf(state as ApiServerState, name)?.object != null,
   );
   if (hasBegun) world.countFault(kind);
-  else if (world.now >= untilUs) world.tell(() => `fault ${kind} finds no target`);
+  else if (world.now >= untilUs) world.tellFaultMissed(kind);
   else world.schedule(Math.min(untilUs, world.now + POLL_US), () => countOnceBegun(world, name, kind, untilUs));
 }
 

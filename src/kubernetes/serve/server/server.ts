@@ -12,6 +12,17 @@ import { type ApiBackend, createApiListener, toStatusResponse } from "../../clus
 import { CONNECTION_HEADER } from "../cluster.ts";
 import type { TlsIdentity } from "./certificates.ts";
 
+/** The server cannot listen on the port that the user has asked for. */
+export class ListenError extends UsageError {
+  /** The cause, without the name of a flag. */
+  readonly reason: string;
+
+  constructor(port: number, reason: string) {
+    super(`--port ${port}: ${reason}; without --port, a free one is taken`);
+    this.reason = reason;
+  }
+}
+
 /**
  * The server's keep-alive timeout. It is longer than clients keep an idle connection, so that the clients are the ones
  * that close it.
@@ -117,13 +128,13 @@ export class LocalServer {
    *
    * @param port the port, or 0 for any free port
    * @returns the port on which the server listens
-   * @throws UsageError if the port is taken
+   * @throws ListenError if the port is taken
    */
   async listen(port: number): Promise<number> {
     await new Promise<void>((resolve, reject) => {
       this.#gate.once("error", ({ code, message }: NodeJS.ErrnoException) => {
         const why = code === "EADDRINUSE" ? "another program uses this port" : message;
-        reject(new UsageError(`--port ${port}: ${why}; without --port, a free one is taken`));
+        reject(new ListenError(port, why));
       });
       this.#gate.listen(port, "127.0.0.1", resolve);
     });

@@ -2,6 +2,7 @@ import type { ClientRequest, StoreWorldTypes } from "../../../../models/client/t
 import { unreachable } from "../../../../models/kernel/index.ts";
 import type { KeyRange, Revision, StoreRequest, TxnOp } from "../../../../models/store/types.ts";
 import { requestId } from "../../../engine/harness/run.ts";
+import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { msToUs } from "../../etcd/raft-config.ts";
 import { isClientId, type RevisionSpec, type StoreOperation, type TxnOpSpec } from "./scenario.ts";
@@ -26,7 +27,8 @@ export function performOperation(
     operation.kind === "defragment" || operation.kind === "moveLeader"
       ? performAtMember(world, operation, index, self)
       : performByClient(world, operation, index, self);
-  if (missing !== null) world.tell(() => `operation ${index}: there is no ${missing} for it`);
+  if (missing !== null)
+    world.tell(() => `operation ${index}: there is no ${missing} for it`, noticeEvent({ kind: "operationMissed" }));
 }
 
 /**

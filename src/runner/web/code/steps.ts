@@ -1,6 +1,7 @@
 import type { Effect, Input, MachineTypes, Micros, ProcessId, RequestId } from "../../../../models/kernel/index.ts";
 import type { NarratedLine } from "../../../engine/narration/narrator.ts";
 import type { TraceEntry } from "../../../engine/simulator/trace.ts";
+import { noticeKindOf } from "../../../engine/simulator/trace.ts";
 import { type Probes, probesSince } from "./calls.ts";
 
 /** A step of a process, or its start. */
@@ -85,7 +86,7 @@ export class StepLog {
     });
   }
 
-  #originOf({ process, what, atUs, text }: TraceEntry): LineOrigin | null {
+  #originOf({ process, what, atUs }: TraceEntry): LineOrigin | null {
     if (process === null) return null;
     const previous = this.#last.get(process.id) ?? null;
     const begin = (how: RecordedStep["how"], sender: LineOrigin | null): LineOrigin => {
@@ -101,7 +102,7 @@ export class StepLog {
       return origin;
     }
     if (what.kind === "lost") return this.#current;
-    if (what.kind === "words" && text().trim() === "boot") return begin({ kind: "boot", probes: this.probes() }, null);
+    if (noticeKindOf(what) === "boot") return begin({ kind: "boot", probes: this.probes() }, null);
     if (what.kind !== "effect" || previous === null) return null;
     const { effect } = what;
     const origin = {

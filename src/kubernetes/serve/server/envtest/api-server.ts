@@ -6,7 +6,7 @@ import { UsageError } from "../../../../runner/loader/usage-error.ts";
 import { storedObjects } from "../../../cluster/http/auth/readers.ts";
 import type { ServedCluster } from "../../cluster.ts";
 import { hmacKey } from "../authentication.ts";
-import { apiListener, type Listener } from "../server.ts";
+import { apiListener, ListenError, type Listener } from "../server.ts";
 import { serveCluster } from "../serving.ts";
 import { parseApiServerFlags } from "./api-server-flags.ts";
 import { CertificateUsers } from "./client-certificates.ts";
@@ -30,8 +30,7 @@ export async function startApiServer(args: readonly string[], warn: (line: strin
   const identity = clientCa === null ? { cert, key, ca: cert } : { cert, key, ca: clientCa, clientCa };
   const setup = { objects: [], identity, secretKey: randomText(), apiServer, addsStorageClass: false, listenerFor };
   return serveCluster({ bare: true, port, speed: "ahead" }, setup).catch((error: unknown) => {
-    const why = error instanceof UsageError ? /^--port \d+: ([^;]*)/.exec(error.lines[0] ?? "")?.[1] : undefined;
-    throw why === undefined ? error : new UsageError(`--secure-port=${port}: ${why}`);
+    throw error instanceof ListenError ? new UsageError(`--secure-port=${port}: ${error.reason}`) : error;
   });
 }
 
