@@ -3,6 +3,8 @@ import { type Cluster, eventually, simulate, sometimes } from "seatrial";
 export const suite = simulate<Cluster>("disruption budgets", {
   cluster: { manifests: new URL("./deployments.yaml", import.meta.url) },
   program: new URL("./operator.ts", import.meta.url),
+  // Faults in the whole cluster, with only the properties below. "faultPoints" would add the built-in ones.
+  campaign: "randomFaults",
   properties: [
     eventually("budgets fit", (cluster) => {
       for (const { metadata, spec } of cluster.list("deployments")) {

@@ -29,6 +29,7 @@ export function simulate(name: string, simulation: ProgramSimulation): Simulatio
  *     simulate<Cluster>("every deployment has a config map", {
  *       cluster: { manifests: "k8s/" },
  *       program: "./operator.ts",
+ *       campaign: "randomFaults",
  *       properties: [
  *         eventually("each has one", (cluster) =>
  *           cluster.list("deployments").every(({ metadata }) => cluster.get("configmaps", metadata.name)),
@@ -36,7 +37,8 @@ export function simulate(name: string, simulation: ProgramSimulation): Simulatio
  *       ],
  *     });
  *
- * Without `properties`, it injects a fault at each write of the operator, and checks the built-in properties.
+ * With `campaign: "faultPoints"`, or without `properties`, it injects a fault at each write of the operator, and checks
+ * the built-in properties.
  *
  * @typeParam T always `Cluster`; it lets TypeScript infer the argument of conditions
  */

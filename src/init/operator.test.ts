@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { detectOperator, renderOperatorSimulation } from "./operator.ts";
 
-const example = (name: string) => fileURLToPath(new URL(`../../../examples/${name}`, import.meta.url));
+const example = (name: string) => fileURLToPath(new URL(`../../examples/${name}`, import.meta.url));
 
 test("a kubebuilder project gets a simulation of its manager and its config folder", () => {
   const operator = detectOperator(example("go/operator"))!;
@@ -19,6 +19,7 @@ test("a kubebuilder project gets a simulation of its manager and its config fold
   });
   const text = renderOperatorSimulation(operator, "vaults.simulation.mjs");
   expect(text).toContain('program: new URL("./cmd", import.meta.url)');
+  expect(text).toContain('campaign: "faultPoints",');
   expect(text).toContain('cluster: { manifests: new URL("./config", import.meta.url) }');
 });
 

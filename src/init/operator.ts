@@ -84,6 +84,8 @@ export function renderOperatorSimulation(
     ...(urls.length === 1
       ? [`cluster: { manifests: ${urls[0]} },`]
       : ["cluster: {", ...indent(["manifests: [", ...indent(urls.map((url) => `${url},`)), "],"]), "},"]),
+    "// Injects a fault at each write, and checks the built-in properties beside any `properties` that you add.",
+    'campaign: "faultPoints",',
     hasSamples
       ? "// Users create, edit and delete the samples among the manifests. Or list what they do:"
       : "// No sample of a custom resource was found. List what users do:",

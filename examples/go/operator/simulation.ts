@@ -5,5 +5,6 @@ import { simulate } from "seatrial";
 simulate("vaults", {
   program: new URL("./cmd", import.meta.url),
   cluster: { manifests: new URL("./config", import.meta.url) },
+  campaign: "faultPoints",
   env: { BUG: process.env["BUG"] ?? "" },
 });

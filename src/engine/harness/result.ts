@@ -105,6 +105,7 @@ export const SuiteResultSchema = Schema.Struct({
     Schema.Record(Schema.String, Schema.String),
     "The SHA-256 of each Go program's module, by its main package.",
   ),
+  campaign: optional(Schema.String, "For an operator: a sentence that says which kind of campaign ran."),
   faultPoints: optional(
     CountsByName,
     "For an operator: how many runs tried each fault point. 0 is a gap in the campaign.",

@@ -54,6 +54,7 @@ export function suiteResultOf(
     exemptObjects: sortedByKey(sums.exemptObjects),
     ...(suite.engines !== undefined && { engines: suite.engines }),
     ...(suite.binaries !== undefined && { binaries: suite.binaries }),
+    ...(suite.campaign !== undefined && { campaign: suite.campaign }),
     ...notesOf(sums),
     faults: Object.fromEntries(kinds.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
     coverage: {

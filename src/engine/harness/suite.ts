@@ -151,6 +151,8 @@ export interface Suite<
   readonly properties: readonly Property<T>[];
   /** For each service that has several implementations, the one in use, keyed by host. Recorded in results. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
+  /** A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the verdict. */
+  readonly campaign?: string;
   /** The SHA-256 of each Go program's module, by its main package. Results and failure files record it. */
   readonly binaries?: Readonly<Record<string, string>>;
   /**

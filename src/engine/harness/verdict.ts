@@ -115,6 +115,7 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
   if (stoppedBy === "time") caveats.push("Stopped when the time was up. The number of runs depends on this machine.");
   if (stoppedBy === "bail") caveats.push("Stopped at the first violation (--bail).");
   for (const suite of suites) {
+    if (suite.campaign !== undefined) caveats.push(`${suite.suite}: ${suite.campaign}.`);
     if (suite.runs > 0 && !failing.some((problem) => problem.suite === suite.suite))
       caveats.push(...unreachedCaveats(suite));
     for (const untried of [describeUntried(suite.faultPoints ?? {}), describeUnreached(suite.workloads ?? {})])

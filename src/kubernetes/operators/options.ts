@@ -55,6 +55,7 @@ const PortsSchema = objectOf(
 
 /** The options of a cluster that concern an operator. */
 const OPERATOR_FIELDS = {
+  campaign: optional(Schema.Literals(["faultPoints", "randomFaults"])),
   serviceAccount: optional(expecting('"name" or "namespace/name"', Schema.String)),
   deployment: optional(
     matching('"name", "namespace/name" or false', (value) => value === false || typeof value === "string"),

@@ -23,23 +23,39 @@ const NODE_COUNTS = [1, 3, 5];
 const NO_RESOURCES =
   "the operator has nothing to do: add a valid custom resource to `cluster.manifests` or `resources`";
 
+/** The options that only the built-in properties use. */
+const BUILT_IN_OPTIONS = ["resources", "ignore", "skip"] as const;
+
+const FAULT_POINTS = 'the campaign is "faultPoints": faults at the operator\'s writes, with the built-in properties';
+const RANDOM_FAULTS = 'the campaign is "randomFaults": faults in the whole cluster, with only your own properties';
+
 /**
- * Returns the suite for a cluster simulation. A program gets the built-in operator properties unless it has its own. It
- * gets both only if it uses an option or an installation that earlier releases lacked, so that older simulations keep
- * their own properties and the faults of the whole cluster.
+ * Returns the suite for a cluster simulation, with the kind of campaign that `campaign` names. Without that option, a
+ * program with its own properties gets the built-in ones only if it uses an option or an installation that earlier
+ * releases lacked, so that older simulations keep their runs.
  */
 export function suiteWithCluster(name: string, simulation: ClusterSimulation): AnySuite {
-  const { program, properties, resources, ignore, skip, request } = simulation;
+  const { campaign, program, properties, resources, ignore, skip, request } = simulation;
+  const builtInOption = BUILT_IN_OPTIONS.find((option) => simulation[option] !== undefined);
+  if (campaign === "randomFaults" && builtInOption !== undefined)
+    throw new Error(`${builtInOption}: needs the built-in properties, which campaign: "randomFaults" turns off`);
+  if (campaign === "randomFaults" && !properties?.length)
+    throw new Error('properties: expected at least one, because campaign: "randomFaults" has no built-in properties');
+  const isAsked = campaign === "faultPoints" || properties === undefined || builtInOption !== undefined;
+  if (isAsked && request !== undefined)
+    throw new Error("request: does not go with the built-in properties, because a lost request changes the outcome");
   const parts = clusterParts(name, simulation, ({ objects, samples, namespace }) => {
     namesWithout(skip ?? []);
     parseIgnore(ignore ?? []);
     if (resources !== undefined) resourceWorkloads(resources, objects, samples, namespace);
   });
-  const isAsked = properties === undefined || (resources ?? ignore ?? skip) !== undefined;
-  if (isAsked && request !== undefined)
-    throw new Error("request: does not go with the built-in properties, because a lost request changes the outcome");
+  if (program === undefined) return parts.suite;
+  if (campaign === "randomFaults") return { ...parts.suite, campaign: RANDOM_FAULTS };
   const isInstalled = parts.installation.settingsOf !== null && request === undefined;
-  return program !== undefined && (isAsked || isInstalled) ? operatorSuite(name, simulation, parts) : parts.suite;
+  if (isAsked || isInstalled) return { ...operatorSuite(name, simulation, parts), campaign: FAULT_POINTS };
+  const advice = `${request === undefined ? "" : "remove request and "}set campaign: "faultPoints"`;
+  const off = `The built-in properties and fault points are off: ${advice} to turn them on`;
+  return { ...parts.suite, campaign: `${RANDOM_FAULTS}. ${off}` };
 }
 
 function operatorSuite(name: string, simulation: ClusterSimulation, parts: ClusterParts): RecordingSuite {

@@ -60,9 +60,12 @@ export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes>
   /** The cluster's options: `nodes`, `masters`, `manifests`, and any other field of a scenario's `system`. */
   readonly cluster: ClusterSetup;
   /**
-   * Safety and liveness properties. Their conditions see the objects of the cluster, and the programs. Defaults to the
-   * built-in operator properties.
+   * The kind of campaign for `program`. `"faultPoints"` injects a fault at each write of the operator, and checks the
+   * built-in properties and `properties`. `"randomFaults"` injects faults into the whole cluster, and checks only
+   * `properties`. Set it whenever you give `properties`, because the default then depends on the other options.
    */
+  readonly campaign?: "faultPoints" | "randomFaults";
+  /** Safety and liveness properties. Their conditions see the objects of the cluster, and the programs. */
   readonly properties?: readonly Property<T>[];
   /**
    * Named workloads, each a list of steps that a user performs on custom resources. By default, the steps are derived

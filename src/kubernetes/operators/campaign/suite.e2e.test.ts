@@ -1,0 +1,44 @@
+import { afterAll, expect, test } from "vitest";
+import { takeSimulations } from "../../../engine/harness/registry.ts";
+import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { always, simulate } from "../../../entries/api.ts";
+import type { ClusterSimulation } from "../cluster/suite.ts";
+
+afterAll(takeSimulations);
+
+let count = 0;
+
+function suiteWith(options: object): AnySuite {
+  return simulate(`widgets ${count++}`, {
+    program: new URL("./testdata/operator.ts", import.meta.url),
+    cluster: { manifests: new URL("./testdata/manifests.yaml", import.meta.url) },
+    properties: [always("own", () => true)],
+    ...options,
+  } as ClusterSimulation);
+}
+
+const request = () => ({ method: "GET", path: "/" });
+
+test.each([
+  [{ campaign: "faultPoints" }, true, /^the campaign is "faultPoints"/],
+  [{ skip: [] }, true, /^the campaign is "faultPoints"/],
+  [{ campaign: "randomFaults" }, false, /^the campaign is "randomFaults".* only your own properties$/],
+  [{}, false, /"randomFaults".* built-in properties and fault points are off: set campaign: "faultPoints"/],
+  [{ request, port: 8080 }, false, /are off: remove request and set campaign: "faultPoints"/],
+])("an operator with its own property and %j has the built-in ones: %s", (options, hasBuiltIn, sentence) => {
+  const { properties, planFaults, campaign } = suiteWith(options);
+  const names = properties.map(({ id }) => id.split("/")[1]);
+  expect(names).toContain("own");
+  expect([names.includes("same-final-objects"), planFaults !== undefined]).toEqual([hasBuiltIn, hasBuiltIn]);
+  expect(campaign).toMatch(sentence);
+});
+
+test.each([
+  [{ campaign: "points" }, /campaign: expected one of faultPoints, randomFaults/],
+  [{ campaign: "randomFaults", skip: [] }, /skip: needs the built-in properties/],
+  [{ campaign: "randomFaults", properties: undefined }, /properties: expected at least one/],
+  [{ campaign: "faultPoints", request, port: 8080 }, /request: does not go with the built-in properties/],
+  [{ campaign: "faultPoints", program: undefined }, /campaign: is about a program/],
+])("%j is refused", (options, message) => {
+  expect(() => suiteWith(options)).toThrow(message);
+});
