@@ -9,9 +9,11 @@ import {
   type ProcessId,
   type Step,
 } from "../../../../models/kernel/index.ts";
-import type { ApiMessage, ApiWatchRequest, WatchEvent, WatchId } from "../../../../models/machinery/api.ts";
+import type { ApiWatchRequest, WatchEvent, WatchId } from "../../../../models/machinery/api.ts";
 import { tooOldResourceVersion } from "../../../../models/machinery/status.ts";
+import { concerns } from "./requests.ts";
 import type { ApiFault } from "./schema.ts";
+import { type Message, type Send, Turn } from "./turn.ts";
 
 /** A command that tells an API server to start the fault `name`, or to end it if `fault` is null. */
 export interface ApiFaultCommand {
@@ -36,8 +38,6 @@ export interface ApiFaultProgress {
   /** The number of lists and watches that were not stale, because they asked for the latest state. */
   readonly fresh: number;
 }
-
-type Message<Kind extends ApiMessage["kind"]> = Extract<ApiMessage, { readonly kind: Kind }>;
 
 interface Running extends ApiFaultProgress {
   readonly name: string;
@@ -68,10 +68,6 @@ const TIMER = "api fault ";
  * limit is needed because the state may only end if the client acts.
  */
 const GAP_US_MAX = 10_000_000;
-/**
- * The suffix of seatrial's own resources, such as Faults and Clocks. A fault on all resources does not affect these.
- */
-const CONTROL_SUFFIX = ".seatrial.io";
 
 /**
  * Returns the progress of the fault `name`. Returns null if the server does not know the fault, for example because it
@@ -100,33 +96,27 @@ export function withApiFaults(
   };
 }
 
-class FaultTurn {
-  #state: ApiServerState;
+class FaultTurn extends Turn {
   #faults: readonly Running[];
-  readonly #server: Machine<ApiServerTypes>;
   readonly #isOutside: (client: ProcessId) => boolean;
-  readonly #clock: ClockReading;
-  readonly #effects: Effect<ApiServerTypes>[] = [];
 
   constructor(
     server: Machine<ApiServerTypes>,
     isOutside: (client: ProcessId) => boolean,
     state: State,
-    { now, wall }: ClockReading,
+    clock: ClockReading,
   ) {
-    this.#server = server;
+    super(server, state, clock);
     this.#isOutside = isOutside;
-    this.#state = state;
     this.#faults = state[FAULTS] ?? [];
-    this.#clock = { now, wall };
   }
 
   take(input: Input<ApiServerTypes>): Step<ApiServerTypes> {
     if (input.kind === "request") this.#command(input.body as ApiFaultCommand);
     else if (input.kind === "timer" && input.name.startsWith(TIMER)) this.#end(input.name.slice(TIMER.length));
-    else if (input.kind !== "receive" || !this.#isOutside(input.from) || !this.#goesToStale(input)) this.#step(input);
-    const state = { ...this.#state, [FAULTS]: this.#faults.length === 0 ? undefined : this.#faults };
-    return { state, effects: this.#effects };
+    else if (input.kind !== "receive" || !this.#isOutside(input.from) || !this.#goesToStale(input)) this.step(input);
+    const state = { ...this.state, [FAULTS]: this.#faults.length === 0 ? undefined : this.#faults };
+    return { state, effects: this.effects };
   }
 
   #command({ name, fault, lastsUs }: ApiFaultCommand): void {
@@ -141,12 +131,12 @@ class FaultTurn {
 
   #begin(name: string, object: Running["object"]): void {
     const isStale = this.#named(name)!.fault.kind === "staleApiServer";
-    this.#change(name, { phase: "active", object, stale: isStale ? this.#state : null });
+    this.#change(name, { phase: "active", object, stale: isStale ? this.state : null });
     if (!isStale && object !== null) this.#endAfter(name, GAP_US_MAX, " gap");
   }
 
   #endAfter(name: string, us: Micros, suffix = ""): void {
-    this.#effects.push({ kind: "setTimer", name: TIMER + name + suffix, minUs: us, maxUs: us });
+    this.effects.push({ kind: "setTimer", name: TIMER + name + suffix, minUs: us, maxUs: us });
   }
 
   /**
@@ -158,18 +148,18 @@ class FaultTurn {
     if (running === undefined || running.phase === "over") return;
     const { name, stale, held, blind } = running;
     this.#change(name, { phase: "over", stale: null, held: [], blind: [] });
-    for (const suffix of ["", " gap"]) this.#effects.push({ kind: "cancelTimer", name: TIMER + name + suffix });
+    for (const suffix of ["", " gap"]) this.effects.push({ kind: "cancelTimer", name: TIMER + name + suffix });
     for (const { client, message } of held) {
       const resourceVersion = String(stale!.reflector.revision);
-      this.#receive(client, { ...message, request: { ...message.request, resourceVersion, sendInitialEvents: false } });
+      this.receive(client, { ...message, request: { ...message.request, resourceVersion, sendInitialEvents: false } });
     }
     for (const watchId of blind) {
-      const watcher = mapGet(this.#state.watchers, watchId);
+      const watcher = mapGet(this.state.watchers, watchId);
       if (watcher === undefined) continue;
       const { client, sequence, fromRevision } = watcher;
-      const status = tooOldResourceVersion(fromRevision, this.#state.reflector.revision);
-      this.#receive(client, { kind: "apiWatchStop", watchId });
-      this.#effects.push({ kind: "send", to: client, message: { kind: "apiWatchEnd", watchId, sequence, status } });
+      const status = tooOldResourceVersion(fromRevision, this.state.reflector.revision);
+      this.receive(client, { kind: "apiWatchStop", watchId });
+      this.effects.push({ kind: "send", to: client, message: { kind: "apiWatchEnd", watchId, sequence, status } });
     }
   }
 
@@ -187,7 +177,7 @@ class FaultTurn {
     if (message.kind !== "apiCall" && message.kind !== "apiWatch") return false;
     const { request } = message;
     if (request.verb !== "get" && request.verb !== "list" && request.verb !== "watch") return false;
-    const running = this.#faults.find((one) => one.stale !== null && concerns(one, request.resource));
+    const running = this.#faults.find((one) => one.stale !== null && concerns(one.fault.resource, request.resource));
     if (running === undefined) return false;
     const { name, stale, listed, held, affected, fresh } = running;
     const { resource, resourceVersion, verb } = request;
@@ -198,13 +188,13 @@ class FaultTurn {
         ? resourceVersion === "0" || (resourceVersion === String(revision) && listed.includes(resource))
         : resourceVersion !== "" && Number(resourceVersion) <= revision;
     // A request that the stale cache cannot answer immediately needs the store, which both servers share.
-    const answers = mayBeStale ? this.#server.step(stale!, input).effects.filter((one) => isSentTo(one, from)) : [];
+    const answers = mayBeStale ? this.server.step(stale!, input).effects.filter((one) => isSentTo(one, from)) : [];
     const answer = answers.find(({ message }) => message.kind !== "apiReview");
     if (answer === undefined) {
       if (verb !== "get" && resourceVersion === "") this.#change(name, { fresh: fresh + 1 });
       return false;
     }
-    this.#effects.push(answer);
+    this.effects.push(answer);
     this.#change(name, {
       affected: affected + 1,
       listed: verb === "list" && !listed.includes(resource) ? [...listed, resource] : listed,
@@ -218,26 +208,20 @@ class FaultTurn {
 
   // ---- The fresh server
 
-  #receive(from: ProcessId, message: ApiMessage): void {
-    this.#step({ kind: "receive", from, message, ...this.#clock });
-  }
-
-  #step(input: Input<ApiServerTypes>): void {
-    const { state, effects } = this.#server.step(this.#state, input);
-    this.#state = state;
+  protected carryOut(effects: readonly Effect<ApiServerTypes>[]): void {
     const ended = new Set<string>();
     for (const effect of effects) {
       const isWatched =
         effect.kind === "send" && effect.message.kind === "apiWatchEvents" && this.#isOutside(effect.to);
       const message = isWatched ? (effect.message as Message<"apiWatchEvents">) : null;
-      const request = message === null ? undefined : mapGet(state.watchers, message.watchId)?.request;
+      const request = message === null ? undefined : mapGet(this.state.watchers, message.watchId)?.request;
       if (message === null || request === undefined || (message.sequence === 0 && beginsWithState(request))) {
-        this.#effects.push(effect);
+        this.effects.push(effect);
         continue;
       }
       const events = message.events.filter((event) => this.#passes(message.watchId, request.resource, event, ended));
       if (events.length > 0 || message.sequence === 0)
-        this.#effects.push({ ...effect, message: { ...message, events } } as Effect<ApiServerTypes>);
+        this.effects.push({ ...effect, message: { ...message, events } } as Effect<ApiServerTypes>);
     }
     for (const name of ended) this.#end(name);
   }
@@ -251,7 +235,7 @@ class FaultTurn {
     const { name: objectName, uid = "", resourceVersion = "" } = event.object.metadata;
     let passes = true;
     for (const { name, phase, fault } of this.#faults) {
-      if (phase === "over" || !concerns(this.#named(name)!, resource)) continue;
+      if (phase === "over" || !concerns(fault.resource, resource)) continue;
       if (phase === "waiting" && !triggers(fault, event)) continue;
       if (phase === "waiting") this.#begin(name, { resource, name: objectName, uid, resourceVersion });
       if (fault.kind !== "watchGap") continue;
@@ -275,10 +259,6 @@ class FaultTurn {
   }
 }
 
-function concerns({ fault }: Running, resource: string): boolean {
-  return fault.resource === undefined ? !resource.endsWith(CONTROL_SUFFIX) : fault.resource === resource;
-}
-
 function triggers({ when, name }: ApiFault, { type, object: { metadata } }: WatchEvent): boolean {
   if (name !== undefined && name !== metadata.name) return false;
   if (when === "added") return type === "ADDED";
@@ -290,6 +270,6 @@ export function beginsWithState({ resourceVersion, sendInitialEvents }: ApiWatch
   return resourceVersion === "" || resourceVersion === "0" || sendInitialEvents === true;
 }
 
-function isSentTo(effect: Effect<ApiServerTypes>, to: ProcessId): effect is Extract<typeof effect, { kind: "send" }> {
+function isSentTo(effect: Effect<ApiServerTypes>, to: ProcessId): effect is Send {
   return effect.kind === "send" && effect.to === to;
 }

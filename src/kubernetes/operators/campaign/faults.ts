@@ -1,10 +1,12 @@
 /**
  * Faults that are triggered by a write of the operator. They are part of the workload, because only clusters have them.
  */
+
 import * as Schema from "effect/Schema";
 import { described, integer, withDefault } from "../../../engine/harness/schema.ts";
 import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
 import { optional } from "../../../engine/simulator/schema.ts";
+import { faultNameIn } from "../../cluster/api-faults/names.ts";
 
 const WRITE_VERBS = ["create", "update", "patch", "delete", "deletecollection"] as const;
 
@@ -32,7 +34,7 @@ function fault<const Kind extends string, Fields extends Schema.Struct.Fields>(
   return described(Schema.Struct({ kind: Schema.Literal(kind), ...common, ...fields }), description);
 }
 
-export const WriteFaultSchema = Schema.Union([
+const WriteFaultSchema = Schema.Union([
   fault("crashAfterWrite", durationFields, "The write takes effect, and the operator is killed before the answer."),
   fault("lostAnswer", {}, "The write takes effect, and the operator gets a timeout."),
   fault("conflict", {}, "Somebody else changes the object's resource version right before the write."),
@@ -48,9 +50,23 @@ export const WriteFaultSchema = Schema.Union([
 
 export type WriteFault = typeof WriteFaultSchema.Type;
 
-const KINDS: ReadonlySet<string> = new Set(WriteFaultSchema.members.map(({ fields }) => fields.kind.literal));
+/** The write faults that a scenario may state, including those under the names that `serve` uses. */
+export const StatedWriteFaultSchema = Schema.Union([
+  ...WriteFaultSchema.members,
+  fault("conflicts", {}, "Another name for `conflict`."),
+  fault("watchLag", durationFields, "Another name for `laggingCache`."),
+]);
 
-export function isWriteFault(operation: { readonly kind: string }): operation is WriteFault {
+export type StatedWriteFault = typeof StatedWriteFaultSchema.Type;
+
+/** Returns a stated fault under the name that simulations use. */
+export function writeFaultOf(stated: StatedWriteFault): WriteFault {
+  return { ...stated, kind: faultNameIn("simulation", stated.kind) } as WriteFault;
+}
+
+const KINDS: ReadonlySet<string> = new Set(StatedWriteFaultSchema.members.map(({ fields }) => fields.kind.literal));
+
+export function isWriteFault(operation: { readonly kind: string }): operation is StatedWriteFault {
   return KINDS.has(operation.kind);
 }
 

@@ -2,19 +2,18 @@
  * Sits between the operator and the API servers. It reports the operator's requests, and injects the faults that they
  * trigger.
  */
+
 import type { ApiServerState, ApiServerTypes } from "../../../../models/apiserver/types.ts";
-import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
-import type { ApiMessage, ApiResponse, ResourceName, WatchEvent } from "../../../../models/machinery/api.ts";
+import type { ClockReading, Effect, Input, Machine, Micros, ProcessId } from "../../../../models/kernel/index.ts";
+import type { ApiResponse, ResourceName, WatchEvent } from "../../../../models/machinery/api.ts";
 import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { annotationOf, splitKey } from "../../../../models/machinery/meta.ts";
 import { internalError, isSuccess, objectOf, statusResponse, timeout } from "../../../../models/machinery/status.ts";
 import { beginsWithState } from "../../cluster/api-faults/machine.ts";
+import { type Message, type Send, Turn } from "../../cluster/api-faults/turn.ts";
 import { selects, type Write, type WriteFault } from "./faults.ts";
 import { TOUCH_ANNOTATION } from "./objects.ts";
 import { type Call, leaseSecondsIn, writeOf } from "./requests.ts";
-
-type Message<Kind extends ApiMessage["kind"]> = Extract<ApiMessage, { readonly kind: Kind }>;
-type Send = Extract<Effect<ApiServerTypes>, { readonly kind: "send" }>;
 
 /** Identifies a stored object by its resource and key. */
 export interface Place {
@@ -48,7 +47,7 @@ const LAG_TIMER = "lagging cache ";
 /** The interceptor's state for one API server, from the server's last start. */
 class ServerMemory {
   /** For each pending request id, the handler that passes on, replaces or drops the response. */
-  readonly waiting = new Map<string, (response: ApiResponse, turn: Turn) => ApiResponse | null>();
+  readonly waiting = new Map<string, (response: ApiResponse, turn: WriteTurn) => ApiResponse | null>();
   readonly watches = new Map<string, Message<"apiWatch">["request"]>();
   /** The watch messages that are held back from the operator, by the resource whose cache is made to lag. */
   readonly held = new Map<ResourceName, Send[]>();
@@ -89,14 +88,14 @@ export class Interceptor {
       step: (state, input) => {
         if (this.#surroundings === null) return server.step(state, input);
         const memory = this.#servers.get(state.config.id)!;
-        const turn: Turn = new Turn(server, state, input, memory, (send) => this.#filter(send, turn));
+        const turn: WriteTurn = new WriteTurn(server, state, input, memory, (send) => this.#filter(send, turn));
         this.#take(input, turn);
-        return turn.done();
+        return { state: turn.state, effects: turn.effects };
       },
     };
   }
 
-  #take(input: Input<ApiServerTypes>, turn: Turn): void {
+  #take(input: Input<ApiServerTypes>, turn: WriteTurn): void {
     const { held, watches } = turn.memory;
     if (input.kind === "timer" && input.name.startsWith(LAG_TIMER)) {
       const resource = input.name.slice(LAG_TIMER.length);
@@ -116,7 +115,7 @@ export class Interceptor {
     else turn.step(input);
   }
 
-  #call(from: ProcessId, call: Call, turn: Turn): void {
+  #call(from: ProcessId, call: Call, turn: WriteTurn): void {
     const seconds = leaseSecondsIn(call.request);
     if (seconds !== null)
       turn.memory.waiting.set(call.id, (response) => {
@@ -128,7 +127,7 @@ export class Interceptor {
     else this.#write(from, call, write, turn);
   }
 
-  #write(from: ProcessId, call: Call, write: Write, turn: Turn): void {
+  #write(from: ProcessId, call: Call, write: Write, turn: WriteTurn): void {
     const around = this.#surroundings!;
     const { resource } = call.request;
     const fault = this.#faultAt(write);
@@ -139,7 +138,7 @@ export class Interceptor {
      *
      * @param change is called if the write succeeds, and may replace or drop the response
      */
-    const pass = (now: Turn, change?: (response: ApiResponse, later: Turn) => ApiResponse | null) => {
+    const pass = (now: WriteTurn, change?: (response: ApiResponse, later: WriteTurn) => ApiResponse | null) => {
       now.memory.waiting.set(call.id, (response, later) => {
         tell(response);
         return change !== undefined && isSuccess(response) && around.lastsUs(fault!) !== null
@@ -206,9 +205,14 @@ export class Interceptor {
    * Gives an object a new resource version, and leaves its content as it was: adds an annotation and removes it. The
    * operator sees only the second change, because it might copy the annotation into a pod template.
    */
-  #touch({ resource, key }: Place, { user }: Call, first: Turn, then: (turn: Turn, isTouched: boolean) => void): void {
+  #touch(
+    { resource, key }: Place,
+    { user }: Call,
+    first: WriteTurn,
+    then: (turn: WriteTurn, isTouched: boolean) => void,
+  ): void {
     const id = `touch-${++this.#touches}`;
-    const patch = (turn: Turn, value: string | null, next: (turn: Turn, response: ApiResponse) => void) => {
+    const patch = (turn: WriteTurn, value: string | null, next: (turn: WriteTurn, response: ApiResponse) => void) => {
       const request = patchRequest(resource, ...splitKey(key), {
         metadata: { annotations: { [TOUCH_ANNOTATION]: value } },
       });
@@ -225,7 +229,7 @@ export class Interceptor {
   }
 
   /** Returns the message that an API server really sends in place of `send`, or null if it is dropped or held back. */
-  #filter(send: Send, turn: Turn): Send | null {
+  #filter(send: Send, turn: WriteTurn): Send | null {
     const { to, message } = send;
     if (to !== SELF && !this.#programs.has(to)) return send;
     const { waiting, watches, held } = turn.memory;
@@ -260,14 +264,10 @@ export class Interceptor {
   }
 }
 
-/** A single step of the interceptor, during which the wrapped API server may take several steps. */
-class Turn {
-  readonly effects: Effect<ApiServerTypes>[] = [];
+/** A step of an API server whose messages pass through the interceptor's filter. */
+class WriteTurn extends Turn {
   readonly memory: ServerMemory;
-  readonly #server: Machine<ApiServerTypes>;
-  readonly #clock: ClockReading;
   readonly #filter: (send: Send) => Send | null;
-  #state: ApiServerState;
 
   constructor(
     server: Machine<ApiServerTypes>,
@@ -276,33 +276,21 @@ class Turn {
     memory: ServerMemory,
     filter: (send: Send) => Send | null,
   ) {
-    this.#server = server;
-    this.#state = state;
-    this.#clock = clock;
+    super(server, state, clock);
     this.memory = memory;
     this.#filter = filter;
   }
 
-  receive(from: ProcessId, message: ApiMessage): void {
-    this.step({ kind: "receive", from, message, now: this.#clock.now, wall: this.#clock.wall });
-  }
-
-  step(input: Input<ApiServerTypes>): void {
-    const { state, effects } = this.#server.step(this.#state, input);
-    this.#state = state;
+  protected carryOut(effects: readonly Effect<ApiServerTypes>[]): void {
     // Handle answers last, because an answer may start another step, whose messages must follow all messages of this
     // one.
     const isAnswer = (effect: Effect<ApiServerTypes>) => effect.kind === "send" && effect.message.kind === "apiAnswer";
-    for (const effect of effects) if (!isAnswer(effect)) this.#carryOut(effect);
-    for (const effect of effects) if (isAnswer(effect)) this.#carryOut(effect);
+    for (const effect of effects) if (!isAnswer(effect)) this.#passOn(effect);
+    for (const effect of effects) if (isAnswer(effect)) this.#passOn(effect);
   }
 
-  #carryOut(effect: Effect<ApiServerTypes>): void {
+  #passOn(effect: Effect<ApiServerTypes>): void {
     const kept = effect.kind === "send" ? this.#filter(effect) : effect;
     if (kept !== null) this.effects.push(kept);
-  }
-
-  done(): Step<ApiServerTypes> {
-    return { state: this.#state, effects: this.effects };
   }
 }

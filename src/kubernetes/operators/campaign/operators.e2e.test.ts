@@ -230,3 +230,17 @@ test("a request that is forbidden even without faults hides no bug that needs a 
   expect(verdictOf(suite, scenario)).toBe("same-final-objects: secrets default/a-private is missing");
   expect(runScenario(suite, scenario).remarks).toContainEqual(expect.stringContaining('cannot list resource "events"'));
 });
+
+test.each([
+  ["conflict", "conflicts"],
+  ["laggingCache", "watchLag"],
+])("a scenario may state %s as %s, its name in serve", (kind, alias) => {
+  const suite = suiteWith("none");
+  const { scenario } = pointOf(suite, `${kind} at`);
+  const workload = scenario.workload.map((one: { readonly kind: string }) =>
+    one.kind === kind ? { ...one, kind: alias } : one,
+  );
+  const renamed = runScenario(suite, decode(suite.schema, { ...scenario, workload }, "the scenario"));
+  expect(renamed.struck).toEqual({ [kind]: 1 });
+  expect(renamed.hash).toBe(runScenario(suite, scenario).hash);
+});

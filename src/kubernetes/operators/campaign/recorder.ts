@@ -1,4 +1,5 @@
 /** Records one run: the operator's requests and output, and the changes to the objects. */
+
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, RequestId } from "../../../../models/kernel/index.ts";
 import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
@@ -13,6 +14,7 @@ import { normalizeMessage } from "../../../engine/harness/cause.ts";
 import type { Observer, ProcessView } from "../../../engine/simulator/system.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { exitMessageOf } from "../../../programs/program-output.ts";
+import { isConditional } from "../../cluster/api-faults/requests.ts";
 import { isPacket, isProgram, type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
 import type { Outcome } from "./comparison.ts";
 import { errorsIn, panicIn } from "./errors.ts";
@@ -29,7 +31,7 @@ import {
   isSameContent,
   startsRollout,
 } from "./objects.ts";
-import { type Call, isConditional } from "./requests.ts";
+import type { Call } from "./requests.ts";
 import { probeDelayUs } from "./rest.ts";
 
 /** A write of the operator that has changed an object. */

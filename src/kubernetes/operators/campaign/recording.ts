@@ -11,7 +11,7 @@ import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { clusterParts, OperatorScenario } from "../cluster/suite.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
-import { describeWrite, isWriteFault, type Write, type WriteFault } from "./faults.ts";
+import { describeWrite, isWriteFault, type Write, type WriteFault, writeFaultOf } from "./faults.ts";
 import type { IgnoreRules } from "./ignore.ts";
 import { Interceptor } from "./interceptor.ts";
 import { Recorder } from "./recorder.ts";
@@ -82,7 +82,7 @@ export function recordingSuite(
     },
     perform(world, operation, index, self) {
       if (isStep(operation)) recorders.get(world)!.onOperation();
-      if (isWriteFault(operation)) interceptors.get(world.system)!.arm(operation);
+      if (isWriteFault(operation)) interceptors.get(world.system)!.arm(writeFaultOf(operation));
       else base.perform(world, operation, index, self);
     },
   };

@@ -1,4 +1,4 @@
-/** Classifies an operator's API requests: leader election, writes and conditional writes. */
+/** Classifies an operator's API requests: leader election and writes. */
 
 import type { ApiMessage, ApiRequest } from "../../../../models/machinery/api.ts";
 import { keyFor, valueAt } from "../../../../models/machinery/meta.ts";
@@ -33,11 +33,4 @@ export function writeOf(request: ApiRequest): Write | null {
   const subresource = verb === "delete" ? "" : request.subresource;
   const name = verb === "create" && subresource === "" ? nameOf(request.object) : request.name;
   return { verb, resource: subresource === "" ? resource : `${resource}/${subresource}`, key: keyFor(namespace, name) };
-}
-
-/** Whether a request fails if the object has changed since the operator read it. */
-export function isConditional(request: ApiRequest): boolean {
-  if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);
-  if (request.verb === "update") return Boolean(request.object.metadata?.resourceVersion);
-  return request.verb === "patch" && Boolean(valueAt(request.patch as object, ".metadata.resourceVersion"));
 }

@@ -1,9 +1,9 @@
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { isApiFault } from "../cluster/api-faults.ts";
 import type { OperatorOperation, OperatorScenario } from "../cluster/suite.ts";
-import { isWriteFault, type WriteFault } from "./faults.ts";
+import { isWriteFault, type StatedWriteFault } from "./faults.ts";
 
-export type Operation = OperatorOperation | WriteFault;
+export type Operation = OperatorOperation | StatedWriteFault;
 
 /** A scenario of an operator with built-in properties. */
 export type Scenario = Omit<OperatorScenario, "workload"> & { readonly workload: readonly Operation[] };

@@ -9,7 +9,7 @@ import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import { FAULTS, smallCluster } from "../cluster/generate.ts";
 import { type ClusterSimulation, clusterParts } from "../cluster/suite.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
-import { WriteFaultSchema } from "./faults.ts";
+import { StatedWriteFaultSchema } from "./faults.ts";
 import { parseIgnore } from "./ignore.ts";
 import { Planner } from "./plan.ts";
 import { BUILT_IN, type BuiltInName, type CheckedRun } from "./properties.ts";
@@ -85,7 +85,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
       monitor: (context) => BUILT_IN[id].monitor(runs.get(context.processes)!, context),
     }),
   );
-  const operations = Schema.Union([...parts.operations, ...WriteFaultSchema.members]);
+  const operations = Schema.Union([...parts.operations, ...StatedWriteFaultSchema.members]);
   const schema = Schema.Struct({ ...parts.fields, workload: withDefault(Schema.Array(operations), []) });
 
   const makePlan = (seed: number, profile: Profile, given?: readonly unknown[]) => {

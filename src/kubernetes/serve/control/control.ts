@@ -3,6 +3,7 @@ import { isConditionTrue } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { renderPath, type Validated, validate } from "../../../engine/harness/schema.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
+import { faultNameIn } from "../../cluster/api-faults/names.ts";
 import type { InjectedFault } from "../../cluster/driver/cluster.ts";
 import {
   CLUSTER_FAULTS,
@@ -325,7 +326,8 @@ export function toSimulatorFaults({ driver }: ServedCluster, spec: FaultSpec): r
 
 /** Returns the kind of a fault and its settings: the name and value of the spec's only field other than `seconds`. */
 function kindOf(spec: FaultSpec): readonly [kind: string, fields: { readonly resource?: string }] {
-  return Object.entries(spec).find(([key]) => key !== "seconds") as [string, object];
+  const [kind, fields] = Object.entries(spec).find(([key]) => key !== "seconds") as [string, object];
+  return [faultNameIn("serve", kind), fields];
 }
 
 function reasonOf({ message }: CommandError): string {

@@ -1,6 +1,7 @@
 import { type Micros, mapGet, type RequestId } from "../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
 import { isConflict } from "../../../../models/machinery/status.ts";
+import { concerns, isConditional } from "../../cluster/api-faults/requests.ts";
 import { CONTROL_API_GROUP, isWriteRequest } from "../changes.ts";
 import type { ClientsState } from "../clients.ts";
 import type { Interceptor, ServedCluster } from "../cluster.ts";
@@ -135,22 +136,11 @@ export class RequestInterceptor implements Interceptor {
   }
 }
 
-/**
- * Returns whether a fault for the resource `wanted` applies to `resource`. A fault that names no resource applies to
- * all except Faults and Clocks, so that it can still be deleted.
- */
-function concerns(wanted: string | undefined, resource: string): boolean {
-  return wanted === undefined ? !resource.endsWith(`.${CONTROL_API_GROUP}`) : wanted === resource;
-}
-
 /** Whether a write succeeds only if the object is still at the version that the client has read. */
-function hasLock(request: Extract<ApiRequest, { readonly verb: "update" | "patch" | "delete" }>): boolean {
-  if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);
-  const body: unknown = request.verb === "update" ? request.object : request.patch;
-  if (Array.isArray(body)) return body.some((operation) => operation?.path === "/metadata/resourceVersion");
-  return Boolean(
-    (body as { readonly metadata?: { readonly resourceVersion?: string } } | null)?.metadata?.resourceVersion,
-  );
+function hasLock(request: ApiRequest): boolean {
+  return request.verb === "patch" && Array.isArray(request.patch)
+    ? request.patch.some((operation) => operation?.path === "/metadata/resourceVersion")
+    : isConditional(request);
 }
 
 /**

@@ -14,6 +14,16 @@ const NAMED_FAULTS = Object.fromEntries(
   readonly [Kind in keyof typeof CLUSTER_FAULTS]: Schema.optionalKey<(typeof CLUSTER_FAULTS)[Kind]["schema"]>;
 };
 
+const WatchLag = Schema.Struct({
+  seconds: described(Seconds, "How much later clients outside learn of changes."),
+  resource: optional(described(Schema.String, `Only watches of this resource. ${ANY}`)),
+});
+
+const Conflicts = Schema.Struct({
+  resource: optional(described(Schema.String, `The resource that clients update. ${ANY}`)),
+  times: withDefault(integer(1, 1e6), 1, "How many writes get a conflict."),
+});
+
 /** The spec of a Fault object: one kind of fault. */
 export const FaultSpec = Schema.Struct({
   ...NAMED_FAULTS,
@@ -37,24 +47,12 @@ export const FaultSpec = Schema.Struct({
       "The API server ends in the middle of a request.",
     ),
   ),
-  watchLag: optional(
-    described(
-      Schema.Struct({
-        seconds: described(Seconds, "How much later clients outside learn of changes."),
-        resource: optional(described(Schema.String, `Only watches of this resource. ${ANY}`)),
-      }),
-      "Watches of clients lag behind.",
-    ),
-  ),
+  watchLag: optional(described(WatchLag, "Watches of clients lag behind.")),
+  laggingCache: optional(described(WatchLag, "Another name for `watchLag`.")),
   conflicts: optional(
-    described(
-      Schema.Struct({
-        resource: optional(described(Schema.String, `The resource that clients update. ${ANY}`)),
-        times: withDefault(integer(1, 1e6), 1, "How many writes get a conflict."),
-      }),
-      "Somebody else changes an object just before a client writes it with a resourceVersion.",
-    ),
+    described(Conflicts, "Somebody else changes an object just before a client writes it with a resourceVersion."),
   ),
+  conflict: optional(described(Conflicts, "Another name for `conflicts`.")),
   staleApiServer: optional(API_FAULTS.staleApiServer),
   watchGap: optional(API_FAULTS.watchGap),
   simulated: optional(described(FaultSchema, "Any fault of seatrial's scenarios; seatrial list shows the kinds.")),
