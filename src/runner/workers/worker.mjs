@@ -1,16 +1,21 @@
 // The entry point of a worker thread. It returns errors as values, so if the pool throws, the thread itself has died.
 import { workerData } from "node:worker_threads";
-import "../loader/hooks/packages.mjs";
+import { useCompileCache } from "../loader/hooks/cache.mjs";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
-import { acceptOwnSources, isCheckout, preloadEntry } from "../loader/hooks/typescript.mjs";
+import { needsSourceHooks, preloadEntry } from "../loader/hooks/typescript.mjs";
 
-// Every module that is loaded after the first hooks passes through their thread. So a package loads its own modules
-// first, and needs no hooks at all for a built-in suite, until it has to edit one.
-const hasModules = workerData.suites.length > 0;
-const hooksSeeAll = isCheckout || workerData.coverage !== undefined;
-if (!hooksSeeAll && hasModules) await Promise.all([import("./worker.ts"), preloadEntry()]);
-if (hooksSeeAll || hasModules) acceptEdits();
-acceptOwnSources();
+const measures = workerData.coverage !== undefined;
+if (!measures) useCompileCache();
+// Every module that is loaded after the first hooks passes through their thread. So a worker loads as much as it can
+// before that, and a built-in suite needs no hooks at all until one of its models is edited.
+if (needsSourceHooks || measures) {
+  await import("../loader/hooks/packages.mjs");
+  acceptEdits();
+} else if (workerData.suites.length > 0) {
+  await import("./worker.ts");
+  await preloadEntry();
+  acceptEdits();
+}
 
 /** @type {import("../coverage/meter.ts").ThreadCoverage | undefined} */
 let meter;

@@ -1,10 +1,11 @@
 // The places where module hooks keep code that they have compiled or generated.
 import { createHash } from "node:crypto";
+import module from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { cacheDirectory, privateDirectory } from "../../../os/private-directory.mjs";
+import { cacheDirectory, lastingCacheDirectory, privateDirectory } from "../../../os/private-directory.mjs";
 
 /**
  * The cache of a checkout: in its node_modules or, if that is read-only or unsafe, in the user's cache.
@@ -28,4 +29,14 @@ export function guardTsxCache() {
   const uid = process.geteuid?.();
   if (uid !== undefined && privateDirectory(resolve(tmpdir(), `tsx-${uid}`)) === null)
     process.env["TSX_DISABLE_CACHE"] = "1";
+}
+
+/**
+ * Turns on Node's cache of compiled code for this thread, with which newer versions start faster. The default place of
+ * that cache is open to all users.
+ */
+export function useCompileCache() {
+  const { enableCompileCache } = /** @type {{ enableCompileCache?: (directory: string) => void }} */ (module);
+  const directory = enableCompileCache && lastingCacheDirectory("node");
+  if (directory) enableCompileCache(directory);
 }

@@ -15,9 +15,10 @@ const editions = new Map();
 /** The URL of seatrial's root directory, which may itself be inside a node_modules folder. */
 const TOP = new URL("../../../../", import.meta.url).href;
 
-/** The compiled modules of a package. Their imports are read from their text, because most are loaded without hooks. */
-const COMPILED = `${TOP}dist/`;
-const PRODUCTS = `${COMPILED}src/entries/products.js`;
+/** seatrial's own modules. Their imports are read from their text, because most of them are loaded without hooks. */
+const OWN = ["dist", "models", "properties", "src"].map((folder) => `${TOP}${folder}/`);
+const IMPORT = /^(?:import|(?:import|export) (?!type )[^;"]*from) "([.#][^"]+)";$/gm;
+const PRODUCTS = `${TOP}dist/src/entries/products.js`;
 const scanned = new Set();
 
 /** @param {{ port: import("node:worker_threads").MessagePort }} data */
@@ -50,14 +51,12 @@ function addImport(url, importer) {
   if (importer !== undefined) importers.get(url).add(importer);
 }
 
-/** @param {string} url Records the imports of a compiled module and of all that it imports. Returns whether any is new. */
+/** @param {string} url Records the imports of an own module and of all that it imports. Returns whether any is new. */
 function scan(url) {
-  if (!url.startsWith(COMPILED) || scanned.has(url)) return false;
+  if (!OWN.some((folder) => url.startsWith(folder)) || scanned.has(url)) return false;
   scanned.add(url);
   addImport(url);
-  const imports = readFileSync(new URL(url), "utf8").matchAll(
-    /^(?:import|(?:import|export)\b[^;"]*from) "([.#][^"]+)";$/gm,
-  );
+  const imports = readFileSync(new URL(url), "utf8").matchAll(IMPORT);
   for (const [, specifier] of imports) {
     const imported = specifier === "#products" ? PRODUCTS : new URL(specifier, url).href;
     addImport(imported, url);

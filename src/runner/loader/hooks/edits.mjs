@@ -1,6 +1,6 @@
 // Registers the hooks that edit models, and sends them questions.
 import { MessageChannel } from "node:worker_threads";
-import { registerHooks } from "./typescript.mjs";
+import { acceptOwnSources, registerHooks } from "./typescript.mjs";
 
 /** @type {import("node:worker_threads").MessagePort | undefined} */
 let port;
@@ -9,13 +9,14 @@ const waiting = [];
 
 /**
  * Registers the hooks, unless that was done before. Call this before any other hooks are registered: Node.js calls the
- * hooks that were registered first last, so that a compiler gets the edited source. Call it also before a module is
- * loaded that is not compiled into the package, because the hooks have to see what such a module imports.
+ * hooks that were registered first last, so that a compiler gets the edited source. Call it also before a user's
+ * module is loaded, because the hooks have to see what such a module imports.
  */
 export function acceptEdits() {
   if (port !== undefined) return port;
   const { port1, port2 } = new MessageChannel();
   registerHooks("./edit-hooks.mjs", { data: { port: port2 }, transferList: [port2] });
+  acceptOwnSources();
   port1.on("message", (answer) => {
     waiting.shift()?.(answer);
     if (waiting.length === 0) port1.unref();

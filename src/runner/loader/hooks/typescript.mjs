@@ -13,11 +13,21 @@ const OWN_TSCONFIG = fileURLToPath(new URL("../../../../tsconfig.json", import.m
 /** Whether seatrial runs from its sources. */
 export const isCheckout = existsSync(OWN_TSCONFIG);
 
+const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+/** Earlier versions of Node.js cannot run TypeScript, or print a warning when they do. */
+const stripsTypes =
+  Boolean(/** @type {{ typescript?: unknown }} */ (process.features).typescript) &&
+  (major > 24 || (major === 24 && minor >= 3) || (major === 22 && minor >= 18));
+
+/** Whether seatrial's own modules can be loaded only through hooks, which take a round trip to their thread per import. */
+export const needsSourceHooks = isCheckout && !stripsTypes;
+
 /** @type {(() => Promise<void>) | undefined} Ends the registration that is in force. */
 let unregister;
 /** @type {string | false | undefined} */
 let registered;
 let hasHooks = false;
+let isPreloaded = false;
 
 /**
  * Calls `module.register`, and suppresses the warning that Node 26 prints for it in each thread. Its successor,
@@ -53,9 +63,27 @@ function sourceCache() {
   }
 }
 
-/** Loads the package's main entry point, which nearly every module of a user imports. That is faster without hooks. */
+/**
+ * Loads the main entry point, which nearly every module of a user imports. That is much faster before any hooks are
+ * registered. Programs and operators are left to be loaded on demand.
+ */
 export async function preloadEntry() {
-  if (!isCheckout) await import(new URL("../../../index.js", import.meta.url).href);
+  if (needsSourceHooks || isPreloaded) return;
+  isPreloaded = true;
+  const entry = new URL(isCheckout ? "../../../index.ts" : "../../../index.js", import.meta.url);
+  // In a package, `imports` in package.json makes this choice.
+  const choice = isCheckout
+    ? /** @type {InThreadHooks} */ (/** @type {unknown} */ (module)).registerHooks({ resolve: chooseOnDemand })
+    : null;
+  await import(entry.href).finally(() => choice?.deregister());
+}
+
+/** @typedef {{ registerHooks(hooks: { resolve: import("node:module").ResolveHook }): { deregister(): void } }} InThreadHooks */
+
+/** @type {import("node:module").ResolveHook} */
+function chooseOnDemand(specifier, context, nextResolve) {
+  const isProducts = specifier === "./products.ts" && context.parentURL?.includes("/src/entries/");
+  return nextResolve(isProducts ? "./products-on-demand.ts" : specifier, context);
 }
 
 /**
@@ -65,10 +93,10 @@ export async function preloadEntry() {
  */
 export async function acceptProjectOf(file) {
   const tsconfig = tsconfigAbove(dirname(file));
-  if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
   const hasTypeScript = tsconfig !== undefined || /\.[cm]?tsx?$/.test(file);
   if (!hasTypeScript && !isCheckout) return;
   await preloadEntry();
+  if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
   // Hooks that are registered first are called last, so tsx gets the results of these.
   if (!hasHooks) registerHooks("./project-hooks.mjs");
   hasHooks = true;
